@@ -1,3 +1,4 @@
+@import io.rollcall.adminui.ConsoleReports.EventOrigin
 @import io.rollcall.adminui.events.EventModel
 @import io.rollcall.adminui.page.Formats
 @param EventModel model
@@ -14,6 +15,7 @@
         @if(event.descriptions().size() > 1)<dt>Changes</dt><dd>@for(var description : event.descriptions())<p>${description}</p>@endfor</dd>@endif
         @if(event.line().isPresent())<dt>Audit record</dt><dd class="num">${Formats.number(event.line().getAsLong())}</dd>@endif
         <dt>Kind</dt><dd>${Formats.capitalized(event.kind().name())}</dd>
+        @if(event.origin() == EventOrigin.LOCAL)<dt>Scope</dt><dd>Local: other gateways do not list this event</dd>@endif
         <dt>Namespace</dt><dd>@if(event.namespace().isEmpty())<span class="muted">none or unverified</span>@else<a href="/namespaces/${event.namespace()}">${event.namespace()}</a>@endif</dd>
         @if(event.node().isPresent() && !event.namespace().isEmpty())<dt>Node</dt><dd><a href="/namespaces/${event.namespace()}/nodes/${event.node().getAsInt()}">${event.node().getAsInt()}</a></dd>@endif
         @if(!event.caller().isEmpty())<dt>${event.isCallerUnverified() ? "Claimed identity" : "Caller"}</dt><dd><code>${event.caller()}</code></dd>@endif

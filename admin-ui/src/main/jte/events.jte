@@ -1,4 +1,5 @@
 @import io.rollcall.adminui.ConsoleReports.EventKind
+@import io.rollcall.adminui.ConsoleReports.EventOrigin
 @import io.rollcall.adminui.events.EventsModel
 @import io.rollcall.adminui.page.Formats
 @import io.rollcall.adminui.page.Parameters
@@ -33,9 +34,9 @@
         @for(var event : events)
             <tr data-event="${event.id().toString()}" data-kind="${Parameters.enumValue(event.kind())}">
 <td data-label="Time" class="num nowrap"><a id="event-${event.id().toString()}" href="${event.path()}"><time datetime="${event.time().toString()}" title="${Formats.timestamp(event.time())}">${Formats.dayAndTime(event.time())}</time></a></td>
-<th scope="row">@if(!event.reason().isEmpty())<span class="sign warning" aria-hidden="true">△</span> @endif${event.summary()}@if(!event.reason().isEmpty())<span class="detail"><code>${event.reason()}</code> ${event.message()}</span>@if(!event.remedy().isEmpty())<span class="detail remedy">${event.remedy()}</span>@endif@endif</th>
+<th scope="row">@if(!event.reason().isEmpty())<span class="sign warning" aria-hidden="true">△</span> @endif${event.summary()}@if(event.origin() == EventOrigin.LOCAL) <span class="tag" title="Other gateways do not list this event">local</span>@endif@if(!event.reason().isEmpty())<span class="detail"><code>${event.reason()}</code> ${event.message()}</span>@if(!event.remedy().isEmpty())<span class="detail remedy">${event.remedy()}</span>@endif@endif</th>
 <td data-label="Namespace">@if(event.namespace().isEmpty())<span class="muted">none</span>@else<a href="/namespaces/${event.namespace()}">${event.namespace()}</a>@endif</td>
-<td data-label="Caller" class="wrap">@if(event.caller().isEmpty())<span class="muted">${event.address().isEmpty() ? "gateway" : "unknown"}</span>@else@if(event.isCallerUnverified())<span class="muted">claims to be</span> @endif<span class="mono">${EventsModel.caller(event)}</span>@endif@if(!event.certificate().isEmpty()) <span class="muted clip serial" title="Certificate serial number ${event.certificate()}">${event.certificate()}</span>@endif</td>
+<td data-label="Caller" class="wrap">@if(event.origin() == EventOrigin.REPLICATED)<span class="muted">not recorded here</span>@elseif(event.caller().isEmpty())<span class="muted">${event.address().isEmpty() ? "gateway" : "unknown"}</span>@else@if(event.isCallerUnverified())<span class="muted">claims to be</span> @endif<span class="mono">${EventsModel.caller(event)}</span>@endif@if(!event.certificate().isEmpty()) <span class="muted clip serial" title="Certificate serial number ${event.certificate()}">${event.certificate()}</span>@endif</td>
 <td data-label="Address" class="mono wrap">${event.address()}</td>
             </tr>
         @endfor
@@ -48,6 +49,7 @@
     </nav>
     @endif
     @endif
+    @if(model.hasClusterEvents())<p class="small">Only this gateway lists the events that are marked <span class="tag">local</span>. Every gateway lists a namespace's recent changes, but only the gateway that made a change records its caller.</p>@endif
     @if(model.page().since().isPresent())<p class="small">This list goes back to ${Formats.timestamp(model.page().since().get())}. To search the whole audit log, use <code>scripts/audit-export</code>.</p>@endif
     @if(model.auditHead().isPresent())
     !{String verify = "scripts/audit-verify data --head " + model.auditHead().get();}

@@ -297,9 +297,10 @@ public interface ConsoleReports {
     }
 
     /**
-     * An event from the audit log.
+     * An event from the audit log, or from the replicated state of a gateway cluster.
      *
-     * @param line the number of the event's record in its audit chain, or empty if the user may not see that number
+     * @param line the number of the event's record in its audit chain, or empty if there is no record or the user
+     *     may not see that number
      * @param namespace the namespace, or empty if the event has none or the caller is not authenticated
      * @param summary a summary of the whole event, in one sentence without a final period
      * @param descriptions one sentence for each registry change in the event, or a single sentence for other kinds of
@@ -332,7 +333,8 @@ public interface ConsoleReports {
             String cause,
             String message,
             String remedy,
-            OptionalInt node) {
+            OptionalInt node,
+            EventOrigin origin) {
         public GatewayEvent {
             descriptions = List.copyOf(descriptions);
         }
@@ -359,7 +361,8 @@ public interface ConsoleReports {
                     cause,
                     message,
                     remedy,
-                    node);
+                    node,
+                    origin);
         }
 
         /** Returns the path of the event's page. */
@@ -383,6 +386,16 @@ public interface ConsoleReports {
         public boolean isTokenRefusal() {
             return cause.startsWith("TOKEN_") || cause.equals("KEYS_UNAVAILABLE");
         }
+    }
+
+    /** Where an event is recorded, and so whether other gateways list it too. */
+    enum EventOrigin {
+        /** This gateway's audit log. In a gateway cluster, the event is a change that the other gateways replicate. */
+        AUDIT_LOG,
+        /** This gateway's audit log, and no other gateway of its gateway cluster lists the event. */
+        LOCAL,
+        /** The replicated state of a gateway cluster, which does not identify callers. */
+        REPLICATED
     }
 
     /** The kinds of events. */

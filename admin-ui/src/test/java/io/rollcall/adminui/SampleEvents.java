@@ -2,6 +2,7 @@ package io.rollcall.adminui;
 
 import io.rollcall.adminui.ConsoleReports.CertificateValidity;
 import io.rollcall.adminui.ConsoleReports.EventKind;
+import io.rollcall.adminui.ConsoleReports.EventOrigin;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.ConsoleReports.RefusalCount;
 import io.rollcall.adminui.page.Formats;
@@ -52,7 +53,8 @@ public final class SampleEvents {
                         "CONFIGURATION_INVALID",
                         "server key: /etc/gateway/key.pem does not belong to the certificate",
                         "provide a matching certificate and key",
-                        OptionalInt.empty()),
+                        OptionalInt.empty(),
+                        EventOrigin.AUDIT_LOG),
                 new GatewayEvent(
                         id("", 8),
                         OptionalLong.of(8),
@@ -69,7 +71,8 @@ public final class SampleEvents {
                         "",
                         "",
                         "",
-                        OptionalInt.empty())));
+                        OptionalInt.empty(),
+                        EventOrigin.AUDIT_LOG)));
         reports.refusalCounts.addAll(List.of(
                 new RefusalCount("CERTIFICATE_UNTRUSTED", 1_412, "add its CA to the namespace's trust bundle"),
                 new RefusalCount("TOKEN_EXPIRED", 3, "issue a new token, and renew it before it expires"),
@@ -108,7 +111,8 @@ public final class SampleEvents {
                 "",
                 "",
                 "",
-                OptionalInt.of(node));
+                OptionalInt.of(node),
+                EventOrigin.AUDIT_LOG);
     }
 
     /**
@@ -139,7 +143,8 @@ public final class SampleEvents {
                 "remedy for " + reason,
                 namespace.isEmpty()
                         ? OptionalInt.empty()
-                        : OptionalInt.of(Integer.parseInt(claim.substring(claim.indexOf('/') + 1))));
+                        : OptionalInt.of(Integer.parseInt(claim.substring(claim.indexOf('/') + 1))),
+                EventOrigin.AUDIT_LOG);
     }
 
     private static String spiffeId(String namespace, String claim) {

@@ -8,6 +8,7 @@ import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.Severity;
 import io.rollcall.adminui.ConsoleReports.EventKind;
+import io.rollcall.adminui.ConsoleReports.EventOrigin;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.records.MemberCertificate;
 import java.net.http.HttpResponse;
@@ -88,7 +89,8 @@ class TenantIsolationTest extends ConsoleTest {
                         "",
                         "",
                         "",
-                        OptionalInt.empty()));
+                        OptionalInt.empty(),
+                        EventOrigin.AUDIT_LOG));
         globalAdmin = fixture.signedIn();
         tenantAdmin = fixture.signedIn("anna", "administrator", "alpha");
     }

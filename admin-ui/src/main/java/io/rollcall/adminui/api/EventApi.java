@@ -65,7 +65,8 @@ public final class EventApi {
             String cause,
             String message,
             String remedy,
-            @Nullable Integer node) {
+            @Nullable Integer node,
+            String origin) {
         static Event of(GatewayEvent event) {
             return new Event(
                     event.id().toString(),
@@ -82,7 +83,8 @@ public final class EventApi {
                     event.cause(),
                     event.message(),
                     event.remedy(),
-                    event.node().isEmpty() ? null : event.node().getAsInt());
+                    event.node().isEmpty() ? null : event.node().getAsInt(),
+                    Parameters.enumValue(event.origin()));
         }
     }
 }

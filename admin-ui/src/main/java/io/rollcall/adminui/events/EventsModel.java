@@ -1,5 +1,6 @@
 package io.rollcall.adminui.events;
 
+import io.rollcall.adminui.ConsoleReports.EventOrigin;
 import io.rollcall.adminui.ConsoleReports.EventPage;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.EventId;
@@ -21,6 +22,11 @@ public record EventsModel(EventQuery query, EventPage page, Optional<String> aud
      */
     public boolean isNewest() {
         return query.before().isEmpty();
+    }
+
+    /** Returns whether any listed event needs the explanation of how events differ between gateways. */
+    public boolean hasClusterEvents() {
+        return page.events().stream().anyMatch(event -> event.origin() != EventOrigin.AUDIT_LOG);
     }
 
     /** Returns the URL query string that selects the current page of events. */

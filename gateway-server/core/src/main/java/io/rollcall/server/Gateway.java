@@ -28,6 +28,7 @@ import io.rollcall.server.console.OverviewConsole;
 import io.rollcall.server.console.QuotaUsage;
 import io.rollcall.server.console.RegistryActions;
 import io.rollcall.server.console.RegistryConsole;
+import io.rollcall.server.console.events.ReplicatedEvents;
 import io.rollcall.server.console.history.LastHour;
 import io.rollcall.server.limits.NamespaceQuotas;
 import io.rollcall.server.limits.QuotaOverrides;
@@ -102,6 +103,7 @@ public final class Gateway implements AutoCloseable {
     private final Leases leases;
     private final Feed feed;
     private final LastHour lastHour;
+    private final ReplicatedEvents replicatedEvents;
     private final Registry registry;
     private final LeaseSweeper sweeper;
     private final Forwarding forwarding;
@@ -241,10 +243,11 @@ public final class Gateway implements AutoCloseable {
         leases = new Leases(ticker);
         feed = new Feed(namespace -> quotas.of(namespace).watchers(), threads.watchers, ticker);
         lastHour = new LastHour(config.get(Setting.HISTORY_MEMORY), clock);
+        replicatedEvents = new ReplicatedEvents(audit, cluster::status, consoleChanges::reported, clock);
         DuplicateNodeDetector duplicates =
                 new DuplicateNodeDetector(alarms, config.get(Setting.HEARTBEAT_INTERVAL), ticker);
-        List<RegistryListener> listeners = new ArrayList<>(
-                List.of(leases, claims, feed, lastHour, consoleChanges, audit.namespaces(), duplicates));
+        List<RegistryListener> listeners = new ArrayList<>(List.of(
+                leases, claims, feed, lastHour, replicatedEvents, consoleChanges, audit.namespaces(), duplicates));
         listeners.addAll(dependencies.extraListeners());
         registry = lifecycle.register(
                 Registry.open(store, cluster.auditSink(), policies.served(), listeners, clock, ticker));
@@ -383,6 +386,8 @@ public final class Gateway implements AutoCloseable {
                         .orElse(null),
                 ticker,
                 clock);
+        replicatedEvents.checkOwners();
+        threads.repeat(replicatedEvents::checkOwners, ReplicatedEvents.OWNER_CHECK_INTERVAL);
         threads.repeat(heartbeats::poll, HeartbeatRecorder.PERIOD);
         NodeViews views =
                 new NodeViews(leases, config.settings().leases(), claims, heartbeats, auth.connections(), clock);
@@ -396,6 +401,7 @@ public final class Gateway implements AutoCloseable {
                 endpoint::certificates,
                 xds,
                 audit,
+                replicatedEvents,
                 cluster);
         return new RegistryConsole(
                 registry,

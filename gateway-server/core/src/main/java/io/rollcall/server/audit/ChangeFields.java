@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  * {"revision":8,"epoch":1,"term":4,"leader":2,"leader_incarnation":5310}
  * </pre>
  */
-final class ChangeFields {
+public final class ChangeFields {
     private final Map<String, Object> fields = new LinkedHashMap<>();
 
     private ChangeFields() {}
 
-    static Map<String, Object> of(LogEntry entry) {
+    public static Map<String, Object> of(LogEntry entry) {
         ChangeFields fields = new ChangeFields();
         fields.put("revision", entry.revision());
         fields.put("epoch", entry.epoch());

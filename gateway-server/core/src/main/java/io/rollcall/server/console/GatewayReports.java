@@ -16,6 +16,7 @@ import io.rollcall.server.cluster.Cluster;
 import io.rollcall.server.cluster.ClusterStatus;
 import io.rollcall.server.cluster.membership.Member;
 import io.rollcall.server.console.events.AuditEvents;
+import io.rollcall.server.console.events.ReplicatedEvents;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NamespaceRegistry;
@@ -49,6 +50,7 @@ public final class GatewayReports implements ConsoleReports {
             Supplier<List<CertificateInfo>> ownCertificates,
             XdsApi xds,
             Audit audit,
+            ReplicatedEvents replicated,
             Cluster cluster) {
         this.registry = registry;
         this.views = views;
@@ -57,7 +59,7 @@ public final class GatewayReports implements ConsoleReports {
         this.ownCertificates = ownCertificates;
         this.xds = xds;
         this.audit = audit;
-        this.events = new AuditEvents(audit);
+        this.events = new AuditEvents(audit, replicated);
         this.cluster = cluster;
     }
 

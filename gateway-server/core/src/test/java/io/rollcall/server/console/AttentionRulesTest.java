@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.Severity;
 import io.rollcall.adminui.ConsoleReports.EventKind;
+import io.rollcall.adminui.ConsoleReports.EventOrigin;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.EventId;
 import io.rollcall.server.liveness.MassFailure;
@@ -109,7 +110,8 @@ class AttentionRulesTest {
                 "TOKEN_EXPIRED",
                 "",
                 "renew the token",
-                OptionalInt.of(node));
+                OptionalInt.of(node),
+                EventOrigin.AUDIT_LOG);
     }
 
     @Test

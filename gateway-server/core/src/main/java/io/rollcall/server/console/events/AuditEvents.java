@@ -26,7 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the console's queries for events from the audit log. Thread-safe.
+ * Answers the console's queries for events from the audit log, and adds the {@link ReplicatedEvents}.
+ * Thread-safe.
  *
  * <p>The cost of a query does not depend on the size of the log, or on the records of namespaces that the user may not
  * see (I1). An index finds the newest records by namespace and category. The other filters are applied to a limited
@@ -43,13 +44,36 @@ public final class AuditEvents {
     private static final int BATCH_SIZE = 256;
 
     private final Audit audit;
+    private final ReplicatedEvents replicated;
 
-    public AuditEvents(Audit audit) {
+    public AuditEvents(Audit audit, ReplicatedEvents replicated) {
+        this.replicated = replicated;
         this.audit = audit;
     }
 
     /** Returns the latest matching events, newest first. */
     public EventPage find(EventQuery query) {
+        EventPage logged = findLogged(query);
+        List<GatewayEvent> merged = new ArrayList<>(replicated.find(query));
+        if (merged.isEmpty()) {
+            return logged;
+        }
+        if (logged.hasOlder() && !logged.events().isEmpty()) {
+            // The next page starts after the last event of this page, so this page must not skip logged events.
+            EventId last = logged.events().get(logged.events().size() - 1).id();
+            merged.removeIf(event -> event.id().compareTo(last) < 0);
+        }
+        merged.addAll(logged.events());
+        merged.sort(Comparator.comparing(GatewayEvent::id).reversed());
+        List<GatewayEvent> page = merged.subList(0, Math.min(merged.size(), query.limit()));
+        return new EventPage(
+                page,
+                logged.hasOlder() || merged.size() > page.size(),
+                Stream.concat(logged.since().stream(), page.stream().map(GatewayEvent::time))
+                        .min(Comparator.naturalOrder()));
+    }
+
+    private EventPage findLogged(EventQuery query) {
         try {
             return search(query);
         } catch (IOException e) {
@@ -117,7 +141,7 @@ public final class AuditEvents {
                 position = new EventId(record.scope(), record.number());
                 bytes += record.text().length();
                 if (mayMatch(query, record.text()) && !audit.trail().isUncommitted(record)) {
-                    GatewayEvent event = EventDescriber.of(record);
+                    GatewayEvent event = EventDescriber.of(record, replicated.isInCluster());
                     if (query.matches(event) && found.add(event) && ++matches > query.limit()) {
                         return OptionalLong.empty();
                     }

@@ -3,6 +3,7 @@ package io.rollcall.server.console.events;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.adminui.ConsoleReports.EventKind;
+import io.rollcall.adminui.ConsoleReports.EventOrigin;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.EventId;
 import io.rollcall.server.audit.AuditEvent;
@@ -34,15 +35,17 @@ final class EventDescriber {
     private final Map<String, Object> fields;
     private final Kind kind;
     private final String namespace;
+    private final boolean isInCluster;
 
-    private EventDescriber(ListedRecord record) {
+    private EventDescriber(ListedRecord record, boolean isInCluster) {
+        this.isInCluster = isInCluster;
         fields = parse(record);
         kind = KINDS.getOrDefault(text("event"), Kind.CHAIN_BROKEN);
         namespace = record.scope().equals(AuditEvent.GATEWAY_SCOPE) ? "" : record.scope();
     }
 
     /** A damaged record has no fields, and is described as damage to the log. */
-    private static Map<String, Object> parse(ListedRecord record) {
+    static Map<String, Object> parse(ListedRecord record) {
         try {
             return record.isIntact() ? JSON.readValue(record.text(), FIELDS) : Map.of();
         } catch (IOException e) {
@@ -50,8 +53,8 @@ final class EventDescriber {
         }
     }
 
-    static GatewayEvent of(ListedRecord record) {
-        EventDescriber describer = new EventDescriber(record);
+    static GatewayEvent of(ListedRecord record, boolean isInCluster) {
+        EventDescriber describer = new EventDescriber(record, isInCluster);
         String time = describer.text("time");
         String reason = describer.text("reason");
         String cause = describer.textOr("cause", "reason");
@@ -72,7 +75,8 @@ final class EventDescriber {
                 cause,
                 describer.textOr("detail", "message"),
                 Remedies.of(cause),
-                describer.node());
+                describer.node(),
+                isInCluster && changes.isEmpty() ? EventOrigin.LOCAL : EventOrigin.AUDIT_LOG);
     }
 
     private String caller() {
@@ -114,8 +118,15 @@ final class EventDescriber {
             case CLUSTER_JOINED -> "the gateway joined the gateway cluster as " + text("gateway");
             case CLUSTER_MEMBER -> "gateway " + text("member") + " was running at " + text("seen");
             case SUMMARIZING -> "the gateway started to summarize repeated registrations";
-            case NAMESPACE_OPENED -> "the gateway started serving the namespace at revision " + text("revision");
-            case NAMESPACE_CLOSED -> "the gateway stopped serving the namespace";
+            case NAMESPACE_OPENED ->
+                (isInCluster
+                                ? "this gateway became the owner of the namespace"
+                                : "the gateway started serving the namespace")
+                        + " at revision " + text("revision");
+            case NAMESPACE_CLOSED ->
+                isInCluster
+                        ? "this gateway gave up the namespace, so that another gateway can take it over"
+                        : "the gateway stopped serving the namespace";
             case CHECKPOINT -> "a checkpoint was written to the audit log";
             case CHAIN_BROKEN -> "the audit log was modified or corrupted";
             case RECORDS_DELETED ->

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.adminui.AccountChange;
 import io.rollcall.adminui.ConsoleReports.EventKind;
+import io.rollcall.adminui.ConsoleReports.EventOrigin;
 import io.rollcall.adminui.ConsoleReports.EventPage;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.EventQuery;
@@ -44,7 +45,11 @@ class AuditEventsTest extends AuditTrailFixture {
     private boolean isDiskFull;
 
     private EventPage find(EventQuery query) {
-        return new AuditEvents(log.audit).find(query);
+        return standalone(log.audit).find(query);
+    }
+
+    private AuditEvents standalone(Audit audit) {
+        return new AuditEvents(audit, new ReplicatedEvents(audit, Optional::empty, namespace -> {}, clock));
     }
 
     private void restart() throws IOException {
@@ -100,6 +105,14 @@ class AuditEventsTest extends AuditTrailFixture {
         assertThat(find(CHANGES).events())
                 .map(event -> event.descriptions().get(0))
                 .containsExactly("changes were written to the audit log, but were not committed", "node 1 registered");
+    }
+
+    @Test
+    void aStandaloneGateway_labelsNoEventAsLocal() throws Exception {
+        trail.record(refusal("alpha", 1));
+        assertThat(find(EventQuery.newest(9)).events())
+                .extracting(GatewayEvent::origin)
+                .containsOnly(EventOrigin.AUDIT_LOG);
     }
 
     @Test
@@ -218,7 +231,7 @@ class AuditEventsTest extends AuditTrailFixture {
                 trail.record(refusal("alpha", i));
             }
             EventQuery query = EventQuery.newest(2).within(Set.of("alpha"));
-            assertThat(find(query)).isEqualTo(new AuditEvents(quiet.audit).find(query));
+            assertThat(find(query)).isEqualTo(standalone(quiet.audit).find(query));
             assertThat(find(query).events()).hasSize(2);
             assertThat(find(query.inNamespace("beta"))).isEqualTo(find(query.inNamespace("unknown")));
         }

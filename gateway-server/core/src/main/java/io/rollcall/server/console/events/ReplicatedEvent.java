@@ -1,0 +1,80 @@
+package io.rollcall.server.console.events;
+
+import io.rollcall.adminui.ConsoleReports.EventKind;
+import io.rollcall.adminui.ConsoleReports.EventOrigin;
+import io.rollcall.adminui.ConsoleReports.GatewayEvent;
+import io.rollcall.adminui.EventId;
+import io.rollcall.server.audit.ChangeFields;
+import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.SessionEnd;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/** An event that this gateway received through the shared store, and that is not in its audit log. */
+sealed interface ReplicatedEvent {
+    EventId id();
+
+    GatewayEvent describe();
+
+    /** @param isTimeKnown false if the entry has no time, so that the time in the ID is an estimate */
+    record RegistryChange(EventId id, LogEntry entry, boolean isTimeKnown) implements ReplicatedEvent {
+        @Override
+        public GatewayEvent describe() {
+            Map<String, Object> fields = ChangeFields.of(entry);
+            return event(
+                    id,
+                    EventKind.CHANGE,
+                    new ChangeDescriber(method(), List.of(fields)).summary(),
+                    "This is revision " + entry.revision() + " of the replicated history. The caller is recorded in the"
+                            + " audit log of the gateway that owned the namespace."
+                            + (isTimeKnown ? "" : " The time is an estimate."),
+                    fields.get("node") instanceof Integer node ? OptionalInt.of(node) : OptionalInt.empty());
+        }
+
+        /** Infers the method that made the change, as far as the description depends on it. */
+        private String method() {
+            if (entry.change() instanceof Change.NodeChanged changed) {
+                return changed.node().statusSince().equals(changed.node().joinedAt()) ? "RegisterNode" : "";
+            }
+            return entry.change()
+                            .ended()
+                            .filter(end -> end.reason() == SessionEnd.Reason.REMOVED)
+                            .isPresent()
+                    ? "RemoveNode"
+                    : "";
+        }
+    }
+
+    /** The gateways are given as phrases, such as "this gateway". */
+    record Takeover(EventId id, String from, String to) implements ReplicatedEvent {
+        @Override
+        public GatewayEvent describe() {
+            return event(id, EventKind.GATEWAY, to + " took over the namespace from " + from, "", OptionalInt.empty());
+        }
+    }
+
+    private static GatewayEvent event(EventId id, EventKind kind, String sentence, String message, OptionalInt node) {
+        return new GatewayEvent(
+                id,
+                OptionalLong.empty(),
+                Instant.ofEpochMilli(id.number() / 1_000),
+                kind,
+                id.namespace(),
+                Character.toUpperCase(sentence.charAt(0)) + sentence.substring(1),
+                List.of(sentence),
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                message,
+                "",
+                node,
+                EventOrigin.REPLICATED);
+    }
+}

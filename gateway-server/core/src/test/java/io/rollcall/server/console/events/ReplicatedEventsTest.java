@@ -1,0 +1,116 @@
+package io.rollcall.server.console.events;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.adminui.ConsoleReports.EventKind;
+import io.rollcall.adminui.ConsoleReports.EventPage;
+import io.rollcall.adminui.ConsoleReports.GatewayEvent;
+import io.rollcall.adminui.EventQuery;
+import io.rollcall.server.audit.AuditEvent;
+import io.rollcall.server.audit.AuditTrailFixture;
+import io.rollcall.server.audit.ChangeFields;
+import io.rollcall.server.cluster.ClusterStatus;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.registry.SynchronousNamespace;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests how the console merges other gateways' changes with the events of its own audit log. */
+class ReplicatedEventsTest extends AuditTrailFixture {
+    private static final NamespaceName ALPHA = new NamespaceName("alpha");
+    private static final NamespaceName BETA = new NamespaceName("beta");
+    private static final EventQuery CHANGES = EventQuery.newest(10_000).ofKind(EventKind.CHANGE);
+
+    private final SynchronousNamespace owner = new SynchronousNamespace();
+    private ReplicatedEvents replicated;
+    private AuditEvents events;
+
+    @BeforeEach
+    void joinCluster() {
+        ClusterStatus status = new ClusterStatus("self", List.of(), List.of(), Map.of(), "");
+        replicated = new ReplicatedEvents(log.audit, () -> Optional.of(status), namespace -> {}, clock);
+        events = new AuditEvents(log.audit, replicated);
+    }
+
+    @Test
+    void eachChange_isDescribed_andPagesSkipNothing() throws IOException {
+        owner.register(1, 11);
+        owner.suspect(1);
+        owner.expire(1);
+        owner.forget(1);
+        logChange(owner.history().size() - 1);
+        replicated.begin(ALPHA, owner.state(), history());
+
+        List<GatewayEvent> all = events.find(CHANGES).events();
+        assertThat(all)
+                .extracting(GatewayEvent::summary)
+                .containsExactlyInAnyOrder(
+                        "Node 1 registered",
+                        "Node 1 was chosen as the bootstrap node for epoch 1",
+                        "Node 1 became the leader",
+                        "Node 1 was suspected (missed heartbeats)",
+                        "Node 1 failed (lease expired)",
+                        "The cluster was left without a leader",
+                        "Node 1 was dropped from the node list");
+        EventQuery query = EventQuery.newest(2).ofKind(EventKind.CHANGE);
+        EventPage page = events.find(query);
+        List<GatewayEvent> paged = new ArrayList<>(page.events());
+        while (page.hasOlder()) {
+            page = events.find(query.olderThan(paged.get(paged.size() - 1).id()));
+            paged.addAll(page.events());
+        }
+        assertThat(paged).isEqualTo(all);
+    }
+
+    @Test
+    void aChangeThatWasLoggedButLostInACrash_doesNotHideTheNextOwnersChange() throws IOException {
+        SynchronousNamespace next = new SynchronousNamespace();
+        owner.register(1, 11);
+        logChange(0);
+        next.register(2, 22);
+        replicated.begin(
+                ALPHA, next.state(), List.of(new LogEntry(next.history().get(0), 1)));
+        assertThat(events.find(CHANGES.aboutNode(2)).events()).hasSize(1);
+    }
+
+    @Test
+    void i1_aFloodOfChanges_isBounded_andInvisibleToAnotherTenant() {
+        owner.register(1, 11);
+        replicated.begin(BETA, owner.state(), history());
+        EventQuery asBeta = CHANGES.within(Set.of("beta"));
+        EventPage before = events.find(asBeta);
+        assertThat(before.events()).hasSize(3);
+
+        for (int i = 0; i < RegistryStore.RETAINED_ENTRIES / 2; i++) {
+            owner.suspect(1);
+            owner.recover(1);
+        }
+        List<LogEntry> flood = history();
+        for (String name : List.of("gamma", "delta", "omega")) {
+            replicated.begin(new NamespaceName(name), NamespaceState.empty(clock.instant()), List.of());
+            replicated.committed(new NamespaceName(name), owner.state(), flood);
+        }
+        assertThat(events.find(CHANGES.inNamespace("gamma")).events()).hasSize(RegistryStore.RETAINED_ENTRIES);
+        assertThat(events.find(asBeta)).isEqualTo(before);
+        assertThat(events.find(asBeta.inNamespace("gamma")).events()).isEmpty();
+    }
+
+    private List<LogEntry> history() {
+        return owner.history().stream().map(change -> new LogEntry(change, 1)).toList();
+    }
+
+    private void logChange(int index) throws IOException {
+        trail.record(AuditEvent.of(clock.instant(), AuditEvent.Kind.CHANGE)
+                .in(ALPHA)
+                .with("changes", List.of(ChangeFields.of(history().get(index)))));
+    }
+}
