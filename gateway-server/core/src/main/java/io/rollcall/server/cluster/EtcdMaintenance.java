@@ -162,7 +162,7 @@ final class EtcdMaintenance {
                     "either set etcd-compact to 'on', or enable auto-compaction in etcd"
                             + " (--auto-compaction-retention=10m) and set etcd-compact to 'off'");
         } catch (IOException e) {
-            log.warn("failed to compact the etcd history; retrying in five minutes", e);
+            log.warn("failed to compact the etcd history; retrying in five minutes: {}", e.getMessage());
         }
     }
 }

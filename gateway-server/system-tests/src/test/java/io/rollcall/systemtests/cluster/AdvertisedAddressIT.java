@@ -121,7 +121,8 @@ class AdvertisedAddressIT {
             other.awaitLogged("these gateways are unreachable");
             Files.writeString(hosts, "127.0.0.1 gateway.test\n", StandardOpenOption.APPEND);
             other.awaitLogged("the host name gateway.test can be resolved again");
-            assertThat(other.log()).noneMatch(line -> line.contains("\tat "));
+            assertThat(other.log())
+                    .noneMatch(line -> line.contains("\tat ") || line.contains("Failed to resolve name"));
             for (String name : List.of("gateway.test", "etcd.test")) {
                 assertThat(other.log())
                         .filteredOn(line -> line.contains("WARN  HostLookups cannot resolve the host name " + name))

@@ -125,6 +125,7 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
         @Override
         public void compacted(long revision) {
             Map<String, String> before = cache;
+            String lastFailure = "";
             while (!isClosed) {
                 try {
                     Map<String, String> now = read();
@@ -137,7 +138,10 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
                     log.debug("keeping the console records of kind {}", kind, e);
                     return;
                 } catch (IOException e) {
-                    log.warn("cannot read the console records from etcd; retrying", e);
+                    if (!lastFailure.equals(e.toString())) {
+                        log.warn("cannot read the console records from etcd; retrying: {}", e.getMessage());
+                    }
+                    lastFailure = e.toString();
                     Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
                 }
             }

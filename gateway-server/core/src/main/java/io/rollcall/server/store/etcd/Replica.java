@@ -222,6 +222,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
         if (before != null) {
             before.close();
         }
+        String lastFailure = "";
         while (!isClosed) {
             try {
                 Snapshot snapshot = Snapshot.read(etcd, keys);
@@ -235,7 +236,10 @@ final class Replica implements Etcd.Listener, AutoCloseable {
             } catch (StoredFormat.TooNewException e) {
                 stopAsOutdated(e);
             } catch (IOException e) {
-                log.warn("cannot read from etcd; retrying", e);
+                if (!lastFailure.equals(e.toString())) {
+                    log.warn("cannot read from etcd; retrying: {}", e.getMessage());
+                }
+                lastFailure = e.toString();
                 Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
             }
         }
