@@ -41,9 +41,11 @@ final class StartupProbes implements AutoCloseable {
                 ClientLimits.defaults(),
                 Ticker.systemTicker());
         try {
-            server.start(); // Jetty stops the server's threads if it fails to start.
+            server.start();
         } catch (Exception e) {
-            throw HttpsServer.cannotListen("the console", host, port, "--console-port", e);
+            try (this) {
+                throw HttpsServer.cannotListen("the console", host, port, "--console-port", e);
+            }
         }
     }
 

@@ -4,17 +4,12 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
-import io.rollcall.etcd.AuthGrpc;
-import io.rollcall.etcd.AuthenticateRequest;
 import io.rollcall.etcd.ClusterGrpc;
 import io.rollcall.etcd.CompactionRequest;
 import io.rollcall.etcd.KVGrpc;
@@ -35,12 +30,9 @@ import io.rollcall.server.ops.watchdog.SharedTimer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -59,14 +51,6 @@ public final class EtcdClient implements Etcd {
     private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(30);
     private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(5);
     private static final int READ_ATTEMPTS = 3;
-    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-
-    /**
-     * The status codes after which the auth token is discarded. etcd returns them when the token has expired, or when
-     * etcd's user accounts have changed since the token was issued ("revision of auth store is old").
-     */
-    private static final Set<Status.Code> STALE_TOKEN_CODES =
-            EnumSet.of(Status.Code.UNAUTHENTICATED, Status.Code.INVALID_ARGUMENT);
 
     private final EtcdAddress address;
     private final EtcdEndpoints endpoints;
@@ -77,7 +61,7 @@ public final class EtcdClient implements Etcd {
             .setNameFormat("etcd-survey")
             .setDaemon(true)
             .build());
-    private volatile @Nullable String token;
+    private final Optional<EtcdLogin> login;
     /** The connection whose cluster id has been checked, or null if there is none. */
     private volatile @Nullable ManagedChannel checked;
 
@@ -88,6 +72,7 @@ public final class EtcdClient implements Etcd {
 
     EtcdClient(EtcdAddress address, EtcdEndpoints.Resolver resolver) {
         this.address = address;
+        this.login = address.login().map(file -> new EtcdLogin(file, CALL_TIMEOUT));
         this.endpoints = new EtcdEndpoints(address.members(), resolver);
         this.channels = new EtcdChannels(address, endpoints);
         repeat(endpoints::resolve, LOOKUP_INTERVAL);
@@ -163,10 +148,10 @@ public final class EtcdClient implements Etcd {
         try {
             return ClientCalls.blockingUnaryCall(member, method, within(timeout), request);
         } catch (StatusRuntimeException e) {
-            if (address.login().isEmpty() || !EtcdException.of(e).isDefinite()) {
+            if (login.isEmpty() || !EtcdException.of(e).isDefinite()) {
                 throw e;
             }
-            Channel loggedIn = withToken(member, logIn(member, address.login().get()));
+            Channel loggedIn = login.get().withSeparateToken(member);
             return ClientCalls.blockingUnaryCall(loggedIn, method, within(timeout), request);
         }
     }
@@ -295,64 +280,25 @@ public final class EtcdClient implements Etcd {
                 var unused = memberList(member, CALL_TIMEOUT);
                 checked = member;
             }
-            if (address.login().isEmpty()) {
-                return member;
-            }
-            String currentToken = token;
-            if (currentToken == null) {
-                currentToken = logIn(member, address.login().get());
-                token = currentToken;
-            }
-            return withToken(member, currentToken);
+            return login.isEmpty() ? member : login.get().withToken(member);
         } catch (StatusRuntimeException e) {
             channels.failOver(member);
             throw EtcdException.of(e);
         }
     }
 
-    private static Channel withToken(Channel member, String token) {
-        Metadata headers = new Metadata();
-        headers.put(TOKEN, token);
-        return ClientInterceptors.intercept(member, MetadataUtils.newAttachHeadersInterceptor(headers));
-    }
-
     /** Reads the configured certificate, key and login files without contacting etcd. */
     public void checkCredentialFiles() throws EtcdException {
         var unusedBuilder = channels.builder(new MemberAddress(
                 address.members().get(0), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
-        if (address.login().isPresent()) {
-            var unusedLogin = readLogin(address.login().get());
+        if (login.isPresent()) {
+            var unusedCredentials = login.get().readCredentials();
         }
-    }
-
-    /** Returns the user name and the password. */
-    private static String[] readLogin(Path login) throws EtcdException {
-        try {
-            String[] parts = Files.readString(login).strip().split(":", 2);
-            if (parts.length < 2) {
-                throw new IOException(login + " does not contain credentials in the form \"user:password\"");
-            }
-            return parts;
-        } catch (IOException e) {
-            throw new EtcdException("etcd-login cannot be read (" + e.getMessage() + ")", true, e);
-        }
-    }
-
-    private static String logIn(Channel member, Path login) throws EtcdException {
-        String[] parts = readLogin(login);
-        AuthenticateRequest request = AuthenticateRequest.newBuilder()
-                .setName(parts[0])
-                .setPassword(parts[1])
-                .build();
-        return ClientCalls.blockingUnaryCall(member, AuthGrpc.getAuthenticateMethod(), within(CALL_TIMEOUT), request)
-                .getToken();
     }
 
     private EtcdException handleFailure(ManagedChannel member, StatusRuntimeException e) {
         EtcdException failure = EtcdException.of(e);
-        if (STALE_TOKEN_CODES.contains(e.getStatus().getCode())) {
-            token = null; // the next call authenticates again
-        }
+        login.ifPresent(used -> used.callFailed(e.getStatus()));
         if (failure.mayBeInFlight()) {
             channels.failOver(member);
         }

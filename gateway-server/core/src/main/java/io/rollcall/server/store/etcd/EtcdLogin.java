@@ -1,0 +1,94 @@
+package io.rollcall.server.store.etcd;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.rollcall.etcd.AuthGrpc;
+import io.rollcall.etcd.AuthenticateRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authenticates to etcd with a password, and keeps the auth token. The methods that log in block, and throw
+ * {@link StatusRuntimeException} if the call fails. Thread-safe.
+ */
+final class EtcdLogin {
+    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+    /**
+     * The status codes after which the auth token is discarded. etcd returns them when the token has expired, or when
+     * etcd's user accounts have changed since the token was issued ("revision of auth store is old").
+     */
+    private static final Set<Status.Code> STALE_TOKEN_CODES =
+            EnumSet.of(Status.Code.UNAUTHENTICATED, Status.Code.INVALID_ARGUMENT);
+
+    private final Path file;
+    private final Duration timeout;
+    private volatile @Nullable String token;
+
+    /** @param file contains {@code user:password}, and is read for each login */
+    EtcdLogin(Path file, Duration timeout) {
+        this.file = file;
+        this.timeout = timeout;
+    }
+
+    /** Attaches the auth token to the channel. Logs in first if there is no token. */
+    Channel withToken(Channel member) throws EtcdException {
+        String current = token;
+        if (current == null) {
+            current = logIn(member);
+            token = current;
+        }
+        return attach(member, current);
+    }
+
+    /** Logs in without keeping the token, for a member that may belong to another etcd cluster. */
+    Channel withSeparateToken(Channel member) throws EtcdException {
+        return attach(member, logIn(member));
+    }
+
+    /** Makes the next call log in again if the status shows that the token is no longer valid. */
+    void callFailed(Status status) {
+        if (STALE_TOKEN_CODES.contains(status.getCode())) {
+            token = null;
+        }
+    }
+
+    AuthenticateRequest readCredentials() throws EtcdException {
+        try {
+            String[] parts = Files.readString(file).strip().split(":", 2);
+            if (parts.length < 2) {
+                throw new IOException(file + " does not contain credentials in the form \"user:password\"");
+            }
+            return AuthenticateRequest.newBuilder()
+                    .setName(parts[0])
+                    .setPassword(parts[1])
+                    .build();
+        } catch (IOException e) {
+            throw new EtcdException("etcd-login cannot be read (" + e.getMessage() + ")", true, e);
+        }
+    }
+
+    private String logIn(Channel member) throws EtcdException {
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        return ClientCalls.blockingUnaryCall(member, AuthGrpc.getAuthenticateMethod(), options, readCredentials())
+                .getToken();
+    }
+
+    private static Channel attach(Channel member, String token) {
+        Metadata headers = new Metadata();
+        headers.put(TOKEN, token);
+        return ClientInterceptors.intercept(member, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+}
