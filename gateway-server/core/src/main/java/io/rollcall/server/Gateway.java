@@ -282,6 +282,7 @@ public final class Gateway implements AutoCloseable {
                 ticker));
         metrics = lifecycle.register(
                 new GatewayMetrics(registry, auth.connections(), policies, auth.tokens(), xds, audit, alarms));
+        metrics.addClusterMetrics(cluster, forwarding);
         nodePort = lifecycle.register(new NodePort(
                 config,
                 service,

@@ -127,6 +127,9 @@ public interface Cluster extends Reloadable, AutoCloseable {
     /** Returns the gateways and the namespaces that each one owns, or empty if there can be no other gateway. */
     Optional<ClusterStatus> status();
 
+    /** Returns the figures for the metrics, or empty if there can be no other gateway. */
+    Optional<ClusterStatistics> statistics();
+
     /**
      * Stops reporting a lost or stopped gateway, at all gateways. Blocks while it writes to the store.
      *

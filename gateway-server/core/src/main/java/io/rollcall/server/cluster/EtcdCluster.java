@@ -23,6 +23,7 @@ import io.rollcall.server.cluster.membership.WriteHealth;
 import io.rollcall.server.cluster.ownership.OwnershipLoop;
 import io.rollcall.server.cluster.ownership.SlotClaimer;
 import io.rollcall.server.cluster.ownership.SlotRules;
+import io.rollcall.server.cluster.ownership.Takeovers;
 import io.rollcall.server.cluster.peer.PeerDirectory;
 import io.rollcall.server.cluster.peer.PeerNetwork;
 import io.rollcall.server.cluster.peer.PeerTls;
@@ -86,6 +87,7 @@ final class EtcdCluster implements Cluster {
     private final Membership membership;
     private final AbsentGateways absent;
     private final SlotClaimer slots;
+    private final ClusterStatistics statistics;
     private volatile @Nullable Registry registry;
 
     /** @param resources receives everything that this constructor opens, and is closed by {@link #close} */
@@ -129,7 +131,10 @@ final class EtcdCluster implements Cluster {
                 etcd, keys, self, () -> isParticipating() ? lease.current().id() : 0);
         trust = new TrustComparison(
                 config, digests, membership, new TrustMismatchAlarms(alarms, ticker), maintenanceTimer);
-        store = new EtcdStore(etcd, keys, seen, slots, List.of(membership, absent, slots, digests), random, time);
+        Takeovers takeovers = new Takeovers(keys, membership);
+        statistics = new ClusterStatistics(slots, takeovers, etcd);
+        store = new EtcdStore(
+                etcd, keys, seen, slots, List.of(membership, absent, takeovers, slots, digests), random, time);
         lease.acquire();
         consoleStore = new EtcdConsoleStore(etcd, keys, store.freshness(), store.rollbackDetector());
         resources.register(consoleStore::close);
@@ -273,6 +278,11 @@ final class EtcdCluster implements Cluster {
                         slots::owner, Collectors.mapping(NamespaceName::value, Collectors.toList())));
         return Optional.of(
                 new ClusterStatus(membership.self(), membership.all(), absent.all(), byOwner, maintenance.warning()));
+    }
+
+    @Override
+    public Optional<ClusterStatistics> statistics() {
+        return Optional.of(statistics);
     }
 
     @Override

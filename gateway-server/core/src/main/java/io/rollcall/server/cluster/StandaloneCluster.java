@@ -111,6 +111,11 @@ final class StandaloneCluster implements Cluster {
     }
 
     @Override
+    public Optional<ClusterStatistics> statistics() {
+        return Optional.empty();
+    }
+
+    @Override
     public boolean dismiss(String gatewayId) {
         return false;
     }

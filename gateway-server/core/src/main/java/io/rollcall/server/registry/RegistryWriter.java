@@ -210,7 +210,7 @@ final class RegistryWriter implements AutoCloseable {
     private void commitAndApply(Batch batch) {
         List<NamespaceChanges> changes = batch.changes();
         if (!changes.isEmpty()) {
-            ThreadHeartbeat.whileWaitingFor(DISK, () -> commit(batch, changes));
+            ThreadHeartbeat.whileWaitingFor(DISK, () -> health.timeCommit(() -> commit(batch, changes)));
         }
         finish(batch);
     }

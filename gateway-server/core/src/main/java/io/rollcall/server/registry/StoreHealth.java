@@ -5,6 +5,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,7 @@ public final class StoreHealth {
     private final Ticker ticker;
     private volatile @Nullable Failure failure;
     private volatile @Nullable Long attemptStartNanos;
+    private volatile LongConsumer commitListener = nanos -> {};
     private long failedAtNanos;
 
     /**
@@ -58,6 +60,20 @@ public final class StoreHealth {
     /** Returns whether the last failed attempt was long enough ago for a busy writer to check the store again. */
     boolean isProbeDue() {
         return ticker.read() - failedAtNanos >= PROBE_INTERVAL_NANOS;
+    }
+
+    /** Sets the listener that receives the duration of each commit, successful or not, in nanoseconds. */
+    public void onCommit(LongConsumer listener) {
+        commitListener = listener;
+    }
+
+    void timeCommit(Runnable commit) {
+        long startNanos = ticker.read();
+        try {
+            commit.run();
+        } finally {
+            commitListener.accept(ticker.read() - startNanos);
+        }
     }
 
     void attemptStarted() {

@@ -76,6 +76,7 @@ class MetricsIT {
                     .contains("rollcall_audit_lost 0.0")
                     .contains("rollcall_token_verifications_total 1.0")
                     .contains("rollcall_call_duration_seconds_count{method=\"rollcall.v1.GatewayService/Heartbeat\"} 4")
+                    .contains("rollcall_commit_duration_seconds_count 1\n")
                     .contains("jvm_memory_used_bytes")
                     .doesNotContain("no.Such"));
         }

@@ -107,6 +107,7 @@ class AnyGatewayIT {
                             .getNodesList())
                     .extracting(NodeInfo::getNodeId)
                     .containsExactly(1);
+            assertThat(Metrics.value(other, Metrics.forwarded("heartbeat"))).isGreaterThanOrEqualTo(2);
         }
     }
 
@@ -164,6 +165,8 @@ class AnyGatewayIT {
             assertThat(register(unregistered, 2, 22).getIsBootstrap()).isFalse();
             assertAcknowledged(stream);
             await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(other)).contains("type=\"gateway_missing\""));
+            Metrics.awaitValue(other, Metrics.FAILOVERS, RunningGateway.SLOTS);
+            assertThat(Metrics.value(other, Metrics.HANDOVERS)).isZero();
 
             other.shutDown();
             assertThat(Script.output("audit-verify", first.dataDir(), other.dataDir()))

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.server.testing.GeneratedDocs;
 import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,12 +26,14 @@ class MetricsReferenceIT {
 
     @Test
     void reference_describesEveryMetric(@TempDir Path dir) throws Exception {
-        try (InProcessGateway gateway = InProcessGateway.start(dir)) {
+        try (InProcessGateway gateway =
+                GatewayBuilder.in(dir).onEtcd().options("--peer-port=0").start()) {
             // The rollcall_alarm metric is exported only while an alarm is active, so raise an alarm by loading an
             // invalid configuration.
             Files.writeString(gateway.certs().configuration(), "unknown: key");
             gateway.sendSighup();
-            await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).contains("rollcall_alarm{"));
+            await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
+                    .contains("rollcall_alarm{", "rollcall_etcd_request_duration"));
 
             Matcher metrics = METRIC.matcher(ConsoleHttp.scrape(gateway));
             String rows = metrics.results()

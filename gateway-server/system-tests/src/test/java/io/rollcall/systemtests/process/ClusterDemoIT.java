@@ -22,14 +22,23 @@ class ClusterDemoIT {
     private static final String FAILOVER = "  Failover  Run kill -9 ";
 
     @Test
-    void killingTheSuggestedGateway_movesBothNamespacesToTheOpenConsole_evenAfterRebalancing(@TempDir Path dir) throws Exception {
+    void killingTheSuggestedGateway_movesBothNamespacesToTheOpenConsole_evenAfterRebalancing(@TempDir Path dir)
+            throws Exception {
         String path = Path.of(Tool.ETCD.path()).getParent() + ":" + System.getenv("PATH");
         String command = "cd \"$1\" && exec \"$2\" --cluster --port 0 --console-port 0";
         ChildProcess script = ChildProcess.command(
-                List.of("bash", "-c", command, "bash", dir.toString(), Checkout.path("scripts/run").toString()),
+                List.of(
+                        "bash",
+                        "-c",
+                        command,
+                        "bash",
+                        dir.toString(),
+                        Checkout.path("scripts/run").toString()),
                 Map.of("ROLLCALL_SKIP_BUILD", "true", "PATH", path));
         try {
-            await().atMost(Duration.ofMinutes(3)).until(() -> !script.isAlive() || script.lines().stream().anyMatch(line -> line.startsWith(FAILOVER)));
+            await().atMost(Duration.ofMinutes(3))
+                    .until(() ->
+                            !script.isAlive() || script.lines().stream().anyMatch(line -> line.startsWith(FAILOVER)));
             String console = script.awaitLine("  Console   ").substring("  Console   ".length());
             assertThat(script.awaitLine("gateway-2 | Gateway ready")).endsWith(console);
             Path passwordFile = Path.of(script.awaitLine("  Sign in   ").split("password in ", 2)[1]);
@@ -39,11 +48,14 @@ class ClusterDemoIT {
                     .anyMatch(line -> line.matches("gateway-2 \\| .* owns 26 of 64 slots")));
             assertThat(survivor.of("namespace-opened")).isEmpty();
 
-            long pid = Long.parseLong(script.awaitLine(FAILOVER).substring(FAILOVER.length()).split(" ", 2)[0]);
+            long pid = Long.parseLong(
+                    script.awaitLine(FAILOVER).substring(FAILOVER.length()).split(" ", 2)[0]);
             ProcessHandle.of(pid).orElseThrow().destroyForcibly();
 
-            assertThat(script.awaitLine("==> gateway-2 took over")).matches(".* all namespaces \\d+[.,]\\d\\d s after gateway-1 exited");
-            await().untilAsserted(() -> assertThat(survivor.of("namespace-opened")).hasSize(2));
+            assertThat(script.awaitLine("==> gateway-2 took over"))
+                    .matches(".* all namespaces \\d+[.,]\\d\\d s after gateway-1 exited");
+            await().untilAsserted(
+                            () -> assertThat(survivor.of("namespace-opened")).hasSize(2));
         } finally {
             if (script.isAlive()) {
                 script.terminate(); // SIGKILL would leave etcd and the gateways running.

@@ -92,6 +92,11 @@ public interface Forwarding extends ActionHandler, AutoCloseable {
      */
     default void drain(Runnable disconnectNodes) {}
 
+    /** Returns the figures for the metrics, or empty without a peer port. */
+    default Optional<PeerStatistics> statistics() {
+        return Optional.empty();
+    }
+
     /** Returns the event loops on which forwarded heartbeats arrive. */
     default List<EventLoops> eventLoops() {
         return List.of();

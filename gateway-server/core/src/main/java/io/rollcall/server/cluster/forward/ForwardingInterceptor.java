@@ -37,15 +37,21 @@ final class ForwardingInterceptor implements ServerInterceptor {
     private final Registry registry;
     private final Predicate<MethodDescriptor<?, ?>> isChange;
     private final PeerLinks peers;
+    private final PeerStatistics statistics;
     private final Executor replyExecutor;
 
     /** @param replyExecutor sends the replies, which would otherwise be sent on the registry's writer thread */
     ForwardingInterceptor(
-            Registry registry, Predicate<MethodDescriptor<?, ?>> isChange, PeerLinks peers, Executor replyExecutor) {
+            Registry registry,
+            Predicate<MethodDescriptor<?, ?>> isChange,
+            PeerLinks peers,
+            PeerStatistics statistics,
+            Executor replyExecutor) {
         this.replyExecutor = replyExecutor;
         this.registry = registry;
         this.isChange = isChange;
         this.peers = peers;
+        this.statistics = statistics;
     }
 
     @Override
@@ -90,6 +96,7 @@ final class ForwardingInterceptor implements ServerInterceptor {
         @Override
         public void onMessage(Q request) {
             hasRequest = true;
+            statistics.recordForwarded(PeerStatistics.CallType.WRITE);
             forwarded.start(
                     new ResponseRelay<>(call, namespace, sendTracker),
                     ForwardedCallerInterceptor.header(CurrentCall.identity()));

@@ -51,6 +51,7 @@ public final class PeerForwarding implements Forwarding {
     private final SharedExecutors threads;
     private final Duration healthyHeartbeatAge;
     private final NoOwnerRetry noOwnerRetry;
+    private final PeerStatistics statistics;
 
     public PeerForwarding(
             GatewayConfig config,
@@ -67,6 +68,7 @@ public final class PeerForwarding implements Forwarding {
         this.registry = registry;
         this.leases = leases;
         this.threads = threads;
+        this.statistics = new PeerStatistics(network.links());
         this.healthyHeartbeatAge = config.get(Setting.HEARTBEAT_INTERVAL).multipliedBy(2);
         this.noOwnerRetry = NoOwnerRetry.of(
                 config.get(Setting.CLUSTER_LEASE_TTL).plus(FAILOVER_MARGIN), ticker, threads.timers, threads.lists);
@@ -89,12 +91,13 @@ public final class PeerForwarding implements Forwarding {
 
     @Override
     public CompletableFuture<ActionOutcome> act(AdministratorAction action) {
+        statistics.recordForwarded(PeerStatistics.CallType.CONSOLE_ACTION);
         return new ActionForwarder(registry, network.links()).act(action);
     }
 
     @Override
     public RemoteLeases leases(BooleanSupplier isServing) {
-        return new PeerLeases(network.links(), registry, isServing, threads.lists);
+        return new PeerLeases(network.links(), statistics, registry, isServing, threads.lists);
     }
 
     @Override
@@ -104,7 +107,7 @@ public final class PeerForwarding implements Forwarding {
 
     @Override
     public Optional<ServerInterceptor> forwardWrites(Predicate<MethodDescriptor<?, ?>> isWrite) {
-        return Optional.of(new ForwardingInterceptor(registry, isWrite, network.links(), threads.lists));
+        return Optional.of(new ForwardingInterceptor(registry, isWrite, network.links(), statistics, threads.lists));
     }
 
     @Override
@@ -146,6 +149,11 @@ public final class PeerForwarding implements Forwarding {
     @Override
     public void drain(Runnable disconnectNodes) {
         disconnectNodes.run();
+    }
+
+    @Override
+    public Optional<PeerStatistics> statistics() {
+        return Optional.of(statistics);
     }
 
     @Override

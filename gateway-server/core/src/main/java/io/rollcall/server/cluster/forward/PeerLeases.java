@@ -21,6 +21,7 @@ import java.util.function.BooleanSupplier;
  */
 final class PeerLeases implements RemoteLeases {
     private final PeerLinks peers;
+    private final PeerStatistics statistics;
     private final Registry registry;
     private final BooleanSupplier isServing;
     private final Executor deferredExecutor;
@@ -32,8 +33,14 @@ final class PeerLeases implements RemoteLeases {
      *     namespace has caught up with the owner's. Without this executor, the registry's writer thread would send
      *     these responses.
      */
-    PeerLeases(PeerLinks peers, Registry registry, BooleanSupplier isServing, Executor deferredExecutor) {
+    PeerLeases(
+            PeerLinks peers,
+            PeerStatistics statistics,
+            Registry registry,
+            BooleanSupplier isServing,
+            Executor deferredExecutor) {
         this.peers = peers;
+        this.statistics = statistics;
         this.registry = registry;
         this.isServing = isServing;
         this.deferredExecutor = deferredExecutor;
@@ -48,6 +55,7 @@ final class PeerLeases implements RemoteLeases {
         } catch (RefusedException e) {
             return CompletableFuture.failedFuture(e);
         }
+        statistics.recordForwarded(PeerStatistics.CallType.HEARTBEAT);
         return heartbeats
                 .forward(namespace, node, incarnationNumber)
                 .thenCompose(outcome -> switch (outcome.getOutcome()) {

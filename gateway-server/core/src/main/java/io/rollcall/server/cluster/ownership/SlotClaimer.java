@@ -351,8 +351,13 @@ public final class SlotClaimer implements CommitFence, KeyListener {
         return succeeded;
     }
 
+    /** Returns the number of slots that this gateway owns. */
+    public int ownedCount() {
+        return (int) slots.stream().filter(slot -> slot.token() != 0).count();
+    }
+
     private void logOwnedCount() {
-        int owned = (int) slots.stream().filter(slot -> slot.token() != 0).count();
+        int owned = ownedCount();
         long now = ticker.read();
         boolean isDue =
                 loggedCount == 0 || owned == 0 || owned == slots.size() || now - loggedAt >= LOG_INTERVAL.toNanos();

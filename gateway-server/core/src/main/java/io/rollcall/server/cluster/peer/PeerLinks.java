@@ -111,6 +111,20 @@ public final class PeerLinks implements AutoCloseable {
         }
     }
 
+    /** Returns the number of peers that currently respond on an open link, or the number of the remaining peers. */
+    public long count(boolean isReachable) {
+        Set<PeerAddress> peers = directory.others();
+        synchronized (this) {
+            return peers.stream()
+                    .map(links::get)
+                    .filter(link -> isReachable
+                            == (link != null
+                                    && !link.isClosed()
+                                    && link.heartbeats().hasEverReplied()))
+                    .count();
+        }
+    }
+
     /** Returns, in sorted order, the addresses of the peers whose last response was more than {@code time} ago. */
     public List<String> unresponsiveFor(Duration time) {
         long now = ticker.read();

@@ -10,7 +10,6 @@ import io.grpc.Status;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -59,17 +58,11 @@ public final class CallMetrics extends ServerStreamTracer.Factory {
 
         Method(MeterRegistry registry, String name, boolean isTimed) {
             this.isTimed = isTimed;
-            this.timer = Timer.builder("rollcall.call.duration")
-                    .description("Duration of unary gRPC calls in seconds, from arrival to completion, by method."
-                            + " Streaming calls are not measured.")
+            this.timer = LatencyHistogram.builder(
+                            "rollcall.call.duration",
+                            "Duration of unary gRPC calls in seconds, from arrival to completion, by method."
+                                    + " Streaming calls are not measured.")
                     .tag("method", name)
-                    .serviceLevelObjectives(
-                            Duration.ofMillis(1),
-                            Duration.ofMillis(5),
-                            Duration.ofMillis(25),
-                            Duration.ofMillis(100),
-                            Duration.ofMillis(500),
-                            Duration.ofSeconds(2))
                     .register(registry);
             for (Status.Code code : Status.Code.values()) {
                 byCode.put(

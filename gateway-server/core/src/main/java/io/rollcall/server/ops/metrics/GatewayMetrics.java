@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -20,6 +21,8 @@ import io.rollcall.server.auth.Connections;
 import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.auth.token.TokenCache;
 import io.rollcall.server.auth.trust.TrustPolicies;
+import io.rollcall.server.cluster.Cluster;
+import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarm;
@@ -35,6 +38,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -167,11 +171,23 @@ public final class GatewayMetrics implements AutoCloseable {
                 .description("Always 1. The labels give the gateway version and the registry id.")
                 .tags("version", Version.current(), "registry", registry.id())
                 .register(meters);
+        Timer commits = LatencyHistogram.builder(
+                        "rollcall.commit.duration",
+                        "Time taken to write a batch of changes to the audit log and the store, in seconds, including"
+                                + " failed attempts.")
+                .register(meters);
+        registry.storeHealth().onCommit(nanos -> commits.record(nanos, TimeUnit.NANOSECONDS));
         gcMetrics.bindTo(meters);
         new JvmMemoryMetrics().bindTo(meters);
         new JvmThreadMetrics().bindTo(meters);
         new ProcessorMetrics().bindTo(meters);
         new FileDescriptorMetrics().bindTo(meters);
+    }
+
+    /** Adds the metrics of a gateway cluster. Does nothing for a standalone gateway. */
+    public void addClusterMetrics(Cluster cluster, Forwarding forwarding) {
+        cluster.statistics().ifPresent(statistics -> ClusterMetrics.register(meters, statistics, registry.freshness()));
+        forwarding.statistics().ifPresent(statistics -> ClusterMetrics.register(meters, statistics));
     }
 
     /** Creates the call metrics for an endpoint that serves the given services. */

@@ -37,6 +37,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +63,7 @@ public final class EtcdClient implements Etcd {
             .setDaemon(true)
             .build());
     private final Optional<EtcdLogin> login;
+    private volatile Function<String, Runnable> requestTimer = method -> () -> {};
     /** The connection whose cluster id has been checked, or null if there is none. */
     private volatile @Nullable ManagedChannel checked;
 
@@ -165,6 +167,16 @@ public final class EtcdClient implements Etcd {
         return endpoints.describeStrays();
     }
 
+    /**
+     * Measures all later requests except watches.
+     *
+     * @param timer receives a method name such as {@code Txn} when a request starts, and returns the action to run when
+     *     the request has completed or failed
+     */
+    public void timeRequests(Function<String, Runnable> timer) {
+        requestTimer = timer;
+    }
+
     @Override
     public RangeResponse range(RangeRequest request) throws EtcdException {
         for (int attempt = 1; ; attempt++) {
@@ -212,6 +224,7 @@ public final class EtcdClient implements Etcd {
     @Override
     public long keepAlive(long lease) throws EtcdException {
         ManagedChannel member = channels.current();
+        Runnable stopTimer = requestTimer.apply("LeaseKeepAlive");
         try {
             return ClientCalls.blockingServerStreamingCall(
                             authenticated(member),
@@ -224,6 +237,8 @@ public final class EtcdClient implements Etcd {
                     .getTTL();
         } catch (StatusRuntimeException e) {
             throw handleFailure(member, e);
+        } finally {
+            stopTimer.run();
         }
     }
 
@@ -261,10 +276,13 @@ public final class EtcdClient implements Etcd {
 
     private <Q, A> A call(MethodDescriptor<Q, A> method, Q request, Duration deadline) throws EtcdException {
         ManagedChannel member = channels.current();
+        Runnable stopTimer = requestTimer.apply(String.valueOf(method.getBareMethodName()));
         try {
             return ClientCalls.blockingUnaryCall(authenticated(member), method, within(deadline), request);
         } catch (StatusRuntimeException e) {
             throw handleFailure(member, e);
+        } finally {
+            stopTimer.run();
         }
     }
 
