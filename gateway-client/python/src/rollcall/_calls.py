@@ -12,7 +12,7 @@ import grpc
 from ._connections import Connection, Connections, address
 from ._diagnosis import diagnose
 from ._errors import GatewayError
-from ._freshness import GatewayState, ReadPosition, accepts_position
+from ._freshness import GatewayState, ReadPosition
 from ._hosts import Endpoint
 from ._model import Revision
 from .v1 import gateway_pb2 as pb
@@ -142,7 +142,7 @@ class Calls:
                     current = None
                     if connection.is_retired:
                         tried.discard(connection.endpoint)
-                    failure = self.record_failure(connection, error, is_read=accepts_position(request))
+                    failure = self.record_failure(connection, error)
                 else:  # This attempt was recorded when it exceeded its share.
                     failure = _explain(connection, error)
                 failure.__cause__ = error
@@ -197,14 +197,14 @@ class Calls:
         for observer in observers:
             observer(revision)
 
-    def record_failure(self, connection: Connection, error: grpc.RpcError, is_read: bool = False) -> GatewayError:
+    def record_failure(self, connection: Connection, error: grpc.RpcError) -> GatewayError:
         """Records a failed call or stream, fails over if necessary, and returns an error that explains the cause."""
         failure = _explain(connection, error)
         if connection.is_retired:  # The client itself closed this connection, so there is no reason to fail over.
             return GatewayError(str(failure), "UNAVAILABLE", failure.reason, failure.retry_after, is_transient=True)
         if failure.code == "DEADLINE_EXCEEDED":
             self.record_missed_deadline(connection)
-        elif failure.reason == "GATEWAY_BEHIND" or (is_read and failure.reason == "NOT_OWNER"):
+        elif failure.reason == "GATEWAY_BEHIND":
             # The gateway's state is too old. Close the connection, because a load balancer or a host name with several
             # addresses may lead to another gateway.
             self.connections.fail_over_from(connection, is_dead=True, try_each_address=True)

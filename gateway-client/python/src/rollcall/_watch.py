@@ -203,7 +203,7 @@ class ClusterWatch:
             except grpc.RpcError as e:
                 if self._closed.is_set():
                     return
-                raise self._calls.record_failure(connection, e, is_read=True) from e
+                raise self._calls.record_failure(connection, e) from e
             finally:
                 if not self._calls.connections.is_inherited:
                     stream.cancel()

@@ -48,7 +48,6 @@ final class Diagnostics implements AutoCloseable {
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(30);
 
     private static final Duration EXPIRY_WARNING = Duration.ofDays(1);
-    private static final String RESTORE_ETCD = "restore this gateway's connection to etcd";
 
     private final HostPort target;
     private final NodeCredentials files;
@@ -235,7 +234,7 @@ final class Diagnostics implements AutoCloseable {
             Duration age = client.health().age();
             return age.isZero()
                     ? Finding.ok("state", "the gateway's state is current")
-                    : Finding.warning("state", Formats.staleness(age) + "; " + RESTORE_ETCD);
+                    : Finding.warning("state", Formats.staleness(age) + "; restore its connection to etcd");
         } catch (GatewayException e) {
             return failedCall("state", e);
         }
@@ -246,8 +245,8 @@ final class Diagnostics implements AutoCloseable {
         return failure.reason().equals(Optional.of("GATEWAY_BEHIND"))
                 ? Finding.failure(
                         "state",
-                        "the gateway refuses calls because it has lost contact with etcd and another gateway has newer"
-                                + " state; use another gateway, and " + RESTORE_ETCD)
+                        "another gateway has newer state; check this gateway's connection to etcd ("
+                                + failure.getMessage() + ")")
                 : Finding.failure(step, String.valueOf(failure.getMessage()));
     }
 

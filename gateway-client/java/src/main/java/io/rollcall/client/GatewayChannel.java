@@ -115,7 +115,7 @@ final class GatewayChannel extends Channel {
             // An idle stream can reach its deadline even though the gateway is healthy, so do not count a stream's
             // timeout as a failure of the gateway.
             if (!isStream || status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
-                calls.recordFailure(server, status.getCode(), failure.isBehind(false));
+                calls.recordFailure(server, status.getCode(), failure.isBehind());
             }
             return status.withDescription(failure.getMessage());
         }

@@ -149,12 +149,9 @@ public final class GatewayException extends RuntimeException {
         return code == Status.Code.INVALID_ARGUMENT || "TOO_MUCH_METADATA".equals(reason);
     }
 
-    /**
-     * Returns whether the gateway refused the call because its state is too old. A gateway refuses a read with
-     * {@code NOT_OWNER} only if it has not reached the requested revision.
-     */
-    boolean isBehind(boolean isRead) {
-        return "GATEWAY_BEHIND".equals(reason) || (isRead && "NOT_OWNER".equals(reason));
+    /** Returns whether the gateway refused the call because its state is too old. */
+    boolean isBehind() {
+        return "GATEWAY_BEHIND".equals(reason);
     }
 
     /** Serializes a copy without the cause, because gRPC's exceptions are not serializable. */

@@ -112,7 +112,7 @@ final class HeartbeatSender {
         } catch (StatusRuntimeException e) {
             close();
             GatewayException failure = server.describe(e);
-            calls.recordFailure(server, e.getStatus().getCode(), failure.isBehind(false));
+            calls.recordFailure(server, e.getStatus().getCode(), failure.isBehind());
             throw failure;
         }
     }

@@ -128,7 +128,7 @@ final class RetryingCalls {
                                 && failure.retryAfter().isEmpty()) {
                             tried.remove(server.target());
                         }
-                        recordFailure(server, code, failure.isBehind(Reads.acceptsPosition(request)));
+                        recordFailure(server, code, failure.isBehind());
                     }
                     if (!needsFailover(code)) {
                         throw failure;
@@ -283,7 +283,7 @@ final class RetryingCalls {
             }
         } catch (StatusRuntimeException e) {
             GatewayException failure = server.describe(e);
-            recordFailure(server, e.getStatus().getCode(), failure.isBehind(true));
+            recordFailure(server, e.getStatus().getCode(), failure.isBehind());
             throw failure;
         } finally {
             timeout.cancel(false);
