@@ -330,6 +330,7 @@ class SharedCasesTest(unittest.TestCase):
             self.assertEqual(60, client.leader().age)
         self.assertEqual(int(duration), len(first.requests))
         self.assertIn(len(second.requests), range(int(minimum), int(maximum) + 1))
+        self.assertEqual({pb.GetLeaderRequest}, set(map(type, second.requests)))
         second.state["state_age_ms"] = 0
         clock.return_value += 36
         self.assertEqual(0, client.leader().age)

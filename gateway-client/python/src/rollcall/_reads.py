@@ -5,7 +5,7 @@ import logging
 import time
 from typing import Any, List, Optional
 
-from ._calls import HEALTH_CHECK, MAX_SHARES, Attempts, Calls, Method
+from ._calls import GET_LEADER, MAX_SHARES, Attempts, Calls, Method
 from ._connections import Connection
 from ._errors import GatewayError
 from ._freshness import GatewayState, SearchSchedule, accepts_position, is_before, set_not_before
@@ -97,15 +97,18 @@ class Reads:
 
 
 def _freshest(candidates: List[Connection], stale: GatewayState, timeout: float) -> Optional[Connection]:
-    """Returns the first candidate with current state, or else the freshest one. None if no candidate is fresher."""
+    """Returns the first candidate with current state, or else the freshest one. None if no candidate is fresher.
+
+    A health check would not do, because a standby without a peer port serves reads but fails its health check.
+    """
     best, best_state = None, stale
-    with contextlib.closing(Attempts(HEALTH_CHECK, pb.HealthCheckRequest())) as checks:
+    with contextlib.closing(Attempts(GET_LEADER, pb.GetLeaderRequest())) as checks:
         for candidate in candidates:
             checks.start(candidate, timeout)
         while checks.in_flight and not best_state.is_current:
             candidate, future = checks.await_next(None)
             if future.exception() is not None:
-                _log.debug("Gateway %s failed its health check: %s", candidate.target, future.code().name)
+                _log.debug("Gateway %s is not available: %s", candidate.target, future.code().name)
             elif (state := GatewayState.of(future.result())).is_fresher_than(best_state):
                 best, best_state = candidate, state
                 candidate.has_responded = True

@@ -48,6 +48,7 @@ final class Diagnostics implements AutoCloseable {
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(30);
 
     private static final Duration EXPIRY_WARNING = Duration.ofDays(1);
+    private static final List<String> READ_ONLY_REASONS = List.of("NOT_OWNER", "NOT_READY");
 
     private final HostPort target;
     private final NodeCredentials files;
@@ -94,8 +95,8 @@ final class Diagnostics implements AutoCloseable {
                 this::dns,
                 this::connection,
                 this::tls,
-                this::state,
-                this::permission));
+                this::permission,
+                this::state));
         if (shouldRegister) {
             steps.add(this::registration);
         }
@@ -199,7 +200,10 @@ final class Diagnostics implements AutoCloseable {
         try {
             health = client.health();
         } catch (GatewayException e) {
-            return failedCall("TLS", e);
+            // A gateway that cannot reach or become the owner fails its health check, but it still serves reads.
+            return e.reason().filter(READ_ONLY_REASONS::contains).isPresent()
+                    ? Finding.warning("TLS", "connected with mutual TLS and HTTP/2, but " + e.getMessage())
+                    : failedCall("TLS", e);
         }
         Duration roundTrip = Duration.between(before, Instant.now());
         Duration skew = Duration.between(before.plus(roundTrip.dividedBy(2)), health.time())
@@ -231,7 +235,7 @@ final class Diagnostics implements AutoCloseable {
     /** Checks whether the gateway's state is current (R2). */
     Finding state() {
         try {
-            Duration age = client.health().age();
+            Duration age = client.stats().age();
             return age.isZero()
                     ? Finding.ok("state", "the gateway's state is current")
                     : Finding.warning("state", Formats.staleness(age) + "; restore its connection to etcd");

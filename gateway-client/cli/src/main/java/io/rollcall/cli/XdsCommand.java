@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Node;
+import io.rollcall.client.NodeList;
 import io.rollcall.client.NodeStatus;
 import io.rollcall.net.Host;
 import java.util.Comparator;
@@ -42,7 +43,9 @@ final class XdsCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (GatewayClient client = gateway.open()) {
-            List<Node> nodes = client.nodes().nodes();
+            NodeList list = client.nodes();
+            output.warnIfStale(list.age());
+            List<Node> nodes = list.nodes();
             Map<Node, String> excluded = findExcluded(nodes);
             if (output.isJson()) {
                 nodes.forEach(node -> output.json(json(node, excluded.get(node))));

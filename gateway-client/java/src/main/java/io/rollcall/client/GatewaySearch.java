@@ -3,8 +3,8 @@ package io.rollcall.client;
 import io.grpc.CallOptions;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.v1.GatewayServiceGrpc;
-import io.rollcall.v1.HealthCheckRequest;
-import io.rollcall.v1.HealthCheckResponse;
+import io.rollcall.v1.GetLeaderRequest;
+import io.rollcall.v1.GetLeaderResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves a client from a gateway with stale state to a gateway with fresher state (R2). A search sends a health check to
- * each candidate address on a new connection, and the client keeps its own connection unless a candidate is fresher.
+ * Moves a client from a gateway with stale state to a gateway with fresher state (R2). A search reads the leader from
+ * each candidate address on a new connection, and the client keeps its own connection unless a candidate is fresher. A
+ * health check would not do, because a standby without a peer port serves reads but fails its health check.
  *
  * <p>While the state stays stale, the interval between searches doubles from about 1 s to about 30 s, so that an outage
  * of etcd causes little additional load. Thread-safe: mutable state is guarded by {@code this}.
@@ -113,11 +114,11 @@ final class GatewaySearch {
         ServerChannel best = null;
         GatewayState bestState = stale;
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        try (Attempts<HealthCheckRequest, HealthCheckResponse> checks =
-                new Attempts<>(GatewayServiceGrpc.getHealthCheckMethod(), HealthCheckRequest.getDefaultInstance())) {
-            candidates.forEach(candidate -> checks.start(candidate, options));
+        try (Attempts<GetLeaderRequest, GetLeaderResponse> checks =
+                new Attempts<>(GatewayServiceGrpc.getGetLeaderMethod(), GetLeaderRequest.getDefaultInstance())) {
+            candidates.forEach(candidate -> checks.start(candidate, RetryingCalls.withToken(options, candidate)));
             while (!checks.isEmpty() && !bestState.isCurrent()) {
-                Attempts.Attempt<HealthCheckResponse> check = checks.awaitNext();
+                Attempts.Attempt<GetLeaderResponse> check = checks.awaitNext();
                 try {
                     GatewayState state = GatewayState.of(check.reply());
                     if (state.isFresherThan(bestState)) {
@@ -125,7 +126,7 @@ final class GatewaySearch {
                         bestState = state;
                     }
                 } catch (StatusRuntimeException e) {
-                    log.debug("Gateway {} failed its health check: {}", check.server(), e.getMessage());
+                    log.debug("Gateway {} is not available: {}", check.server(), e.getMessage());
                 }
             }
         }

@@ -18,7 +18,7 @@ import io.grpc.StatusRuntimeException;
 import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.net.HostPort;
 import io.rollcall.v1.GetLeaderRequest;
-import io.rollcall.v1.HealthCheckRequest;
+import io.rollcall.v1.GetStatsRequest;
 import io.rollcall.v1.Position;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -234,11 +234,11 @@ class FreshReadsTest {
 
         for (int second = 0; second < duration; second++) {
             nanos.addAndGet(Duration.ofSeconds(1).toNanos());
-            assertThat(client.leader().age()).hasSeconds(60);
+            assertThat(client.stats().age()).hasSeconds(60);
         }
 
-        assertThat(requests).filteredOn(GetLeaderRequest.class::isInstance).hasSize(duration);
-        assertThat(requests).filteredOn(HealthCheckRequest.class::isInstance).hasSizeBetween(min, max);
+        assertThat(requests).filteredOn(GetStatsRequest.class::isInstance).hasSize(duration);
+        assertThat(requests).filteredOn(GetLeaderRequest.class::isInstance).hasSizeBetween(min, max);
         gateways.get(1).stateAge(Duration.ZERO);
         nanos.addAndGet(Duration.ofSeconds(36).toNanos());
         assertThat(client.leader().age()).isZero();
@@ -258,7 +258,7 @@ class FreshReadsTest {
 
         gateways.get(0).stateAge(Duration.ofSeconds(4));
         gateways.get(0).stateAge(Duration.ofSeconds(9));
-        await().until(() -> requests.stream().anyMatch(HealthCheckRequest.class::isInstance));
+        await().until(() -> requests.stream().anyMatch(GetLeaderRequest.class::isInstance));
         gateways.get(0).stateAge(Duration.ZERO);
 
         await().until(() -> ages.size() >= 2);

@@ -434,7 +434,7 @@ class CommandLineIT {
         }
         arguments.addAll(List.of("--cacert", ca));
         try (Command complete = new Command(arguments.toArray(String[]::new))) {
-            assertThat(complete.awaitExit(EXIT_OK)).hasSize(7);
+            assertThat(complete.awaitExit(EXIT_OK)).hasSize(8);
         }
 
         Path secret = Files.createDirectory(testDir.resolve("secret"));
@@ -447,7 +447,7 @@ class CommandLineIT {
                         "doctor",
                         "--token-file",
                         node.resolve("token.jwt").toString()))
-                .hasSize(7);
+                .hasSize(8);
     }
 
     @Test

@@ -1,0 +1,33 @@
+"""Runs a node for StaleGatewayClientsIT: leader_observer.py CREDENTIALS TARGET...
+
+Prints the leader and the staleness that the node sees through a watch and through reads, whenever they change. The
+reads use a second client, so that the watch cannot move them to another gateway.
+"""
+
+import sys
+import threading
+import time
+
+from rollcall import GatewayClient, GatewayError
+
+credentials, *targets = sys.argv[1:]
+with GatewayClient(targets, credentials) as client, GatewayClient(targets, credentials) as reader:
+    watch = client.watch()
+    threading.Thread(target=list, args=(watch,), daemon=True).start()
+    reader.leader()
+    while watch.view is None:
+        time.sleep(0.05)
+    print("connected", flush=True)
+    client.register("10.0.0.3", 5000)
+    previous = None
+    while True:
+        try:
+            leadership = reader.leader()
+            line = f"watch={watch.view.leader_id} read={leadership.leader and leadership.leader.id}"
+            line += f" stale={leadership.age > 0}"
+        except GatewayError as e:
+            line = e.code
+        if line != previous:
+            print(line, flush=True)
+        previous = line
+        time.sleep(0.1)
