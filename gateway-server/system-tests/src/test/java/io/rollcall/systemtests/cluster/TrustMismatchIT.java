@@ -46,9 +46,9 @@ class TrustMismatchIT {
                         .start()) {
             await().until(() -> {
                 current.clock().jump(Duration.ofSeconds(20));
-                return String.join("\n", current.log()).contains("gateway: the CRLs in peer-crl differ");
+                String log = String.join("\n", current.log());
+                return log.contains("alpha: " + ALARM) && log.contains("gateway: the CRLs in peer-crl differ");
             });
-            current.awaitLogged("alpha: " + ALARM);
             ConsoleHttp admin = new ConsoleHttp(current);
             admin.signIn("admin", outdated.consolePassword());
             assertThat(admin.page("/namespaces/alpha")).contains(ALARM, " at " + outdated.target());
