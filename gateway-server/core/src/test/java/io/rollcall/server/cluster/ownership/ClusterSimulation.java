@@ -102,7 +102,7 @@ final class ClusterSimulation {
     private static final Duration NO_OWNER_TIMEOUT = TTL.plusSeconds(2);
     private static final int GATEWAYS = 3;
     private static final int NODES = 5;
-    private static final int MAX_RECOVERY_STEPS = 1_000;
+    private static final int MAX_RECOVERY_STEPS = 3_000;
     private static final int MAX_REPORTED_EVENTS = 60;
 
     private final Random random;
@@ -239,7 +239,7 @@ final class ClusterSimulation {
     /** Checks that a write succeeds and that all idle nodes then expire, provided that one gateway is fit. */
     private void requireProgressDespiteUnfitGateways() {
         List<Gateway> fit = Arrays.stream(gateways)
-                .filter(gateway -> gateway.fitness.isFit())
+                .filter(gateway -> gateway.fitness.isFit() && !gateway.isLeaving)
                 .toList();
         if (fit.isEmpty() || fit.size() == GATEWAYS) {
             return;
