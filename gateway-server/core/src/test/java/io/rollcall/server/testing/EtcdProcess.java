@@ -72,6 +72,13 @@ public final class EtcdProcess implements AutoCloseable {
             return clientAddress;
         }
 
+        /** Returns the options from which etcd derives its cluster id. */
+        List<String> identityOptions() {
+            return command.stream()
+                    .filter(option -> option.startsWith("--name=") || option.startsWith("--initial-"))
+                    .toList();
+        }
+
         public void kill() throws InterruptedException {
             process.destroyForcibly().waitFor();
         }

@@ -35,9 +35,9 @@ public final class EtcdSnapshot {
     }
 
     /**
-     * Restores the snapshot under a revision that is higher than etcd's current one, and restarts etcd at the same
-     * address. Uses {@code --bump-revision} if etcdutl has that option (3.5.10 and later), and otherwise produces the
-     * same state with writes. etcdutl accepts the option only together with {@code --mark-compacted}.
+     * Restores the snapshot under a revision that is higher than etcd's current one, and restarts etcd with the same
+     * address and cluster id. Uses {@code --bump-revision} if etcdutl has that option (3.5.10 and later), and otherwise
+     * produces the same state with writes. etcdutl accepts the option only together with {@code --mark-compacted}.
      */
     public void restoreWithBump(boolean markCompacted) throws IOException, InterruptedException {
         long bump = touch(etcd) + 50;
@@ -52,6 +52,7 @@ public final class EtcdSnapshot {
                 "restore",
                 file.toString(),
                 "--data-dir=" + directory.resolve("m0")));
+        command.addAll(member.identityOptions());
         boolean usesOption = markCompacted
                 && etcdutl.isPresent()
                 && run(List.of(etcdutl.get(), "snapshot", "restore", "--help")).contains("--bump-revision");
