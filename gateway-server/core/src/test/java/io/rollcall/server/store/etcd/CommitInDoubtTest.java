@@ -71,7 +71,17 @@ class CommitInDoubtTest {
                 SeenRevision.of("a"),
                 SlotRules.of(Duration.ofMinutes(5), Duration.ZERO),
                 new SecureRandom(),
-                EtcdStore.TimeSource.real(() -> connection.now),
+                new EtcdStore.TimeSource() {
+                    @Override
+                    public long read() {
+                        return connection.now;
+                    }
+
+                    @Override
+                    public void pause(Duration time) {
+                        connection.advance(time);
+                    }
+                },
                 Runnable::run);
         AuditSink audit = new DiscardingAuditSink() {
             @Override
