@@ -327,7 +327,8 @@ public final class Gateway implements AutoCloseable {
                 nodePort.interceptors().ofPeerPort(),
                 service.forwardedWrites(nodePort.interceptors()),
                 service.renewer(),
-                actions.forwarded(console::mayOperate));
+                actions.forwarded(console::mayOperate),
+                nodePort.interceptors()::applyToActions);
         lifecycle.register(nodePort.endpoint()).start();
         lifecycle.register(() -> forwarding.drain(nodePort::disconnectNodes));
         // The feed closes before the node port, so that it can notify watchers while their connections are open.

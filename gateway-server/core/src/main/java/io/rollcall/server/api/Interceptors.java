@@ -1,5 +1,6 @@
 package io.rollcall.server.api;
 
+import static io.rollcall.server.api.Interceptors.Scope.FORWARDED_ACTIONS;
 import static io.rollcall.server.api.Interceptors.Scope.FORWARDED_WRITES;
 import static io.rollcall.server.api.Interceptors.Scope.GATEWAY_SERVICE;
 import static io.rollcall.server.api.Interceptors.Scope.NODE_PORT;
@@ -47,7 +48,9 @@ public final class Interceptors {
         /** Every call on the peer port. */
         PEER_PORT,
         /** Writes that another gateway forwards to the peer port. */
-        FORWARDED_WRITES
+        FORWARDED_WRITES,
+        /** Console actions that another gateway forwards to the peer port. */
+        FORWARDED_ACTIONS
     }
 
     private record Step(ServerInterceptor interceptor, List<Scope> scopes) {}
@@ -79,7 +82,7 @@ public final class Interceptors {
         add(new SubjectInterceptor(permissions), GATEWAY_SERVICE, FORWARDED_WRITES);
         forwarding.awaitOwner(connections::requireStillValid).ifPresent(step -> add(step, GATEWAY_SERVICE));
         forwarding.forwardWrites(new MethodTraffic()::isWrite).ifPresent(step -> add(step, GATEWAY_SERVICE));
-        add(new OwnerRevisionInterceptor(registry), FORWARDED_WRITES);
+        add(new OwnerRevisionInterceptor(registry), FORWARDED_WRITES, FORWARDED_ACTIONS);
     }
 
     private void add(ServerInterceptor interceptor, Scope... scopes) {
@@ -89,6 +92,11 @@ public final class Interceptors {
     /** Returns the interceptors for every call on the peer port, outermost first. */
     public List<ServerInterceptor> ofPeerPort() {
         return of(PEER_PORT);
+    }
+
+    /** Returns the service for forwarded console actions with its interceptors in front of it. */
+    public ServerServiceDefinition applyToActions(ServerServiceDefinition service) {
+        return apply(FORWARDED_ACTIONS, service);
     }
 
     /** Returns the service with the interceptors of the given scope in front of it. */

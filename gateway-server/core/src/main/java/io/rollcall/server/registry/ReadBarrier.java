@@ -30,7 +30,7 @@ public final class ReadBarrier {
 
     private final NamespaceRegistry namespace;
     private final Timeout timeout;
-    /** Sorted by revision, so that waiters for a distant revision cost the shared writer thread nothing (I4). */
+    /** Sorted by revision, so that waiters for a higher revision cost the shared writer thread nothing (I4). */
     private final Set<Waiter> waiters = new ConcurrentSkipListSet<>(
             Comparator.comparingLong(Waiter::revision).thenComparingLong(Waiter::number));
 

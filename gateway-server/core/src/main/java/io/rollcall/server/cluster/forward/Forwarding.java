@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Sends writes, heartbeats and administrators' actions to the gateway that owns their namespace, and receives those
@@ -79,13 +80,15 @@ public interface Forwarding extends ActionHandler, AutoCloseable {
      * @param writes serves the writes that other gateways forward
      * @param renewer renews the leases for the heartbeats that other gateways forward
      * @param actions carries out the actions that other gateways forward from their consoles
+     * @param interceptActions adds the interceptors to the service for those actions
      * @throws IllegalArgumentException if the address cannot be bound or advertised
      */
     default void start(
             List<ServerInterceptor> interceptors,
             ServerServiceDefinition writes,
             LeaseRenewer renewer,
-            ActionHandler actions) {}
+            ActionHandler actions,
+            UnaryOperator<ServerServiceDefinition> interceptActions) {}
 
     /**
      * Runs the action that sends the nodes to another gateway at shutdown, if they can continue their sessions there.

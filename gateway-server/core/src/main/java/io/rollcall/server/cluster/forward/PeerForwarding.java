@@ -3,7 +3,6 @@ package io.rollcall.server.cluster.forward;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptor;
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
@@ -28,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Forwards calls over the peer port. The forwarding gateway authenticates the original caller, and sends the caller's
@@ -120,15 +120,15 @@ public final class PeerForwarding implements Forwarding {
             List<ServerInterceptor> interceptors,
             ServerServiceDefinition writes,
             LeaseRenewer renewer,
-            ActionHandler actions) {
+            ActionHandler actions,
+            UnaryOperator<ServerServiceDefinition> interceptActions) {
         network.listen(
                 interceptors,
                 List.of(
                         writes,
                         new ForwardedHeartbeatService(registry, leases, renewer, healthyHeartbeatAge, threads.lists)
                                 .bindService(),
-                        ServerInterceptors.intercept(
-                                new ForwardedActionService(actions), new OwnerRevisionInterceptor(registry)),
+                        interceptActions.apply(new ForwardedActionService(actions).bindService()),
                         replicas.bindService()));
         threads.repeat(this::checkPeers, PEER_CHECK_INTERVAL);
         threads.repeat(this::pollHeartbeatAges, HEARTBEAT_AGE_POLL_INTERVAL);
