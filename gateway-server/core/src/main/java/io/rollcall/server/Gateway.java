@@ -254,7 +254,6 @@ public final class Gateway implements AutoCloseable {
         cluster.join(registry, policies);
         sweeper = new LeaseSweeper(registry, leases, config.settings().leases(), ticker, clock);
         forwarding = lifecycle.register(cluster.forwarding(registry, leases, reports, threads));
-        cluster.compareTrust(policies);
         readiness = new Readiness(serving, cluster, forwarding, registry, sweeper);
 
         // The APIs

@@ -76,6 +76,8 @@ class ArchitectureTest {
             "audit",
             "cluster.membership",
             "cluster.ownership",
+            "cluster.replica",
+            "cluster.trust",
             "cluster.peer",
             "cluster.forward",
             "cluster",

@@ -96,8 +96,9 @@ public interface Cluster extends Reloadable, AutoCloseable {
     boolean isDurable();
 
     /**
-     * Starts to acquire namespaces for the registry, and to update the namespaces that the registry serves when the
-     * trust policies change. Waits up to 10 seconds until some gateway owns namespaces.
+     * Starts to acquire namespaces for the registry, and to compare the trust policies with those of the other
+     * gateways. From now on, the registry serves the namespaces that have a trust policy. Waits up to 10 seconds until
+     * some gateway owns namespaces.
      *
      * @throws IllegalArgumentException if this gateway's address conflicts with the address of a running gateway
      */
@@ -109,9 +110,6 @@ public interface Cluster extends Reloadable, AutoCloseable {
      * @throws IllegalArgumentException if the peer credentials cannot be used; the message names the file
      */
     Forwarding forwarding(Registry registry, Leases leases, ReloadReports reports, SharedExecutors threads);
-
-    /** Starts to compare the trust policies with those of the other gateways, and to raise alarms if they differ. */
-    void compareTrust(TrustPolicies policies);
 
     /** Publishes the addresses at which nodes and administrators reach this gateway. */
     void advertise(int nodePort, int consolePort);

@@ -20,15 +20,21 @@ import io.rollcall.server.cluster.membership.Membership;
 import io.rollcall.server.cluster.membership.PeerFailureDetector;
 import io.rollcall.server.cluster.membership.Roster;
 import io.rollcall.server.cluster.membership.WriteHealth;
+import io.rollcall.server.cluster.ownership.FitnessReporter;
 import io.rollcall.server.cluster.ownership.OwnershipLoop;
 import io.rollcall.server.cluster.ownership.SlotClaimer;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.Takeovers;
+import io.rollcall.server.cluster.ownership.UnfitOwnerAlarm;
 import io.rollcall.server.cluster.peer.PeerDirectory;
 import io.rollcall.server.cluster.peer.PeerNetwork;
 import io.rollcall.server.cluster.peer.PeerTls;
 import io.rollcall.server.cluster.peer.PeerTrust;
 import io.rollcall.server.cluster.peer.ReplicaComparison;
+import io.rollcall.server.cluster.replica.ReplicaTasks;
+import io.rollcall.server.cluster.trust.PublishedDigests;
+import io.rollcall.server.cluster.trust.TrustComparison;
+import io.rollcall.server.cluster.trust.TrustMismatchAlarms;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.liveness.Leases;
@@ -49,6 +55,7 @@ import io.rollcall.server.store.etcd.EtcdCompactor;
 import io.rollcall.server.store.etcd.EtcdConsoleStore;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdStore;
+import io.rollcall.server.store.etcd.KeyListener;
 import io.rollcall.server.store.etcd.SeenRevision;
 import java.io.IOException;
 import java.net.URI;
@@ -80,10 +87,9 @@ final class EtcdCluster implements Cluster {
     private final PeerDirectory peers;
     private final AddressConflicts conflicts;
     private final EtcdMaintenance maintenance;
-    private final FreshnessMonitor freshnessMonitor;
-    private final PositionVerifier positions;
+    private final ReplicaTasks replicaTasks;
     private final TrustComparison trust;
-    private final SeenStateSaver seenStateSaver;
+    private final GatewayLease lease;
     private final Membership membership;
     private final AbsentGateways absent;
     private final SlotClaimer slots;
@@ -106,77 +112,77 @@ final class EtcdCluster implements Cluster {
         SecureRandom random = new SecureRandom();
         SeenRevision seen = SeenRevision.in(dataDir, random);
         String self = seen.gateway();
-        String prefix = config.get(Setting.ETCD_PREFIX);
-        EtcdKeys keys = new EtcdKeys(prefix);
+        EtcdKeys keys = new EtcdKeys(config.get(Setting.ETCD_PREFIX));
         SlotRules rules = SlotRules.of(
                 config.get(Setting.CLUSTER_LEASE_TTL),
                 config.get(Setting.CLUSTER_GRACE).orElse(config.get(Setting.HEARTBEAT_INTERVAL)));
-        // Each periodic task has a dedicated thread, because it can block on etcd for seconds.
+        EtcdStore.TimeSource time = EtcdStore.TimeSource.real(ticker);
+        // The ownership loop and the maintenance each have a dedicated thread, because they can block on etcd.
         SharedTimer ownershipTimer = new SharedTimer("gateway-claims");
         SharedTimer maintenanceTimer = new SharedTimer("gateway-etcd");
-        SharedTimer probeTimer = new SharedTimer("gateway-etcd-probe");
-        SharedTimer saveTimer = new SharedTimer("gateway-etcd-seen");
         ExecutorService background = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
                 .setNameFormat("gateway-claim-check")
                 .setDaemon(true)
                 .build());
 
-        EtcdStore.TimeSource time = EtcdStore.TimeSource.real(ticker);
+        // The stores, and the objects that follow the other gateways' keys
         GatewayIdLock idLock = new GatewayIdLock(etcd, keys, self, DataDirectory.fingerprint(dataDir), time);
-        GatewayLease lease = new GatewayLease(etcd, idLock, rules.ttl(), rules.maxAckWindow(), ticker);
+        lease = new GatewayLease(etcd, idLock, rules.ttl(), rules.maxAckWindow(), ticker);
         membership = new Membership(keys, self, ticker);
         absent = new AbsentGateways(etcd, keys, membership, alarms, clock);
-        slots = new SlotClaimer(rules, etcd, keys, lease, membership, ticker, background);
-        PublishedDigests digests = new PublishedDigests(
-                etcd, keys, self, () -> isParticipating() ? lease.current().id() : 0);
-        trust = new TrustComparison(
-                config, digests, membership, new TrustMismatchAlarms(alarms, ticker), maintenanceTimer);
         Takeovers takeovers = new Takeovers(keys, membership);
-        statistics = new ClusterStatistics(slots, takeovers, etcd);
-        store = new EtcdStore(
-                etcd, keys, seen, slots, List.of(membership, absent, takeovers, slots, digests), random, time);
+        slots = new SlotClaimer(rules, etcd, keys, lease, membership, ticker, background);
+        PublishedDigests digests = new PublishedDigests(etcd, keys, self, this::leaseForWrites);
+        List<KeyListener> listeners = List.of(membership, absent.listener(), takeovers, slots, digests.listener());
+        store = new EtcdStore(etcd, keys, seen, slots, listeners, random, time);
         lease.acquire();
         consoleStore = new EtcdConsoleStore(etcd, keys, store.freshness(), store.rollbackDetector());
         resources.register(consoleStore::close);
 
+        // This gateway's membership and ownership
         publisher = new MemberPublisher(etcd, keys, self, lease, clock, ticker);
         UnfitOwnerAlarm unfitOwners = new UnfitOwnerAlarm(membership, slots, alarms, ticker);
         fitness =
                 new FitnessReporter(membership, publisher, audit, new WriteHealth(ticker), unfitOwners, ownershipTimer);
-        configure(config);
         audit.roster().joined(self, store.registryId());
         Roster roster = new Roster(etcd, keys, self, config.get(Setting.AUDIT_RETENTION), clock, audit.roster());
         loop = new OwnershipLoop(rules, store, slots, membership, lease, publisher, roster, ownershipTimer);
-        // Choose the address only now that etcd has responded, because the choice may depend on the route to etcd.
+
+        // The addresses. They are chosen only now that etcd has responded, because they may depend on the route to
+        // etcd.
         LocalNetwork network = new LocalNetwork();
-        AdvertisedHost host = AdvertisedHost.of(config, network);
         conflicts = new AddressConflicts(membership, network, ticker);
         PeerFailureDetector failureDetector =
                 new PeerFailureDetector(etcd, membership, slots::owners, network, background);
-        peers = new PeerDirectory(host, membership, slots, publisher, failureDetector, alarms);
+        peers = new PeerDirectory(
+                AdvertisedHost.of(config, network), membership, slots, publisher, failureDetector, alarms);
+
+        // The checks that raise alarms
+        trust = new TrustComparison(
+                config, digests, membership, new TrustMismatchAlarms(alarms, ticker), maintenanceTimer);
         maintenance = new EtcdMaintenance(
                 etcd,
                 store,
                 lease,
-                new EtcdCompactor(etcd, prefix, config.get(Setting.ETCD_COMPACT)),
+                new EtcdCompactor(etcd, keys.prefix(), config.get(Setting.ETCD_COMPACT)),
                 () -> membership.differingSettings(publisher.settings()),
                 absent,
                 alarms,
                 config.get(Setting.DEV),
                 maintenanceTimer);
+        statistics = new ClusterStatistics(slots, takeovers, etcd);
+        configure(config);
 
-        freshnessMonitor = new FreshnessMonitor(store.freshness(), alarms, probeTimer);
-        positions = new PositionVerifier(store, new SharedTimer("gateway-positions"));
-        seenStateSaver = new SeenStateSaver(store, saveTimer);
         // Resources are closed in reverse order, so the store releases the slots first.
-        resources.register(seenStateSaver::save);
-        List.of(background, positions.timer(), saveTimer, probeTimer, maintenanceTimer, ownershipTimer)
+        replicaTasks = resources.register(new ReplicaTasks(store, alarms));
+        List.of(background, maintenanceTimer, ownershipTimer)
                 .forEach(threads -> resources.register(threads::shutdownNow));
         resources.register(store::close);
     }
 
-    private boolean isParticipating() {
-        return loop.isParticipating();
+    /** Returns the id of this gateway's etcd lease, or 0 while this gateway must not write to etcd. */
+    private long leaseForWrites() {
+        return store.isReplicating() ? lease.current().id() : 0;
     }
 
     static EtcdClient connect(GatewayConfig config) throws IOException {
@@ -226,11 +232,10 @@ final class EtcdCluster implements Cluster {
     public void join(Registry registry, TrustPolicies policies) {
         conflicts.checkStart(config, peers.host());
         fitness.start(registry, policies);
-        freshnessMonitor.start();
-        positions.start(registry);
-        seenStateSaver.start();
+        replicaTasks.start(registry);
         maintenance.start();
         loop.join(registry);
+        trust.start(policies);
         this.registry = registry;
     }
 
@@ -243,11 +248,6 @@ final class EtcdCluster implements Cluster {
         trust.includePeers(network::trustMaterial);
         ReplicaComparison replicas = new ReplicaComparison(store.registryId(), store.freshness());
         return new PeerForwarding(config, network, peers, replicas, registry, leases, threads, ticker);
-    }
-
-    @Override
-    public void compareTrust(TrustPolicies policies) {
-        trust.start(policies);
     }
 
     @Override

@@ -131,7 +131,7 @@ final class EtcdMaintenance {
 
     private void checkAbsentGateways() {
         try {
-            if (!store.isRolledBack() && !store.isOutdated()) {
+            if (store.isReplicating()) {
                 absent.check();
             }
         } catch (IOException e) {

@@ -90,9 +90,6 @@ final class StandaloneCluster implements Cluster {
     }
 
     @Override
-    public void compareTrust(TrustPolicies policies) {}
-
-    @Override
     public void advertise(int nodePort, int consolePort) {}
 
     @Override

@@ -1,8 +1,6 @@
 package io.rollcall.server.cluster.membership;
 
 import com.google.protobuf.ByteString;
-import io.rollcall.etcd.Event;
-import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarms;
@@ -11,18 +9,14 @@ import io.rollcall.server.store.etcd.EtcdException;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.KeyListener;
 import io.rollcall.server.store.etcd.Requests;
-import java.io.IOException;
+import io.rollcall.server.store.etcd.WatchedValues;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the gateways that were members of the gateway cluster and no longer run, and raises an alarm about them. Each
@@ -37,8 +31,7 @@ import org.slf4j.LoggerFactory;
  * A gateway is also forgotten when an administrator dismisses it, or when a new gateway starts at its address. Its
  * entry in the {@link Roster} always remains, so audit verification still requires its log. Thread-safe.
  */
-public final class AbsentGateways implements KeyListener {
-    private static final Logger log = LoggerFactory.getLogger(AbsentGateways.class);
+public final class AbsentGateways {
     private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(10);
     private static final int MAX_ADDRESSES_IN_ALARM = 5;
 
@@ -47,7 +40,7 @@ public final class AbsentGateways implements KeyListener {
     private final Membership membership;
     private final Alarms alarms;
     private final Clock clock;
-    private final Map<ByteString, LastRecord> records = new ConcurrentHashMap<>();
+    private final WatchedValues<LastRecord> records;
 
     private record LastRecord(Member gateway, long modRevision) {}
 
@@ -57,6 +50,8 @@ public final class AbsentGateways implements KeyListener {
         this.membership = membership;
         this.alarms = alarms;
         this.clock = clock;
+        this.records = new WatchedValues<>(
+                keys.lastRecord(""), value -> new LastRecord(Member.read(value.getValue()), value.getModRevision()));
     }
 
     /** Returns the last membership record of each lost or stopped gateway, ordered by id. */
@@ -95,7 +90,7 @@ public final class AbsentGateways implements KeyListener {
 
     private List<LastRecord> notRunning() {
         Set<String> running = runningIds();
-        return records.values().stream()
+        return records.all().stream()
                 .filter(record -> !running.contains(record.gateway().id()))
                 .toList();
     }
@@ -129,8 +124,8 @@ public final class AbsentGateways implements KeyListener {
                         .build())
                 .getSucceeded();
         if (isDeleted) {
-            records.remove(
-                    key, record); // The administrator's next page may be rendered before the watch event arrives.
+            // The administrator's next page may be rendered before the watch event arrives.
+            records.remove(key, record);
         }
         return isDeleted;
     }
@@ -151,28 +146,8 @@ public final class AbsentGateways implements KeyListener {
                 "start each missing gateway, or dismiss it on the Gateways page if it will not return");
     }
 
-    @Override
-    public void reset(List<KeyValue> watched, long revision) {
-        records.keySet().retainAll(watched.stream().map(KeyValue::getKey).collect(Collectors.toSet()));
-        watched.forEach(this::put);
-    }
-
-    @Override
-    public void changed(Event event) {
-        if (event.getType() == Event.EventType.PUT) {
-            put(event.getKv());
-        } else {
-            records.remove(event.getKv().getKey());
-        }
-    }
-
-    private void put(KeyValue value) {
-        if (value.getKey().startsWith(keys.lastRecord(""))) {
-            try {
-                records.put(value.getKey(), new LastRecord(Member.read(value.getValue()), value.getModRevision()));
-            } catch (IOException e) {
-                log.warn("ignoring the unreadable etcd key {}", value.getKey().toStringUtf8(), e);
-            }
-        }
+    /** Returns the listener that must receive the watched keys. */
+    public KeyListener listener() {
+        return records;
     }
 }

@@ -77,12 +77,12 @@ public final class OwnershipLoop {
 
     /** Runs one round of the loop. Blocks while it calls etcd. */
     void tick() throws IOException {
-        if (isParticipating()) {
+        if (store.isReplicating()) {
             slots.tick();
             store.format().raise(membership.commonFormat(), rules.rebalanceDelay());
         }
         // Check again, because the watch may have reported a rollback while the calls above were blocked.
-        if (isParticipating() && !lease.isIdInUse()) {
+        if (store.isReplicating() && !lease.isIdInUse()) {
             // Add the address to the roster first, because a new membership record makes the others read the roster.
             String address = publisher.nodeAddress();
             roster.update(address, membership.all().stream().map(Member::id).collect(Collectors.toSet()));
@@ -90,11 +90,6 @@ public final class OwnershipLoop {
                 publisher.publish(slots.hasSteppedDown(), store.appliedRevision());
             }
         }
-    }
-
-    /** Returns whether this gateway may write to etcd, which it may not after it has stopped replicating. */
-    public boolean isParticipating() {
-        return !store.isRolledBack() && !store.isOutdated();
     }
 
     private void tickAndLog() {
@@ -117,7 +112,7 @@ public final class OwnershipLoop {
      * namespaces because it cannot reach other gateways.
      */
     public boolean isIsolated() {
-        return !isParticipating() || !lease.isRenewed() || slots.hasSteppedDown();
+        return !store.isReplicating() || !lease.isRenewed() || slots.hasSteppedDown();
     }
 
     /**

@@ -99,8 +99,8 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         ETCD_CLUSTER_MISMATCH,
         /**
-         * This gateway cannot reach etcd, or etcd has no quorum. The gateway reports its state as stale, and refuses all
-         * requests if another gateway has newer state.
+         * This gateway cannot reach etcd, or etcd has no quorum. The gateway reports its state as stale, and refuses
+         * all requests if another gateway has newer state.
          */
         ETCD_UNREACHABLE,
         /**

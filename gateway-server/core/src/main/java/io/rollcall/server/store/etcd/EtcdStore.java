@@ -184,6 +184,11 @@ public final class EtcdStore implements RegistryStore {
         return rollbacks;
     }
 
+    /** Returns whether this gateway still follows etcd. If it does not, it must not write to etcd either. */
+    public boolean isReplicating() {
+        return !isRolledBack() && !isOutdated();
+    }
+
     /** Returns whether etcd was rolled back since this gateway started. If so, the gateway no longer writes. */
     public boolean isRolledBack() {
         return replica.isRolledBack();

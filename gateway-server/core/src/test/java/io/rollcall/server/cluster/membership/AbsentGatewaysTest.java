@@ -65,7 +65,7 @@ class AbsentGatewaysTest {
         List<KeyValue> watched =
                 etcd.range(Requests.all(keys.watched()).build()).getKvsList();
         membership.reset(watched, 0);
-        absent.reset(watched, 0);
+        absent.listener().reset(watched, 0);
         absent.check();
         return absent.all().stream().map(Member::id).toList();
     }

@@ -1,4 +1,4 @@
-package io.rollcall.server.cluster;
+package io.rollcall.server.cluster.ownership;
 
 import com.google.common.collect.Sets;
 import io.rollcall.server.audit.Audit;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * only while another gateway can forward their calls. Otherwise their nodes would expire, although no gateway accepts
  * their heartbeats. Thread-safe.
  */
-final class FitnessReporter {
+public final class FitnessReporter {
     private static final long INTERVAL_MILLIS = 200;
 
     private final Membership membership;
@@ -40,7 +40,7 @@ final class FitnessReporter {
     private final Set<NamespaceName> trusted = new HashSet<>();
     private Set<NamespaceName> configured = Set.of();
 
-    FitnessReporter(
+    public FitnessReporter(
             Membership membership,
             MemberPublisher publisher,
             Audit audit,
@@ -56,7 +56,7 @@ final class FitnessReporter {
     }
 
     /** Starts the reports. Call this method before the trust files can be reloaded. */
-    synchronized void start(Registry registry, TrustPolicies policies) {
+    public synchronized void start(Registry registry, TrustPolicies policies) {
         trusted.addAll(policies.served());
         policies.onServed(namespace -> trust(registry, namespace), namespace -> drop(registry, namespace));
         update(registry);
@@ -64,7 +64,7 @@ final class FitnessReporter {
                 () -> update(registry), INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    synchronized void configure(GatewayConfig config) {
+    public synchronized void configure(GatewayConfig config) {
         configured = Set.copyOf(config.quotas().keySet());
     }
 

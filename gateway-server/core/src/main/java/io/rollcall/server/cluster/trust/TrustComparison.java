@@ -1,12 +1,12 @@
-package io.rollcall.server.cluster;
+package io.rollcall.server.cluster.trust;
 
 import io.rollcall.server.auth.cert.TrustMaterial;
 import io.rollcall.server.auth.trust.TrustDigests;
 import io.rollcall.server.auth.trust.TrustDigests.Kind;
 import io.rollcall.server.auth.trust.TrustPolicies;
 import io.rollcall.server.auth.trust.TrustPolicy;
-import io.rollcall.server.cluster.TrustMismatchAlarms.Mismatch;
 import io.rollcall.server.cluster.membership.Membership;
+import io.rollcall.server.cluster.trust.TrustMismatchAlarms.Mismatch;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.namespace.NamespaceName;
 import java.io.IOException;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: {@link #check} must be called from one thread. The other methods may be called from any thread.
  */
-final class TrustComparison {
+public final class TrustComparison {
     private static final Logger log = LoggerFactory.getLogger(TrustComparison.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -46,7 +46,7 @@ final class TrustComparison {
     private volatile Supplier<Map<Kind, String>> peerDigests = Map::of;
 
     /** @param timer a thread that may block on etcd */
-    TrustComparison(
+    public TrustComparison(
             GatewayConfig startupConfig,
             PublishedDigests published,
             Membership membership,
@@ -59,16 +59,16 @@ final class TrustComparison {
         this.timer = timer;
     }
 
-    void start(TrustPolicies policies) {
+    public void start(TrustPolicies policies) {
         var unused = timer.scheduleWithFixedDelay(() -> check(policies), 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    void configure(GatewayConfig changed) {
+    public void configure(GatewayConfig changed) {
         alarms.configure(changed);
     }
 
     /** Also compares the CAs and CRLs that are in effect on the peer port. */
-    void includePeers(Supplier<TrustMaterial> material) {
+    public void includePeers(Supplier<TrustMaterial> material) {
         peerDigests = () -> digests.ofPeers(material.get());
     }
 

@@ -1,4 +1,4 @@
-package io.rollcall.server.cluster;
+package io.rollcall.server.cluster.trust;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -129,7 +129,7 @@ class TrustComparisonTest {
         etcd.now += time.toNanos();
         for (int round = 0; round < 2; round++) {
             for (TestGateway gateway : gateways) {
-                gateway.published.reset(stored(), etcd.etcd.revision());
+                gateway.published.listener().reset(stored(), etcd.etcd.revision());
                 gateway.comparison.check(gateway.policies);
             }
         }

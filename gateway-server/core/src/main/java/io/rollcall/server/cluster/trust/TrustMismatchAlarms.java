@@ -1,4 +1,4 @@
-package io.rollcall.server.cluster;
+package io.rollcall.server.cluster.trust;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.auth.trust.TrustDigests.Kind;
@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  *
  * <p>Threading: {@link #update} must be called from one thread. {@link #configure} may be called from any thread.
  */
-final class TrustMismatchAlarms {
+public final class TrustMismatchAlarms {
     /** The time that a changed file may take to reach all gateways. The kubelet, for example, syncs every minute. */
     static final Duration GRACE = Duration.ofMinutes(1);
 
@@ -39,7 +39,7 @@ final class TrustMismatchAlarms {
     /** The refresh intervals of the namespaces that fetch their signing keys. Each gateway fetches at its own times. */
     private volatile Map<NamespaceName, Duration> refreshIntervals = Map.of();
 
-    TrustMismatchAlarms(Alarms alarms, Ticker ticker) {
+    public TrustMismatchAlarms(Alarms alarms, Ticker ticker) {
         this.alarms = alarms;
         this.ticker = ticker;
     }

@@ -1,8 +1,6 @@
-package io.rollcall.server.cluster;
+package io.rollcall.server.cluster.trust;
 
 import com.google.protobuf.ByteString;
-import io.rollcall.etcd.Event;
-import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.server.store.Row;
 import io.rollcall.server.store.etcd.ChecksummedValue;
@@ -10,15 +8,12 @@ import io.rollcall.server.store.etcd.Etcd;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.KeyListener;
 import io.rollcall.server.store.etcd.Requests;
+import io.rollcall.server.store.etcd.WatchedValues;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges the gateways' trust digests through etcd. The digests are not part of the membership record, which is
@@ -27,8 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: {@link #publish} must be called from one thread. The other methods may be called from any thread.
  */
-final class PublishedDigests implements KeyListener {
-    private static final Logger log = LoggerFactory.getLogger(PublishedDigests.class);
+public final class PublishedDigests {
     private static final int SHARDS = 16;
     private static final Row<Shard> ROW = Row.acrossVersions("trust", Shard.class);
 
@@ -46,15 +40,17 @@ final class PublishedDigests implements KeyListener {
     private final EtcdKeys keys;
     private final String self;
     private final LongSupplier lease;
-    private final Map<ByteString, Shard> received = new ConcurrentHashMap<>();
+    private final WatchedValues<Shard> received;
     private final Map<Integer, Written> written = new HashMap<>();
 
     /** @param lease returns the id of this gateway's etcd lease, or 0 while this gateway must not write */
-    PublishedDigests(Etcd etcd, EtcdKeys keys, String self, LongSupplier lease) {
+    public PublishedDigests(Etcd etcd, EtcdKeys keys, String self, LongSupplier lease) {
         this.etcd = etcd;
         this.keys = keys;
         this.self = self;
         this.lease = lease;
+        this.received =
+                new WatchedValues<>(keys.trustDigests(), value -> ChecksummedValue.read(ROW, "", 0, value.getValue()));
     }
 
     /** Writes the shards that have changed, or that were deleted with an earlier lease. Blocks while it calls etcd. */
@@ -88,37 +84,13 @@ final class PublishedDigests implements KeyListener {
 
     /** Returns the shards of the other running gateways. Gateways of earlier versions publish none. */
     List<Shard> ofOthers() {
-        return received.values().stream()
+        return received.all().stream()
                 .filter(shard -> !self.equals(shard.gateway()))
                 .toList();
     }
 
-    @Override
-    public void reset(List<KeyValue> watched, long revision) {
-        received.keySet().retainAll(watched.stream().map(KeyValue::getKey).collect(Collectors.toSet()));
-        watched.forEach(this::put);
-    }
-
-    @Override
-    public void changed(Event event) {
-        if (event.getType() == Event.EventType.PUT) {
-            put(event.getKv());
-        } else {
-            received.remove(event.getKv().getKey());
-        }
-    }
-
-    private void put(KeyValue value) {
-        if (value.getKey().startsWith(keys.trustDigests())) {
-            try {
-                received.put(value.getKey(), ChecksummedValue.read(ROW, "", 0, value.getValue()));
-            } catch (IOException e) {
-                received.remove(value.getKey());
-                log.warn(
-                        "ignoring the unreadable trust digests in {}: {}",
-                        value.getKey().toStringUtf8(),
-                        e.getMessage());
-            }
-        }
+    /** Returns the listener that must receive the watched keys. */
+    public KeyListener listener() {
+        return received;
     }
 }

@@ -1,9 +1,8 @@
-package io.rollcall.server.cluster;
+package io.rollcall.server.cluster.ownership;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.cluster.membership.Member;
 import io.rollcall.server.cluster.membership.Membership;
-import io.rollcall.server.cluster.ownership.SlotClaimer;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarm.Subject;
@@ -19,7 +18,7 @@ import java.util.stream.Collectors;
  * Raises an alarm for each namespace that this gateway serves, but that its owner does not serve. That state persists
  * only if no gateway can serve all the namespaces that share a slot. Not thread-safe.
  */
-final class UnfitOwnerAlarm {
+public final class UnfitOwnerAlarm {
     /** The time allowed for the owner to hand the slot over, or to load the namespace. */
     private static final Duration DELAY = Duration.ofSeconds(5);
 
@@ -29,7 +28,7 @@ final class UnfitOwnerAlarm {
     private final Ticker ticker;
     private Map<NamespaceName, Long> unservedSince = Map.of();
 
-    UnfitOwnerAlarm(Membership membership, SlotClaimer slots, Alarms alarms, Ticker ticker) {
+    public UnfitOwnerAlarm(Membership membership, SlotClaimer slots, Alarms alarms, Ticker ticker) {
         this.membership = membership;
         this.slots = slots;
         this.alarms = alarms;

@@ -1,4 +1,4 @@
-package io.rollcall.server.cluster;
+package io.rollcall.server.cluster.replica;
 
 import io.rollcall.server.store.etcd.EtcdStore;
 import io.rollcall.server.store.etcd.RollbackDetector;

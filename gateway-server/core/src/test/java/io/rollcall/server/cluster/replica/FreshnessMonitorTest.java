@@ -1,4 +1,4 @@
-package io.rollcall.server.cluster;
+package io.rollcall.server.cluster.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
