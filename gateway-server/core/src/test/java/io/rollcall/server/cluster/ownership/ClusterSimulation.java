@@ -65,6 +65,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +80,7 @@ import org.jspecify.annotations.Nullable;
  * <li>Watches lag, deliver duplicates and miss compacted events.
  * <li>Gateways crash, shut down, pause, or are partitioned in the middle of a commit. Their clocks drift by up to 1%.
  * <li>Gateways lack the namespace, or their disk is full or hangs ({@link SimulatedFitness}).
+ * <li>Replicas become stale, and compare their state with peers ({@link FreshnessChecker}, {@link ReadChecker}).
  * <li>Credentials are revoked while a call is waiting at a gateway.
  * <li>An owner's report of the time since each node's last heartbeat (a "digest") arrives late.
  * </ul>
@@ -193,6 +195,13 @@ final class ClusterSimulation {
             int first = Math.max(0, events.size() - MAX_REPORTED_EVENTS);
             violation = new GuaranteeViolation(
                     message + "\n  " + String.join("\n  ", events.subList(first, events.size())));
+        }
+    }
+
+    /** Builds the message only on a violation, for the checks that run most often. */
+    private void require(boolean condition, Supplier<String> message) {
+        if (!condition) {
+            require(false, message.get());
         }
     }
 
@@ -527,11 +536,11 @@ final class ClusterSimulation {
                     Committed committed = truth.get(entry.revision());
                     require(
                             committed != null && committed.entry().equals(entry),
-                            "D2: " + Gateway.this + " exposes " + entry + ", but etcd has " + committed);
+                            () -> "D2: " + Gateway.this + " exposes " + entry + ", but etcd has " + committed);
                 }
                 require(
                         after.revision() >= exposedRevision,
-                        "W1: " + Gateway.this + " regressed to revision " + after.revision());
+                        () -> "W1: " + Gateway.this + " regressed to revision " + after.revision());
                 exposedRevision = after.revision();
                 elections.exposed(after);
             }
@@ -1006,7 +1015,7 @@ final class ClusterSimulation {
                 Committed committed = truth.get(registration.node().revision());
                 require(
                         committed != null,
-                        "D1: " + session + " received a registration reply for the uncommitted revision "
+                        () -> "D1: " + session + " received a registration reply for the uncommitted revision "
                                 + registration.node().revision());
                 isRegistered = call.incarnation() == incarnation;
                 elections.registered(registration);
@@ -1022,7 +1031,7 @@ final class ClusterSimulation {
             if (Boolean.TRUE.equals(result)) {
                 require(
                         end == null || end >= call.at(),
-                        "T2: a heartbeat of " + session + " was acknowledged after the session ended");
+                        () -> "T2: a heartbeat of " + session + " was acknowledged after the session ended");
                 acknowledged.put(session, call.at());
             } else {
                 require(end != null, "T2: " + session + " was reported as ended, but etcd has no such change");
