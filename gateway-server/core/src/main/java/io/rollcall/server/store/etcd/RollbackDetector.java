@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -88,62 +89,67 @@ public final class RollbackDetector {
      */
     void check() throws IOException {
         requireNoneDetected();
-        // Copy the expectations first, because a commit may complete during the read.
-        Map<String, Version> expected = Map.copyOf(seen);
-        long expectedRevision = files.revision(registry);
         Map<ByteString, KeyValue> stored = new HashMap<>();
-        long revision = Snapshot.forEach(etcd, keys.watched(), 0, value -> stored.put(value.getKey(), value));
-
-        if (!valueOf(stored.get(keys.meta())).equals(registry)) {
-            throw detected("the registry id has changed");
-        }
-        if (stored.containsKey(keys.rollbackMarker())
-                && valueOf(stored.get(keys.rollbackMarker())).equals(registry)) {
-            throw detected("a gateway has detected the rollback and marked the registry");
-        }
-        if (revision < expectedRevision) {
-            throw detected("etcd holds an older copy of the registry than this gateway has seen: etcd is at revision "
-                    + revision + ", but this gateway has seen revision " + expectedRevision);
-        }
-        for (Map.Entry<String, Version> entry : expected.entrySet()) {
-            ByteString key = keys.key(entry.getKey());
-            if (!key.startsWith(keys.slots())) {
-                compare(key, entry.getValue(), stored.get(key));
-            }
-        }
-        // Compare the slots last, because a lost commit or console write makes a more useful message.
-        for (KeyValue value : stored.values()) {
-            Version version = expected.get(keys.name(value.getKey()));
-            if (version != null && value.getKey().startsWith(keys.slots())) {
-                compare(value.getKey(), version, value);
-            }
+        Optional<String> loss = findLoss(stored);
+        if (loss.isPresent()) {
+            throw detected(loss.get());
         }
         for (KeyValue value : stored.values()) {
             remember(value);
         }
     }
 
+    /** Reads the watched keys into {@code stored}, and returns the evidence of a rollback if there is any. */
+    private Optional<String> findLoss(Map<ByteString, KeyValue> stored) throws IOException {
+        // Copy the expectations first, because a commit may complete during the read.
+        Map<String, Version> expected = Map.copyOf(seen);
+        long expectedRevision = files.revision(registry);
+        long revision = Snapshot.forEach(etcd, keys.watched(), 0, value -> stored.put(value.getKey(), value));
+
+        if (!valueOf(stored.get(keys.meta())).equals(registry)) {
+            return Optional.of("the registry id has changed");
+        }
+        if (valueOf(stored.get(keys.rollbackMarker())).equals(registry)) {
+            return Optional.of("a gateway has detected the rollback and marked the registry");
+        }
+        if (revision < expectedRevision) {
+            return Optional.of(
+                    "etcd holds an older copy of the registry than this gateway has seen: etcd is at revision "
+                            + revision + ", but this gateway has seen revision " + expectedRevision);
+        }
+        // Report a slot only as a last resort, because a lost commit or console write makes a more useful message.
+        Optional<String> slotLoss = Optional.empty();
+        for (Map.Entry<String, Version> entry : expected.entrySet()) {
+            ByteString key = keys.key(entry.getKey());
+            KeyValue value = stored.get(key);
+            if (!key.startsWith(keys.slots())) {
+                if (value == null || !includes(value, entry.getValue())) {
+                    return Optional.of(describeLoss(key, entry.getValue()));
+                }
+            } else if (value != null && !includes(value, entry.getValue())) { // a slot's key expires with its lease
+                slotLoss = Optional.of("etcd has lost a change of a slot's owner");
+            }
+        }
+        return slotLoss;
+    }
+
     private static String valueOf(@Nullable KeyValue value) {
         return value == null ? "" : value.getValue().toStringUtf8();
     }
 
-    private void compare(ByteString key, Version expected, @Nullable KeyValue stored) throws IOException {
-        NamespaceName namespace = keys.commitNamespace(key).orElse(null);
-        if (stored == null
-                || stored.getModRevision() < expected.modRevision()
-                || (namespace != null && !expected.isAncestorOf(Commit.read(namespace, stored.getValue())))) {
-            throw lost(key, expected);
-        }
+    /** Returns whether the stored value is the expected version, or a successor of that version. */
+    private boolean includes(KeyValue stored, Version expected) throws IOException {
+        NamespaceName namespace = keys.commitNamespace(stored.getKey()).orElse(null);
+        return stored.getModRevision() >= expected.modRevision()
+                && (namespace == null || expected.isAncestorOf(Commit.read(namespace, stored.getValue())));
     }
 
-    private RolledBackException lost(ByteString key, Version expected) {
-        String other = key.startsWith(keys.slots())
-                ? "a change of a slot's owner"
-                : "a change to the console's accounts, sessions, API tokens, certificate blocks or quotas";
-        return detected("etcd has lost "
+    private String describeLoss(ByteString key, Version expected) {
+        return "etcd has lost "
                 + keys.commitNamespace(key)
                         .map(namespace -> "revision " + expected.revision() + " of namespace " + namespace)
-                        .orElse(other));
+                        .orElse(
+                                "a change to the console's accounts, sessions, API tokens, certificate blocks or quotas");
     }
 
     private void remember(KeyValue value) throws IOException {
@@ -179,7 +185,7 @@ public final class RollbackDetector {
         ByteString key = keys.commit(namespace);
         Version last = seen.get(keys.name(key));
         if (last != null && last.modRevision() < modRevision && !last.isAncestorOf(commit)) {
-            throw lost(key, last);
+            throw detected(describeLoss(key, last));
         }
         committed(namespace, new Version(modRevision, commit.revision(), commit.branch()), entries);
     }
@@ -206,14 +212,18 @@ public final class RollbackDetector {
         }
     }
 
-    /** Writes the {@link RollbackMarker} if a rollback was detected. Call this method periodically to retry. */
+    /**
+     * Writes the {@link RollbackMarker} if a rollback was detected and a new comparison confirms it. The marker stops
+     * all gateways, and the evidence may have come from a stale read, or from an etcd whose data has since been
+     * repaired. Call this method periodically to retry.
+     */
     public void markRegistry() {
-        if (evidence != null) {
-            try {
+        try {
+            if (evidence != null && findLoss(new HashMap<>()).isPresent()) {
                 RollbackMarker.write(etcd, keys, registry);
-            } catch (EtcdException e) {
-                log.warn("cannot mark the registry as rolled back, so other gateways may use it: {}", e.getMessage());
             }
+        } catch (IOException e) {
+            log.warn("cannot mark the registry as rolled back, so other gateways may use it: {}", e.getMessage());
         }
     }
 

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
+import io.rollcall.etcd.RangeRequest;
+import io.rollcall.etcd.RangeResponse;
 import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.TxnRequest;
+import io.rollcall.etcd.TxnResponse;
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.records.ConsoleStore.Kind;
 import io.rollcall.server.registry.RegistryStore;
@@ -32,12 +35,30 @@ class RollbackDetectorTest {
     private final ScriptedNamespace alpha = new ScriptedNamespace("alpha").startAs(1);
     private ReliableEtcd etcd = new ReliableEtcd();
 
+    /** The etcd that responds to the next read only, or null if {@link #etcd} does. */
+    private @Nullable ReliableEtcd laggingMember;
+
+    /** A connection that survives the replacement of {@link #etcd}. */
+    private final Etcd connection = new ReliableEtcd() {
+        @Override
+        public RangeResponse range(RangeRequest request) throws EtcdException {
+            Etcd member = laggingMember == null ? RollbackDetectorTest.this.etcd : laggingMember;
+            laggingMember = null;
+            return member.range(request);
+        }
+
+        @Override
+        public TxnResponse txn(TxnRequest request) throws EtcdException {
+            return RollbackDetectorTest.this.etcd.txn(request);
+        }
+    };
+
     @TempDir
     private Path dir;
 
     private RollbackDetector start(String gateway) throws IOException {
         SeenRevision files = SeenRevision.in(Files.createDirectories(dir.resolve(gateway)), random);
-        RollbackDetector detector = new RollbackDetector(etcd, keys, files);
+        RollbackDetector detector = new RollbackDetector(connection, keys, files);
         detector.start(RegistryPresence.findOrCreate(etcd, keys, files, random));
         detector.save(etcd.etcd.revision());
         return detector;
@@ -171,6 +192,40 @@ class RollbackDetectorTest {
 
         assertRefused("a", "which an adoption had replaced");
         start("new");
+    }
+
+    /** For example, etcd was started without its volume, and then again with that volume or from a snapshot. */
+    @Test
+    void d3_afterAnEmptyEtcd_theRegistryIsMarkedOnlyIfItLacksChanges() throws IOException {
+        long snapshot = createRegistry();
+        commit(alpha.register(1, 1));
+        RollbackDetector running = start("a");
+        ReliableEtcd intact = etcd;
+        etcd = new ReliableEtcd();
+        assertThatThrownBy(running::check).isInstanceOf(RolledBackException.class);
+
+        etcd = intact;
+        running.markRegistry();
+        start("b");
+
+        restore(snapshot);
+        running.markRegistry();
+        assertRefused("new", "marked the registry");
+    }
+
+    @Test
+    void aSingleStaleRead_doesNotMarkTheRegistry() throws IOException {
+        long snapshot = createRegistry();
+        commit(alpha.register(1, 1));
+        RollbackDetector running = start("a");
+        ReliableEtcd intact = etcd;
+        restore(snapshot);
+        laggingMember = etcd;
+        etcd = intact;
+
+        assertThatThrownBy(running::check).isInstanceOf(RolledBackException.class);
+
+        start("b");
     }
 
     @Test
