@@ -1,5 +1,9 @@
 package io.rollcall.server.cluster.membership;
 
+import com.google.protobuf.ByteString;
+import io.rollcall.server.store.Row;
+import io.rollcall.server.store.etcd.ChecksummedValue;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.Set;
 import java.util.SortedSet;
@@ -9,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work that a gateway can do as an owner, which the gateway publishes in its {@link Member} record. The names of
- * this record's components are stored in etcd as JSON field names, so they must not change.
+ * The work that a gateway can do as an owner, which the gateway publishes next to its {@link Member} record. The
+ * names of this record's components are stored in etcd as JSON field names, so they must not change.
  *
  * @param namespaces the namespaces whose writes and leases the gateway can handle, or null if they are unknown
  * @param untrusted the configured namespaces whose callers the gateway cannot authenticate, because it has not loaded
@@ -20,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 public record Fitness(@Nullable Set<String> namespaces, Set<String> untrusted, boolean canWrite) {
     /** The fitness of an older gateway version, which publishes none. Such a gateway is assumed to serve everything. */
     public static final Fitness UNKNOWN = new Fitness(null, Set.of(), true);
+
+    private static final Row<Fitness> ROW = Row.acrossVersions("fitness", Fitness.class);
 
     /** Returns the namespaces that at least one of the gateways reports as served. */
     public static SortedSet<String> servedByAny(Collection<Member> gateways) {
@@ -36,5 +42,14 @@ public record Fitness(@Nullable Set<String> namespaces, Set<String> untrusted, b
     /** Returns whether the gateway accepts calls from the namespace's nodes. */
     public boolean authenticates(String namespace) {
         return serves(namespace) && !untrusted.contains(namespace);
+    }
+
+    /** @throws IOException if the value is corrupt */
+    static Fitness read(ByteString value) throws IOException {
+        return ChecksummedValue.read(ROW, "", 0, value);
+    }
+
+    ByteString write() throws IOException {
+        return ChecksummedValue.write(ROW, "", 0, this);
     }
 }

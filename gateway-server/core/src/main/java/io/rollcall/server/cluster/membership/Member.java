@@ -1,5 +1,6 @@
 package io.rollcall.server.cluster.membership;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.google.protobuf.ByteString;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.store.Row;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *     version that does not publish this field
  * @param settings the settings that must match on all gateways, by name, or null if the gateway runs an older
  *     version that does not publish this field
- * @param fitness the work that the gateway can do as an owner
+ * @param fitness the work that the gateway can do as an owner. It lists all namespaces, and is therefore stored in
+ *     a separate key that is written only when it changes.
  * @param reachability the peers that the gateway cannot reach
  * @param hasSteppedDown whether the gateway has stopped claiming slots (groups of namespaces) because it is
  *     partitioned from other gateways
@@ -42,7 +44,7 @@ public record Member(
         int format,
         Instant since,
         @Nullable Map<String, String> settings,
-        Fitness fitness,
+        @JsonIgnore Fitness fitness,
         Reachability reachability,
         boolean hasSteppedDown,
         boolean isLeaving,
@@ -51,9 +53,28 @@ public record Member(
     private static final Row<Member> ROW = Row.acrossVersions("gateway", Member.class);
 
     public Member {
-        // Records written by earlier gateway versions lack these fields.
         fitness = Objects.requireNonNullElse(fitness, Fitness.UNKNOWN);
+        // Records written by earlier gateway versions lack this field.
         reachability = Objects.requireNonNullElse(reachability, Reachability.FULL);
+    }
+
+    Member withFitness(Fitness published) {
+        return new Member(
+                id,
+                nodes,
+                console,
+                peers,
+                peerId,
+                version,
+                format,
+                since,
+                settings,
+                published,
+                reachability,
+                hasSteppedDown,
+                isLeaving,
+                behind,
+                at);
     }
 
     /**

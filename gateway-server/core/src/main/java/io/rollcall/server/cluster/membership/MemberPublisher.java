@@ -3,6 +3,7 @@ package io.rollcall.server.cluster.membership;
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.TxnRequest;
+import io.rollcall.etcd.TxnResponse;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.ops.system.Version;
 import io.rollcall.server.store.etcd.Etcd;
@@ -46,6 +47,7 @@ public final class MemberPublisher {
     /** The etcd revision at which this gateway last published its record. */
     private long publishedRevision;
 
+    private long fitnessRevision;
     private long publishedAt;
     private long publishedLease;
     private @Nullable Member lastPublished;
@@ -134,15 +136,36 @@ public final class MemberPublisher {
         if (leaseId != publishedLease
                 || member.needsImmediatePublish(lastPublished)
                 || now - publishedAt >= PUBLISH_INTERVAL.toNanos()) {
-            ByteString record = member.write();
-            TxnRequest put = TxnRequest.newBuilder()
-                    .addSuccess(Requests.put(keys.gateway(self), record, leaseId))
-                    .addSuccess(Requests.put(keys.lastRecord(self), record, 0))
-                    .build();
-            publishedRevision = etcd.txn(put).getHeader().getRevision();
-            publishedLease = leaseId;
-            lastPublished = member;
-            publishedAt = now;
+            write(member, leaseId, now);
         }
+    }
+
+    private void write(Member member, long leaseId, long now) throws IOException {
+        boolean isFitnessStored = leaseId == publishedLease
+                && lastPublished != null
+                && lastPublished.fitness().equals(member.fitness());
+        TxnRequest.Builder request = TxnRequest.newBuilder();
+        if (isFitnessStored) {
+            // A write whose outcome was unknown may have replaced the fitness.
+            request.addCompare(Requests.hasModRevision(keys.fitness(self), fitnessRevision));
+        } else {
+            // Membership requires the fitness to precede the record.
+            request.addSuccess(Requests.put(keys.fitness(self), member.fitness().write(), leaseId));
+        }
+        ByteString record = member.write();
+        TxnResponse response = etcd.txn(request.addSuccess(Requests.put(keys.gateway(self), record, leaseId))
+                .addSuccess(Requests.put(keys.lastRecord(self), record, 0))
+                .build());
+        if (!response.getSucceeded()) {
+            lastPublished = null; // The next call writes everything.
+            return;
+        }
+        publishedRevision = response.getHeader().getRevision();
+        if (!isFitnessStored) {
+            fitnessRevision = publishedRevision;
+        }
+        publishedLease = leaseId;
+        lastPublished = member;
+        publishedAt = now;
     }
 }

@@ -7,6 +7,7 @@ import io.rollcall.net.HostPort;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.KeyListener;
 import io.rollcall.server.store.etcd.StoredFormat;
+import io.rollcall.server.store.etcd.WatchedValues;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -30,6 +31,8 @@ public final class Membership implements KeyListener {
     private final String self;
     private final Ticker ticker;
     private final Map<String, RunningGateway> running = new ConcurrentHashMap<>();
+    /** The published fitness of each gateway. Each change is followed by a new membership record. */
+    private final WatchedValues<Fitness> fitness;
 
     /**
      * A running gateway, as this gateway observes it in etcd.
@@ -47,6 +50,7 @@ public final class Membership implements KeyListener {
         this.keys = keys;
         this.self = self;
         this.ticker = ticker;
+        this.fitness = new WatchedValues<>(keys.fitness(""), value -> Fitness.read(value.getValue()));
     }
 
     /** Returns this gateway's id. */
@@ -145,11 +149,13 @@ public final class Membership implements KeyListener {
                         .filter(value -> value.getKey().startsWith(keys.gateways()))
                         .map(value -> keys.gatewayId(value.getKey()))
                         .toList());
+        fitness.reset(watched, revision);
         watched.forEach(this::put);
     }
 
     @Override
     public void changed(Event event) {
+        fitness.changed(event);
         if (event.getType() == Event.EventType.PUT) {
             put(event.getKv());
         } else if (event.getKv().getKey().startsWith(keys.gateways())) {
@@ -160,9 +166,11 @@ public final class Membership implements KeyListener {
     private void put(KeyValue value) {
         if (value.getKey().startsWith(keys.gateways())) {
             try {
-                Member published = Member.read(value.getValue());
+                String id = keys.gatewayId(value.getKey());
+                Member published = Member.read(value.getValue())
+                        .withFitness(fitness.find(keys.fitness(id)).orElse(Fitness.UNKNOWN));
                 running.merge(
-                        keys.gatewayId(value.getKey()),
+                        id,
                         new RunningGateway(published, value.getLease(), ticker.read()),
                         (known, now) -> known.gateway().hasSteppedDown()
                                         || !known.gateway().fitness().canWrite()

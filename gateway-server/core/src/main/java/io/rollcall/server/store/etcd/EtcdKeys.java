@@ -14,6 +14,7 @@ import java.util.Optional;
  *   w/format          the storage format; format 1 if the key is missing
  *   w/slot/2a         the owner of slot 42 (a slot is a group of namespaces); attached to the owner's lease
  *   w/gateway/ID      a running gateway; attached to its lease
+ *   w/fitness/ID      the work that a running gateway can do as an owner; attached to its lease
  *   w/last/ID         a copy of a gateway's latest w/gateway/ID, which outlasts the lease
  *   w/trust/ID/f      one of the shards of a running gateway's trust digests; attached to its lease
  *   w/ns/alpha        the latest commit of namespace "alpha": revision, leader, bootstrap state and log entries
@@ -93,6 +94,11 @@ public record EtcdKeys(String prefix) {
     /** Extracts the gateway id from a key that starts with the {@link #gateways} prefix. */
     public String gatewayId(ByteString key) {
         return key.substring(gateways().size()).toStringUtf8();
+    }
+
+    /** Returns the key of a gateway's fitness. For an empty id, returns the prefix of these keys. */
+    public ByteString fitness(String id) {
+        return key("w/fitness/" + id);
     }
 
     /** Returns the key of a gateway's last membership record. For an empty id, returns the prefix of these keys. */

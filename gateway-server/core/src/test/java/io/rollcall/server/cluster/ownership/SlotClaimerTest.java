@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -184,6 +185,39 @@ class SlotClaimerTest {
                 .isNotEmpty()
                 .hasSizeLessThan(RULES.slots());
         return share;
+    }
+
+    /** etcd keeps every version of a key until it is compacted, so the periodic writes must stay small. */
+    @Test
+    void aThousandNamespaces_areWrittenToEtcdOnlyWhenTheyChange() throws IOException {
+        String[] names = IntStream.range(0, 1_000).mapToObj(i -> "tenant-" + i).toArray(String[]::new);
+        Gateway a = new Gateway("a", "a:1").serving(names);
+        advance(MOMENT);
+        long next = etcd.etcd.revision() + 1;
+        advance(Duration.ofSeconds(6));
+        assertThat(etcd.etcd.since(keys.watched(), next))
+                .isNotEmpty()
+                .allSatisfy(event -> assertThat(event.getKv().getValue().size()).isLessThan(1_000));
+
+        Gateway b = new Gateway("b", "b:1");
+        assertThat(b.membership.all().get(0).fitness().namespaces()).hasSize(names.length);
+        etcd.revoke(a.lease.current().id());
+        advance(RULES.ttl());
+        assertThat(b.membership.all().get(0).fitness().namespaces()).hasSize(names.length);
+    }
+
+    /** A write that has timed out may take effect after a later write. */
+    @Test
+    void aFitnessThatWasOverwritten_isPublishedAgain() throws IOException {
+        Gateway a = new Gateway("a", "a:1").serving("alpha");
+        a.step();
+        KeyValue outdated = etcd.range(Requests.all(keys.fitness("a")).build()).getKvs(0);
+        a.serving("beta").step();
+        etcd.txn(TxnRequest.newBuilder()
+                .addSuccess(Requests.put(outdated.getKey(), outdated.getValue(), outdated.getLease()))
+                .build());
+        advance(Duration.ofSeconds(11));
+        assertThat(a.membership.all().get(0).fitness().namespaces()).containsExactly("beta");
     }
 
     @Test
