@@ -180,9 +180,9 @@ final class EtcdCluster implements Cluster {
         resources.register(store::close);
     }
 
-    /** Returns the id of this gateway's etcd lease, or 0 while this gateway must not write to etcd. */
+    /** Returns the id of this gateway's etcd lease, or 0 while this gateway has lost etcd or must not write to it. */
     private long leaseForWrites() {
-        return store.isReplicating() ? lease.current().id() : 0;
+        return store.isReplicating() && lease.isRenewed() ? lease.current().id() : 0;
     }
 
     static EtcdClient connect(GatewayConfig config) throws IOException {

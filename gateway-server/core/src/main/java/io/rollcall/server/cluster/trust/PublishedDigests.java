@@ -43,7 +43,7 @@ public final class PublishedDigests {
     private final WatchedValues<Shard> received;
     private final Map<Integer, Written> written = new HashMap<>();
 
-    /** @param lease returns the id of this gateway's etcd lease, or 0 while this gateway must not write */
+    /** @param lease returns the id of this gateway's etcd lease, or 0 while this gateway cannot use etcd */
     public PublishedDigests(Etcd etcd, EtcdKeys keys, String self, LongSupplier lease) {
         this.etcd = etcd;
         this.keys = keys;
@@ -53,11 +53,15 @@ public final class PublishedDigests {
                 new WatchedValues<>(keys.trustDigests(), value -> ChecksummedValue.read(ROW, "", 0, value.getValue()));
     }
 
-    /** Writes the shards that have changed, or that were deleted with an earlier lease. Blocks while it calls etcd. */
-    void publish(Map<String, Map<String, String>> digests) throws IOException {
+    /**
+     * Writes the shards that have changed, or that were deleted with an earlier lease. Blocks while it calls etcd.
+     *
+     * @return false if this gateway currently has no lease that it may use
+     */
+    boolean publish(Map<String, Map<String, String>> digests) throws IOException {
         long leaseId = lease.getAsLong();
         if (leaseId == 0) {
-            return;
+            return false;
         }
         Map<Integer, Shard> shards = new HashMap<>();
         written.keySet().forEach(number -> shards.put(number, emptyShard()));
@@ -76,6 +80,7 @@ public final class PublishedDigests {
                 written.put(shard.getKey(), wanted);
             }
         }
+        return true;
     }
 
     private Shard emptyShard() {

@@ -74,12 +74,21 @@ public final class TrustComparison {
 
     void check(TrustPolicies policies) {
         Map<String, Map<Kind, String>> own = ownDigests(policies);
-        alarms.update(mismatches(own));
+        if (tryPublish(own)) {
+            alarms.update(mismatches(own));
+        } else {
+            // While etcd is unreachable or full, the digests of the other gateways may be outdated too.
+            alarms.restartGrace();
+        }
+    }
+
+    private boolean tryPublish(Map<String, Map<Kind, String>> own) {
         try {
-            published.publish(own.entrySet().stream()
+            return published.publish(own.entrySet().stream()
                     .collect(Collectors.toMap(Map.Entry::getKey, scope -> byName(scope.getValue()))));
         } catch (IOException e) {
             log.debug("cannot publish the trust digests; retrying", e); // Another alarm reports an unreachable etcd.
+            return false;
         }
     }
 

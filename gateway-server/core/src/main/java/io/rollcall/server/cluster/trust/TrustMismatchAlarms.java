@@ -22,14 +22,18 @@ import java.util.stream.Collectors;
  * Raises an alarm for each namespace whose trust has differed between gateways for longer than a grace period. The
  * alarm belongs to that namespace, so other tenants do not see it (I1).
  *
- * <p>Threading: {@link #update} must be called from one thread. {@link #configure} may be called from any thread.
+ * <p>Threading: {@link #configure} may be called from any thread, and the other methods from only one thread.
  */
 public final class TrustMismatchAlarms {
     /** The time that a changed file may take to reach all gateways. The kubelet, for example, syncs every minute. */
     static final Duration GRACE = Duration.ofMinutes(1);
 
     /** @param namespace the namespace, or empty for trust that applies to the whole gateway */
-    record Mismatch(Optional<NamespaceName> namespace, Kind kind) {}
+    record Mismatch(Optional<NamespaceName> namespace, Kind kind) {
+        Subject subject() {
+            return new Subject(AlarmType.TRUST_MISMATCH, namespace);
+        }
+    }
 
     private final Alarms alarms;
     private final Ticker ticker;
@@ -60,8 +64,7 @@ public final class TrustMismatchAlarms {
                         >= grace(found.getKey()).toNanos())
                 .sorted(Comparator.comparing(found -> found.getKey().kind()))
                 .collect(Collectors.groupingBy(
-                        found -> new Subject(
-                                AlarmType.TRUST_MISMATCH, found.getKey().namespace()),
+                        found -> found.getKey().subject(),
                         Collectors.mapping(
                                 found -> "the " + found.getKey().kind().description()
                                         + " differ between this gateway and " + String.join(", ", found.getValue()),
@@ -74,6 +77,11 @@ public final class TrustMismatchAlarms {
                         "a caller that one gateway refuses, such as one with a revoked certificate, may be admitted by another",
                         "install the same files and settings on all gateways, and check each gateway's alarms for a failed reload"));
         raised = problems.keySet();
+    }
+
+    /** Restarts the grace period of the mismatches that have no alarm yet. Alarms that are raised remain. */
+    void restartGrace() {
+        firstSeen.keySet().removeIf(mismatch -> !raised.contains(mismatch.subject()));
     }
 
     private Duration grace(Mismatch mismatch) {

@@ -7,6 +7,8 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.etcd.KeyValue;
+import io.rollcall.etcd.TxnRequest;
+import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.auth.cert.TrustMaterial;
 import io.rollcall.server.auth.trust.TestTrustPolicies;
 import io.rollcall.server.auth.trust.TrustDigests.Kind;
@@ -17,6 +19,7 @@ import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarm;
 import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.store.etcd.EtcdException;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.ReliableEtcd;
 import io.rollcall.server.store.etcd.Requests;
@@ -57,9 +60,19 @@ class TrustComparisonTest {
     @TempDir
     private static Path dir;
 
-    private final ReliableEtcd etcd = new ReliableEtcd();
+    private final ReliableEtcd etcd = new ReliableEtcd() {
+        @Override
+        public TxnResponse txn(TxnRequest request) throws EtcdException {
+            if (isFull) {
+                throw new EtcdException("database space exceeded", false, new IOException("in a test"));
+            }
+            return super.txn(request);
+        }
+    };
     private final EtcdKeys keys = new EtcdKeys("/rollcall/");
     private final ScheduledExecutorService unusedTimer = Executors.newSingleThreadScheduledExecutor();
+
+    private boolean isFull;
 
     @BeforeAll
     static void writeFiles() throws IOException {
@@ -98,7 +111,7 @@ class TrustComparisonTest {
         final Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
         final PublishedDigests published;
         final TrustComparison comparison;
-        final long lease = etcd.grant(60);
+        long lease = etcd.grant(60);
         TrustPolicies policies;
 
         TestGateway(String id, String text) throws IOException {
@@ -202,6 +215,41 @@ class TrustComparisonTest {
         b.load(changed);
         elapse(Duration.ZERO, a, b);
         assertThat(a.alarms.all()).isEmpty();
+    }
+
+    @Test
+    void aChangeAtAllGateways_whileEtcdIsFull_raisesNoAlarm() throws IOException {
+        TestGateway a = new TestGateway("a", CONFIG);
+        TestGateway b = new TestGateway("b", CONFIG);
+        elapse(Duration.ZERO, a, b);
+        isFull = true;
+        for (TestGateway gateway : List.of(a, b)) {
+            gateway.load(CONFIG.replace(", crl: crl.pem", ", crl: other-crl.pem"));
+        }
+        elapse(Duration.ZERO, a, b);
+        elapse(Duration.ofHours(1), a, b);
+        assertThat(a.alarms.all()).isEmpty();
+    }
+
+    @Test
+    void anEtcdOutage_restartsTheGrace_butKeepsARaisedAlarm() throws IOException {
+        TestGateway a = new TestGateway("a", CONFIG);
+        TestGateway b = new TestGateway("b", CONFIG.replace("issuer: first", "issuer: other"));
+        elapse(Duration.ZERO, a, b);
+        long lease = a.lease;
+        a.lease = 0;
+        elapse(TrustMismatchAlarms.GRACE, a);
+        a.lease = lease;
+        elapse(Duration.ZERO, a);
+        assertThat(a.alarms.all()).isEmpty();
+
+        elapse(TrustMismatchAlarms.GRACE, a);
+        a.lease = 0;
+        elapse(Duration.ZERO, a);
+        assertThat(a.alarms.all()).hasSize(1);
+        a.lease = lease;
+        elapse(Duration.ZERO, a);
+        assertThat(a.alarms.all()).hasSize(1);
     }
 
     @Test
