@@ -76,6 +76,7 @@ public final class AddressConflicts {
         }
         return membership.all().stream()
                 .filter(other -> !other.id().equals(membership.self()) && !other.isLeaving())
+                .filter(other -> !membership.isReplaced(other))
                 .flatMap(other ->
                         problem(host.name(), port.get(), other).map(found -> new Conflict(other, found)).stream())
                 .toList();

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -66,11 +67,28 @@ public final class Membership implements KeyListener {
                 .toList();
     }
 
-    /** Returns the running gateway with the given id, unless it is this gateway or has no peer port. */
+    /** Returns the running gateway with the given id, unless it is this gateway, has no peer port or was replaced. */
     public Optional<Member> findPeer(String id) {
         return Optional.ofNullable(running.get(id))
                 .map(RunningGateway::gateway)
-                .filter(member -> !id.equals(self) && member.peers() != null && member.peerId() != null);
+                .filter(member -> !id.equals(self) && member.peers() != null && member.peerId() != null)
+                .filter(member -> !isReplaced(member));
+    }
+
+    /**
+     * Returns whether another gateway has started at a gateway's peer address since that gateway last published its
+     * record. The record of a crashed gateway remains until its lease expires.
+     */
+    boolean isReplaced(Member member) {
+        for (RunningGateway other : running.values()) {
+            Member successor = other.gateway();
+            if (!successor.id().equals(member.id())
+                    && Objects.equals(successor.peers(), member.peers())
+                    && successor.since().isAfter(member.at())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether a gateway with this SPIFFE ID is running. */

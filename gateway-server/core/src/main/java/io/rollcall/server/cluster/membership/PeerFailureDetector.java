@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -78,6 +80,8 @@ public final class PeerFailureDetector {
                 return false;
             } catch (ConnectException refused) {
                 isRefused = true;
+            } catch (SocketTimeoutException | NoRouteToHostException e) {
+                return false; // The gateway may be listening at this address.
             } catch (IOException e) {
                 log.debug("the gateway at {} cannot be reached: {}", peer, e.getMessage());
             }

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +44,7 @@ class AdvertisedHostTest {
     private final EtcdKeys keys = new EtcdKeys("/rollcall/");
     private final Membership membership = new Membership(keys, "a", () -> etcd.now);
 
-    private record PublishedAddress(String id, HostPort peers, String peerId, Instant at) {}
+    private record PublishedAddress(String id, HostPort peers, String peerId, Instant since, Instant at) {}
 
     @BeforeAll
     static void writeConfiguration(@TempDir Path dir) throws IOException {
@@ -121,12 +123,16 @@ class AdvertisedHostTest {
 
     /** Publishes the record of gateway b, as an earlier version that has fewer fields would. */
     private void publish(String address, Duration ttl) {
+        publish("b", address, Instant.EPOCH, ttl);
+    }
+
+    private void publish(String id, String address, Instant since, Duration ttl) {
         PublishedAddress member =
-                new PublishedAddress("b", HostPort.parse(address, 8092), "b", Instant.EPOCH.plusNanos(etcd.now));
+                new PublishedAddress(id, HostPort.parse(address, 8092), id, since, Instant.EPOCH.plusNanos(etcd.now));
         try {
             var value = ChecksummedValue.write(new Row<>("gateway", PublishedAddress.class), "", 0, member);
             etcd.txn(TxnRequest.newBuilder()
-                    .addSuccess(Requests.put(keys.gateway("b"), value, etcd.grant(ttl.toSeconds())))
+                    .addSuccess(Requests.put(keys.gateway(id), value, etcd.grant(ttl.toSeconds())))
                     .build());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -181,6 +187,41 @@ class AdvertisedHostTest {
     void aGatewayMayReplaceACrashedGateway_atTheSameAddress(int ttlSeconds) {
         publish("gw.example", Duration.ofSeconds(ttlSeconds));
         assertThatCode(() -> start("advertise-host=gw.example", this::refresh)).doesNotThrowAnyException();
+    }
+
+    /** Calls to the crashed gateway would reach its replacement, and raise alarms until the old lease expires. */
+    @Test
+    void aReplacedGateway_isNeitherCalledNorAConflict_unlessItIsStillRunning() {
+        Duration ttl = Duration.ofMinutes(1);
+        AddressConflicts conflicts = new AddressConflicts(membership, network, () -> 0);
+        GatewayConfig config = config("advertise-host=gw.example");
+        publish("gw.example", ttl);
+        etcd.advance(Duration.ofSeconds(1));
+        publish("a", "gw.example", Instant.EPOCH.plusNanos(etcd.now), ttl);
+        assertThat(membership.findPeer("b")).isEmpty();
+        assertThatCode(() -> conflicts.checkReload(config)).doesNotThrowAnyException();
+
+        etcd.advance(Duration.ofSeconds(1));
+        publish("gw.example", ttl);
+        assertThat(membership.findPeer("b")).isPresent();
+        assertThatThrownBy(() -> conflicts.checkReload(config)).hasMessageContaining("already advertises");
+    }
+
+    /** A hung gateway's backlog is full, so connections to the address on which the gateway listens time out. */
+    @Test
+    @Tag("long")
+    void aLeaseIsNotRevoked_ifOneAddressRefusesConnectionsAndAnotherTimesOut() throws IOException {
+        network.withName("two-addresses", "127.0.0.2", "127.0.0.1");
+        try (ServerSocket peerPort = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+                Socket first = new Socket(peerPort.getInetAddress(), peerPort.getLocalPort());
+                Socket second = new Socket(peerPort.getInetAddress(), peerPort.getLocalPort())) {
+            HostPort address = new HostPort("two-addresses", peerPort.getLocalPort());
+            publish(address.toString(), Duration.ofMinutes(1));
+            new PeerFailureDetector(etcd, membership, () -> Set.of("b"), network, Runnable::run)
+                    .revokeIfDead("b", address);
+        }
+        refresh();
+        assertThat(membership.all()).hasSize(1);
     }
 
     @Test
