@@ -39,10 +39,10 @@ class ConfigReaderTest {
     @Test
     void clusterWideSettings_includeOnlyThoseThatAffectNodes() throws IOException {
         GatewayConfig started = read(MINIMAL);
-        GatewayConfig changed = read(MINIMAL + "port: 9000\nnode-timeout: 61s\nquota-nodes: 7");
+        GatewayConfig changed = read(MINIMAL + "port: 9000\nnode-timeout: 61s\nquota-nodes: 7\ntls-min-version: '1.3'");
         Map<String, String> common = started.clusterWideSettings(started);
         assertThat(Maps.difference(common, changed.clusterWideSettings(changed)).entriesDiffering())
-                .containsOnlyKeys("node-timeout", "quota-nodes");
+                .containsOnlyKeys("node-timeout", "quota-nodes", "tls-min-version");
         assertThat(Maps.difference(common, started.clusterWideSettings(changed)).entriesDiffering())
                 .as("after a reload")
                 .containsOnlyKeys("quota-nodes");
