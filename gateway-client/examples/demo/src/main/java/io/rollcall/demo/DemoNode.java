@@ -81,6 +81,7 @@ public final class DemoNode implements Callable<Integer> {
 
     private final CountDownLatch sessionEnded = new CountDownLatch(1);
     private volatile String label = "";
+    private volatile boolean isExiting;
 
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new DemoNode()).setExpandAtFiles(false).execute(arguments));
@@ -93,7 +94,7 @@ public final class DemoNode implements Callable<Integer> {
                     .orElseThrow(() -> new IllegalArgumentException(
                             certs + " contains operator credentials (expected: node credentials)"));
             label = client.namespace() + "/" + id;
-            Thread shutdownHook = new Thread(client::close, "leave");
+            Thread shutdownHook = new Thread(() -> leave(client), "leave");
             Runtime.getRuntime().addShutdownHook(shutdownHook);
             if (stopWithStdin) {
                 ParentWatch.runOnEof(System.in, () -> System.exit(0));
@@ -111,7 +112,17 @@ public final class DemoNode implements Callable<Integer> {
         } catch (CredentialsException | IllegalArgumentException e) {
             print(String.valueOf(e.getMessage()));
             return CommandLine.ExitCode.USAGE;
+        } catch (IllegalStateException e) {
+            if (!isExiting) {
+                throw e;
+            }
+            return CommandLine.ExitCode.OK; // The shutdown hook has closed the client between two calls.
         }
+    }
+
+    private void leave(GatewayClient client) {
+        isExiting = true;
+        client.close();
     }
 
     private GatewayClient client() {
