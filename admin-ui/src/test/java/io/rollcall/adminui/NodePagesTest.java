@@ -8,6 +8,8 @@ import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
 import io.rollcall.adminui.ConsoleBackend.Severity;
+import io.rollcall.adminui.ConsoleReports.EventKind;
+import io.rollcall.adminui.ConsoleReports.EventOrigin;
 import io.rollcall.adminui.ConsoleReports.ExcludedNode;
 import io.rollcall.adminui.ConsoleReports.JoinReport;
 import io.rollcall.adminui.ConsoleReports.XdsNack;
@@ -280,6 +282,30 @@ class NodePagesTest extends ConsoleTest {
                 .contains("This node is not registered", "token: wrong issuer");
         assertThat(browser.get("/namespaces/alpha/nodes/10").statusCode()).isEqualTo(404);
         assertThat(browser.get("/namespaces/alpha/nodes/x").statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void inAGatewayCluster_localEventsAreLabeled_andOnlyAReplicatedChangeLacksItsCaller() {
+        fixture.backend.putNamespace("alpha", 7, nodes(3));
+        fixture.backend
+                .reports()
+                .recordedEvents
+                .addAll(List.of(
+                        SampleEvents.withOrigin(1, EventKind.CHANGE, "own", EventOrigin.AUDIT_LOG),
+                        SampleEvents.withOrigin(2, EventKind.CHANGE, "replicated", EventOrigin.REPLICATED),
+                        SampleEvents.withOrigin(3, EventKind.GATEWAY, "takeover", EventOrigin.REPLICATED),
+                        SampleEvents.withOrigin(4, EventKind.GATEWAY, "reload", EventOrigin.LOCAL)));
+        String label = "Other gateways do not list this event";
+        String noCaller = "not recorded here";
+
+        assertThat(browser.get("/events?text=own").body()).doesNotContain(label, noCaller);
+        assertThat(browser.get("/events?text=replicated").body())
+                .contains(noCaller)
+                .doesNotContain(label);
+        assertThat(browser.get("/events?text=reload").body()).contains(label).doesNotContain(noCaller);
+        assertThat(browser.get("/events?text=takeover").body())
+                .contains("alpha-3")
+                .doesNotContain(label, noCaller);
     }
 
     @Test

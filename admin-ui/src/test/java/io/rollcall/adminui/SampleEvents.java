@@ -147,6 +147,28 @@ public final class SampleEvents {
                 EventOrigin.AUDIT_LOG);
     }
 
+    /** Returns an event of a gateway cluster that has no caller. */
+    static GatewayEvent withOrigin(long line, EventKind kind, String summary, EventOrigin origin) {
+        return new GatewayEvent(
+                id("alpha", line),
+                OptionalLong.empty(),
+                Instant.now(),
+                kind,
+                "alpha",
+                summary,
+                List.of(summary),
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                OptionalInt.empty(),
+                origin);
+    }
+
     private static String spiffeId(String namespace, String claim) {
         return "spiffe://rollcall.test/ns/" + namespace + "/" + claim;
     }

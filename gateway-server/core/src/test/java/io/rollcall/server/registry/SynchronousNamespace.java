@@ -27,6 +27,11 @@ public final class SynchronousNamespace {
         return history;
     }
 
+    /** Makes the following changes on a new branch, as a new owner does. */
+    public void startBranch(long number) {
+        state = state.startedAs(number);
+    }
+
     public RegisterNode.Registration register(int node, long incarnation) {
         return register(node, incarnation, 0);
     }

@@ -1,8 +1,10 @@
 package io.rollcall.server.console.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.rollcall.adminui.ConsoleReports.EventKind;
+import io.rollcall.adminui.ConsoleReports.EventOrigin;
 import io.rollcall.adminui.ConsoleReports.EventPage;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.EventQuery;
@@ -10,12 +12,17 @@ import io.rollcall.server.audit.AuditEvent;
 import io.rollcall.server.audit.AuditTrailFixture;
 import io.rollcall.server.audit.ChangeFields;
 import io.rollcall.server.cluster.ClusterStatus;
+import io.rollcall.server.cluster.membership.Fitness;
+import io.rollcall.server.cluster.membership.Member;
+import io.rollcall.server.cluster.membership.Reachability;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.SynchronousNamespace;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,12 +38,12 @@ class ReplicatedEventsTest extends AuditTrailFixture {
     private static final EventQuery CHANGES = EventQuery.newest(10_000).ofKind(EventKind.CHANGE);
 
     private final SynchronousNamespace owner = new SynchronousNamespace();
+    private ClusterStatus status = ownedBy("");
     private ReplicatedEvents replicated;
     private AuditEvents events;
 
     @BeforeEach
     void joinCluster() {
-        ClusterStatus status = new ClusterStatus("self", List.of(), List.of(), Map.of(), "");
         replicated = new ReplicatedEvents(log.audit, () -> Optional.of(status), namespace -> {}, clock);
         events = new AuditEvents(log.audit, replicated);
     }
@@ -83,6 +90,49 @@ class ReplicatedEventsTest extends AuditTrailFixture {
     }
 
     @Test
+    void aChangeThatThisGatewayCommits_isListedOnce_andOnlyOtherEventsAreLocal() throws IOException {
+        replicated.begin(ALPHA, owner.state(), List.of());
+        replicated.promoted(ALPHA, owner.state().startedAs(7), Ownership.PERMANENT);
+        trail.record(AuditEvent.of(clock.instant(), AuditEvent.Kind.NAMESPACE_OPENED)
+                .in(ALPHA)
+                .with("revision", 0));
+        owner.startBranch(7);
+        owner.register(1, 11);
+        logChange(0);
+        replicated.committed(ALPHA, owner.state(), history().subList(0, 1));
+
+        trail.record(
+                AuditEvent.of(clock.instant(), AuditEvent.Kind.NAMESPACE_CLOSED).in(ALPHA));
+        owner.startBranch(8);
+        owner.register(2, 22);
+        replicated.committed(ALPHA, owner.state(), history().subList(3, 4));
+
+        assertThat(events.find(EventQuery.newest(10).inNamespace("alpha")).events())
+                .extracting(GatewayEvent::origin, GatewayEvent::summary)
+                .containsExactlyInAnyOrder(
+                        tuple(EventOrigin.LOCAL, "This gateway became the owner of the namespace at revision 0"),
+                        tuple(EventOrigin.AUDIT_LOG, "Node 1 registered"),
+                        tuple(
+                                EventOrigin.LOCAL,
+                                "This gateway gave up the namespace, so that another gateway can take it over"),
+                        tuple(EventOrigin.REPLICATED, "Node 2 registered"));
+    }
+
+    @Test
+    void aTakeover_namesBothGateways_evenIfTheNamespaceHadNoOwnerInBetween() {
+        replicated.begin(ALPHA, owner.state(), List.of());
+        for (String id : List.of("other", "other", "", "self", "", "self", "other")) {
+            status = ownedBy(id);
+            replicated.checkOwners();
+        }
+        assertThat(events.find(EventQuery.newest(10).inNamespace("alpha")).events())
+                .extracting(GatewayEvent::summary)
+                .containsExactly(
+                        "Gateway other:8090 took over the namespace from this gateway",
+                        "This gateway took over the namespace from gateway other:8090");
+    }
+
+    @Test
     void i1_aFloodOfChanges_isBounded_andInvisibleToAnotherTenant() {
         owner.register(1, 11);
         replicated.begin(BETA, owner.state(), history());
@@ -104,6 +154,31 @@ class ReplicatedEventsTest extends AuditTrailFixture {
         assertThat(events.find(asBeta.inNamespace("gamma")).events()).isEmpty();
     }
 
+    /** @param id the owner of the namespace alpha, or an empty string if it has none */
+    private static ClusterStatus ownedBy(String id) {
+        return new ClusterStatus(
+                "self", List.of(member("self"), member("other")), List.of(), Map.of(id, List.of("alpha")), "");
+    }
+
+    private static Member member(String id) {
+        return new Member(
+                id,
+                id + ":8090",
+                "",
+                null,
+                null,
+                "1",
+                1,
+                Instant.EPOCH,
+                Map.of(),
+                Fitness.UNKNOWN,
+                Reachability.FULL,
+                false,
+                false,
+                0,
+                Instant.EPOCH);
+    }
+
     private List<LogEntry> history() {
         return owner.history().stream().map(change -> new LogEntry(change, 1)).toList();
     }
@@ -111,6 +186,7 @@ class ReplicatedEventsTest extends AuditTrailFixture {
     private void logChange(int index) throws IOException {
         trail.record(AuditEvent.of(clock.instant(), AuditEvent.Kind.CHANGE)
                 .in(ALPHA)
+                .with("method", "RegisterNode")
                 .with("changes", List.of(ChangeFields.of(history().get(index)))));
     }
 }
