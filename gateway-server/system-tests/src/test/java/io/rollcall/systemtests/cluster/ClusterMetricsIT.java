@@ -43,6 +43,11 @@ class ClusterMetricsIT {
     @TempDir
     private Path dir;
 
+    private final Semaphore relayPermit = new Semaphore(1);
+    private final String[] store = {
+        "--store", "etcd", "--etcd-prefix=/" + UUID.randomUUID() + "/", "--etcd-compact=off", "--etcd-endpoints"
+    };
+
     @Test
     void forwardedCalls_commits_peers_andHandovers_areCountedAtTheRightGateway() throws Exception {
         try (GatewayProcess owner = first(dir, PEER_PORT).startProcess();
@@ -93,15 +98,31 @@ class ClusterMetricsIT {
     }
 
     @Test
+    void anOwnerThatIsCutOffFromEtcd_stopsCountingTheSlotsThatItHasLost() throws Exception {
+        try (Relay relay = relayToEtcd();
+                InProcessGateway owner = first(dir, PEER_PORT)
+                        .options(store)
+                        .options(relay.target())
+                        .start();
+                InProcessGateway standby = second(owner, dir, PEER_PORT)
+                        .options(store)
+                        .options(SharedEtcd.get().endpoints())
+                        .start()) {
+            awaitValue(owner, OWNED_SLOTS, SLOTS);
+            relayPermit.acquire();
+            try {
+                awaitValue(standby, OWNED_SLOTS, SLOTS);
+                assertThat(value(standby, FAILOVERS)).isEqualTo(SLOTS);
+                awaitValue(owner, OWNED_SLOTS, 0);
+            } finally {
+                relayPermit.release();
+            }
+        }
+    }
+
+    @Test
     void aHungConnectionToEtcd_raisesTheLagAndTheEtcdLatency() throws Exception {
-        Semaphore relayPermit = new Semaphore(1);
-        String[] store = {
-            "--store", "etcd", "--etcd-prefix=/" + UUID.randomUUID() + "/", "--etcd-compact=off", "--etcd-endpoints"
-        };
-        try (Relay relay = new Relay(SharedEtcd.get().addresses().get(0).port(), () -> {
-                    relayPermit.acquire();
-                    relayPermit.release();
-                });
+        try (Relay relay = relayToEtcd();
                 InProcessGateway owner = first(dir, PEER_PORT)
                         .options(store)
                         .options(SharedEtcd.get().endpoints())
@@ -130,6 +151,14 @@ class ClusterMetricsIT {
             awaitValue(standby, LAG, 0);
             assertThat(value(standby, BEHIND)).isZero();
         }
+    }
+
+    /** Returns a relay that hangs while the test holds {@link #relayPermit}. */
+    private Relay relayToEtcd() throws Exception {
+        return new Relay(SharedEtcd.get().addresses().get(0).port(), () -> {
+            relayPermit.acquire();
+            relayPermit.release();
+        });
     }
 
     /** Returns the number of reads from etcd that took more than half a second. */

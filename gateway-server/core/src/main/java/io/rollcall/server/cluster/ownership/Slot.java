@@ -192,6 +192,11 @@ final class Slot {
         return ownership == null ? 0 : ownership.number();
     }
 
+    /** Returns whether this gateway owns the slot, under a lease that it may still rely on. */
+    synchronized boolean isOwned(long now) {
+        return ownership != null && ownership.covers(now);
+    }
+
     /** Returns the id of the owner, or an empty string if the slot is vacant. */
     synchronized String owner() {
         return claim == null ? "" : claim.getValue().toStringUtf8();

@@ -351,9 +351,13 @@ public final class SlotClaimer implements CommitFence, KeyListener {
         return succeeded;
     }
 
-    /** Returns the number of slots that this gateway owns. */
+    /**
+     * Returns the number of slots that this gateway owns. A gateway that is cut off from etcd receives no event when it
+     * loses a slot, so a slot counts only while the gateway's lease covers it.
+     */
     public int ownedCount() {
-        return (int) slots.stream().filter(slot -> slot.token() != 0).count();
+        long now = ticker.read();
+        return (int) slots.stream().filter(slot -> slot.isOwned(now)).count();
     }
 
     private void logOwnedCount() {

@@ -19,7 +19,8 @@ final class ClusterMetrics {
     static void register(MeterRegistry meters, ClusterStatistics cluster, Freshness freshness) {
         Gauge.builder("rollcall.cluster.slots.owned", cluster::ownedSlots)
                 .description("Number of slots (groups of namespaces) that this gateway owns. The sum over all gateways"
-                        + " is 64 unless a slot has no owner.")
+                        + " is normally 64. The value is 0 once the gateway has been cut off from etcd for"
+                        + " cluster-lease-ttl plus cluster-grace.")
                 .register(meters);
         for (Takeovers.Cause cause : Takeovers.Cause.values()) {
             FunctionCounter.builder("rollcall.cluster.slot.takeovers", cluster, it -> it.takeovers(cause))

@@ -221,6 +221,16 @@ class SlotClaimerTest {
     }
 
     @Test
+    void aGatewayThatCannotRenewItsLease_stopsCountingItsSlots_withoutAnEventFromEtcd() throws IOException {
+        Gateway gateway = new Gateway("a", "a:1");
+        gateway.step();
+        assertThat(gateway.slots.ownedCount()).isEqualTo(8);
+
+        etcd.now += CREDIT.toNanos();
+        assertThat(gateway.slots.ownedCount()).isZero();
+    }
+
+    @Test
     void theFirstGateway_ownsAllSlotsImmediately() throws IOException {
         Gateway first = new Gateway("a", "a:1");
         first.step();
