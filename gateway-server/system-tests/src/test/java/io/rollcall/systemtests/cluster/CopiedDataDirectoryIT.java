@@ -21,7 +21,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -68,6 +75,33 @@ class CopiedDataDirectoryIT {
 
             register(node1, 1, 1);
             assertThat(original.log()).noneMatch(line -> line.contains("lease expired or was revoked"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void ofTwoCopiesThatStartTogether_exactlyOneRuns() throws Exception {
+        InProcessGateway stopped = GatewayPair.first(dir).start();
+        stopped.close();
+        copyDataDirectory(stopped);
+        List<Callable<InProcessGateway>> starts =
+                List.of(GatewayPair.first(dir)::start, GatewayPair.second(stopped, dir)::start);
+        List<InProcessGateway> running = new ArrayList<>();
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<InProcessGateway> start : threads.invokeAll(starts)) {
+                try {
+                    running.add(start.get());
+                } catch (ExecutionException e) {
+                    assertThat(e).hasMessageContaining("is in use by the running gateway");
+                }
+            }
+
+            assertThat(running).hasSize(1);
+            awaitRegistered(running.get(0), 1);
+        } finally {
+            threads.shutdown();
+            running.forEach(InProcessGateway::close);
         }
     }
 

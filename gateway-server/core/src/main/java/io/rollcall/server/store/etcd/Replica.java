@@ -253,10 +253,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     private void stopAfterRollback(RolledBackException cause) {
         isRolledBack = true;
-        cursor.stop();
-        onStop.run();
-        close();
-        log.error("this gateway has stopped replicating and writing: {}", cause.getMessage());
+        stop(cause);
     }
 
     /**
@@ -266,6 +263,10 @@ final class Replica implements Etcd.Listener, AutoCloseable {
      */
     private void stopAsOutdated(StoredFormat.TooNewException cause) {
         isOutdated = true;
+        stop(cause);
+    }
+
+    private void stop(IOException cause) {
         cursor.stop();
         onStop.run();
         close();
