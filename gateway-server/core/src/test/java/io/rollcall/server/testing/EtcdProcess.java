@@ -228,6 +228,19 @@ public final class EtcdProcess implements AutoCloseable {
         ctl("compact", status.replaceAll("(?s).*\"revision\":(\\d+).*", "$1"));
     }
 
+    /** Returns the current Raft leader. All members must be running. */
+    public Member leader() throws IOException, InterruptedException {
+        // The fifth column of a member's status is "is leader".
+        List<String> statuses = ctl("endpoint", "status", "--cluster").lines().toList();
+        return members.stream()
+                .filter(member -> statuses.stream()
+                        .map(line -> List.of(line.split(", ", -1)))
+                        .anyMatch(columns -> columns.get(0).endsWith("/" + member.clientAddress)
+                                && columns.get(4).equals("true")))
+                .findFirst()
+                .orElseThrow();
+    }
+
     public List<Member> members() {
         return members;
     }

@@ -317,7 +317,7 @@ public final class EtcdClient implements Etcd {
     private EtcdException handleFailure(ManagedChannel member, StatusRuntimeException e) {
         EtcdException failure = EtcdException.of(e);
         login.ifPresent(used -> used.callFailed(e.getStatus()));
-        if (failure.mayBeInFlight()) {
+        if (failure.needsFailover()) {
             channels.failOver(member);
         }
         return failure;

@@ -34,6 +34,7 @@ public final class EtcdException extends IOException {
 
     private static final String NO_SPACE = FROM_ETCD + "mvcc: database space exceeded";
     private static final String OVERLOADED = FROM_ETCD + "too many requests";
+    private static final String LEADER_CHANGED = FROM_ETCD + "leader changed";
     private static final String OVERSIZED = "grpc: received message larger than max";
 
     private static final Set<Status.Code> REFUSALS = EnumSet.of(
@@ -110,13 +111,24 @@ public final class EtcdException extends IOException {
     public boolean isTemporary() {
         if (isDefinite()) {
             // etcd forgets its auth tokens when it restarts.
-            return hasCode(Status.Code.UNAUTHENTICATED)
-                    || (getCause() instanceof StatusRuntimeException failure
-                            && OVERLOADED.equals(failure.getStatus().getDescription()));
+            return hasCode(Status.Code.UNAUTHENTICATED) || hasDescription(OVERLOADED);
         }
         return mayBeInFlight()
                 && MISCONFIGURATIONS.stream().noneMatch(this::hasCode)
                 && !EtcdTransport.isTlsRejection(this);
+    }
+
+    /**
+     * Returns true if the next call should go to another member. A member that reports a change of leader is responsive
+     * and has a leader, whereas the next member may be the hung previous leader.
+     */
+    boolean needsFailover() {
+        return mayBeInFlight() && !hasDescription(LEADER_CHANGED);
+    }
+
+    private boolean hasDescription(String description) {
+        return getCause() instanceof StatusRuntimeException failure
+                && description.equals(failure.getStatus().getDescription());
     }
 
     /** Returns the same error with another description. */

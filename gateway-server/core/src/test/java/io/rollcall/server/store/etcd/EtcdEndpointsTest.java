@@ -143,6 +143,27 @@ class EtcdEndpointsTest {
     }
 
     @Tag("long")
+    @Tag("alone")
+    @Test
+    void r2_aClientOfAFollower_doesNotFailOverToAHungLeader(@TempDir Path dir) throws Exception {
+        try (EtcdProcess etcd = EtcdProcess.start(dir, 3, "--election-timeout=500", "--heartbeat-interval=50")) {
+            EtcdProcess.Member leader = etcd.leader();
+            HostPort follower = etcd.addresses().stream()
+                    .filter(address -> !address.equals(leader.address()))
+                    .findFirst()
+                    .orElseThrow();
+            try (EtcdClient client = new EtcdClient(at(follower, leader.address()))) {
+                long revision = client.revision(keys.meta());
+
+                leader.signal("STOP");
+
+                assertThatThrownBy(() -> client.revision(keys.meta())).hasMessageContaining("leader changed");
+                assertThat(client.revision(keys.meta())).isEqualTo(revision);
+            }
+        }
+    }
+
+    @Tag("long")
     @Test
     void aNameWhoseAddressChanges_isResolvedAgain() {
         AtomicReference<HostPort> dns = new AtomicReference<>(DOWN);

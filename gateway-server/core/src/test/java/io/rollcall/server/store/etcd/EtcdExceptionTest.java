@@ -25,4 +25,14 @@ class EtcdExceptionTest {
         assertThat(failure.isDefinite()).isEqualTo(isDefinite);
         assertThat(failure.mayBeInFlight()).isEqualTo(mayBeInFlight);
     }
+
+    @ParameterizedTest
+    @CsvSource({"etcdserver: leader changed, false", "etcdserver: no leader, true", "io exception, true"})
+    void r2_aChangeOfLeader_causesNoFailover(String description, boolean needsFailover) {
+        EtcdException failure =
+                EtcdException.of(Status.UNAVAILABLE.withDescription(description).asRuntimeException());
+
+        assertThat(failure.needsFailover()).isEqualTo(needsFailover);
+        assertThat(failure.isDefinite()).isFalse();
+    }
 }
