@@ -4,6 +4,7 @@ import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * {@link NoOwnerRetry} deadline passes. The caller's credentials are revalidated before each retry (I2).
  *
  * <p>Threading: the first attempt runs on the call's thread, and retries run on the worker threads of
- * {@link NoOwnerRetry}. Streaming calls are not intercepted, because they implement their own waiting.
+ * {@link NoOwnerRetry}. Streaming calls are not intercepted, because they implement their own waiting. Neither
+ * are health checks, whose purpose is to report that there is no owner.
  */
 public final class AwaitOwnerInterceptor implements ServerInterceptor {
     private final NoOwnerRetry retryPolicy;
@@ -44,7 +46,8 @@ public final class AwaitOwnerInterceptor implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        if (call.getMethodDescriptor().getType() != MethodType.UNARY) {
+        MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+        if (method.getType() != MethodType.UNARY || "HealthCheck".equals(method.getBareMethodName())) {
             return next.startCall(call, headers);
         }
         // Request two messages although a unary call has only one, so that an extra message can be refused.

@@ -23,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how calls are held and retried while no gateway owns their namespace. */
 class AwaitOwnerInterceptorTest {
@@ -38,6 +40,7 @@ class AwaitOwnerInterceptorTest {
     private final AtomicInteger replies = new AtomicInteger();
     private boolean hasOwner;
     private boolean isRevoked;
+    private String method = GatewayServiceGrpc.getRemoveNodeMethod().getFullMethodName();
 
     private final ServerCall<RemoveNodeRequest, RemoveNodeResponse> call = new ServerCall<>() {
         @Override
@@ -63,7 +66,9 @@ class AwaitOwnerInterceptorTest {
 
         @Override
         public MethodDescriptor<RemoveNodeRequest, RemoveNodeResponse> getMethodDescriptor() {
-            return GatewayServiceGrpc.getRemoveNodeMethod();
+            return GatewayServiceGrpc.getRemoveNodeMethod().toBuilder()
+                    .setFullMethodName(method)
+                    .build();
         }
     };
 
@@ -142,6 +147,17 @@ class AwaitOwnerInterceptorTest {
         elapse(TIMEOUT.minusSeconds(1));
         assertThat(closeStatuses).isEmpty();
         elapse(Duration.ofSeconds(1));
+        assertThat(refusal()).isEqualTo(Refusal.NOT_OWNER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rollcall.v1.GatewayService/HealthCheck", "GatewayService/HealthCheck"})
+    void aHealthCheck_isRefusedImmediately(String healthCheck) throws Exception {
+        method = healthCheck;
+
+        var unused = call();
+
+        assertThat(closeStatuses).hasSize(1);
         assertThat(refusal()).isEqualTo(Refusal.NOT_OWNER);
     }
 
