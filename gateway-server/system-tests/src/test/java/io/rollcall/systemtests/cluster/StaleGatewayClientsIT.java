@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.common.collect.Iterables;
 import io.rollcall.cli.Main;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.ClusterWatch;
@@ -139,7 +140,8 @@ class StaleGatewayClientsIT {
         assertThatThrownBy(reader::leader)
                 .as("R1: a read at the isolated gateway must not return the previous leader")
                 .hasMessageContaining("UNAVAILABLE");
-        pythonNode.awaitLine("UNAVAILABLE");
+        await().until(() -> Iterables.getLast(pythonNode.lines()).equals("UNAVAILABLE"));
+        assertThat(lastPythonLine()).as("Python's last successful read").contains("read=3");
     }
 
     @Test
