@@ -35,9 +35,10 @@ final class AccessAudit implements IdentityListener, RefusalListener {
     private static final AuditRateLimiter.Budget CONNECTION_BUDGET = new AuditRateLimiter.Budget(10_000, 20);
 
     /**
-     * A gateway that is behind refuses all callers for the same cause, so all namespaces share this small budget.
+     * Limits the refusals that repeat for as long as a gateway is cut off from etcd. That gateway refuses the callers
+     * of all namespaces once it is behind, and its peers refuse its pings once its etcd lease has expired.
      */
-    private static final AuditRateLimiter.Budget BEHIND_BUDGET =
+    private static final AuditRateLimiter.Budget OUTAGE_BUDGET =
             new AuditRateLimiter.Budget(10, 1.0 / 60, Duration.ofMinutes(1));
 
     /** The refusals that occur before the caller has presented a valid token. Their records omit the token ID. */
@@ -177,8 +178,11 @@ final class AccessAudit implements IdentityListener, RefusalListener {
     void refused(CallIdentity caller, String method, RefusedException refusal) {
         Refusal reason = refusal.refusal();
         counter(reason).increment();
-        boolean isWithinBudget = reason == Refusal.GATEWAY_BEHIND
-                ? limiter.tryAcquire(Kind.REFUSAL, null, reason.name(), BEHIND_BUDGET)
+        // A caller on the peer port has no namespace.
+        boolean isOutage =
+                reason == Refusal.GATEWAY_BEHIND || (reason == Refusal.NOT_PERMITTED && caller.namespace() == null);
+        boolean isWithinBudget = isOutage
+                ? limiter.tryAcquire(Kind.REFUSAL, null, reason.name(), OUTAGE_BUDGET)
                 : limiter.tryAcquire(Kind.REFUSAL, caller.namespace(), reason.name(), REFUSAL_BUDGET);
         if (isWithinBudget) {
             CallIdentity identity = BEFORE_TOKEN.contains(reason) ? caller.withoutToken() : caller;

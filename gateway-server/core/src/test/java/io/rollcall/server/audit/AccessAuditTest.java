@@ -71,6 +71,17 @@ class AccessAuditTest extends AuditTrailFixture {
         assertThat(audit.count(Refusal.GATEWAY_BEHIND)).isEqualTo(60);
     }
 
+    @Test
+    void r2_theRefusalsOfAPeerThatHasLostEtcd_haveASmallBudget() throws Exception {
+        for (int second = 0; second < 60; second++) {
+            audit.onRefused(Attributes.EMPTY, "a/b", Refusal.NOT_PERMITTED.because("not a running member"));
+            ticker.advance(Duration.ofSeconds(1));
+            trail.flush();
+        }
+
+        assertThat(log.events()).hasSize(10);
+    }
+
     private static HandshakeFailure failure(Reason reason, String serial, String claimed, String detail) {
         PresentedCertificate presented = new PresentedCertificate(
                 claimed, claimed.isEmpty() ? null : new NamespaceName("alpha"), "CN=node-1", "CN=CA of alpha", serial);

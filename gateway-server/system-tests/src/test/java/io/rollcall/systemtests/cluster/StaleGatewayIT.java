@@ -10,11 +10,14 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.rollcall.devcerts.Credential;
+import io.rollcall.devcerts.DevCerts;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.testing.FakeFreshness;
 import io.rollcall.server.testing.ForwardingStore;
 import io.rollcall.server.testing.SharedEtcd;
+import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -137,6 +140,36 @@ class StaleGatewayIT {
 
     @Test
     @Tag("long")
+    void i2_aGatewayWhoseLeaseHasExpired_stillLearnsOfARevocation_withoutFloodingThePeersLogs() throws Exception {
+        String[] shortLease = {"--cluster-lease-ttl=3s", "--cluster-grace=1s"};
+        try (Relay relay = relayTo(SharedEtcd.get());
+                InProcessGateway owner =
+                        owner(SharedEtcd.get()).options(shortLease).start();
+                InProcessGateway standby = standby(owner, relay)
+                        .options(shortLease)
+                        .options(ownPeerCertificate(owner.certs()))
+                        .start()) {
+            ConsoleHttp admin = administrator(owner);
+            try (GatewayUsers users = new GatewayUsers(standby, sameSessionAt(standby, admin))) {
+                etcdTraffic.acquire();
+                await().until(() -> users.watchAgeMillis() > 12_000);
+
+                revoke(admin, owner);
+
+                users.awaitStreamsClosed();
+                assertThat(users.consoleStatuses()).containsOnly(503);
+                assertThat(new AuditLines(owner.dataDir()).text().lines())
+                        .filteredOn(line -> line.contains("is not a running member"))
+                        .hasSizeBetween(1, 10);
+                assertThat(owner.log()).noneMatch(line -> line.contains("is not a running member"));
+            } finally {
+                etcdTraffic.release();
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
     void r2_whileAllOfEtcdIsDown_readsContinue_andReportTheirAge() throws Exception {
         String[] shortLease = {"--cluster-lease-ttl=3s", "--cluster-grace=1s"};
         try (EtcdProcess etcd = EtcdProcess.start(Files.createDirectory(dir.resolve("etcd")), 1);
@@ -156,6 +189,8 @@ class StaleGatewayIT {
             await().until(() -> users.watchAgeMillis() > 0);
             assertThat(users.readAges())
                     .allSatisfy((api, age) -> assertThat(age).as(api).isPositive());
+            assertThat(LongLivedClient.reason(catchThrowable(users::healthCheckAgeMillis)))
+                    .isEqualTo("UNAVAILABLE NOT_OWNER");
             assertThat(users.isXdsStreamOpen()).isTrue();
             assertThat(users.console.signIn(GatewayUsers.ACCOUNT, ConsoleHttp.PASSWORD))
                     .isEqualTo(303);
@@ -232,6 +267,15 @@ class StaleGatewayIT {
             "--etcd-compact=off",
             "--etcd-endpoints",
             endpoints
+        };
+    }
+
+    /** A gateway that shares its peer certificate with a running gateway would count as running too. */
+    private String[] ownPeerCertificate(DevCerts certs) throws IOException {
+        Credential peer = certs.serverIssuer().certificate(DevCerts.peer("standby"));
+        return new String[] {
+            "--peer-certificate=" + Files.writeString(dir.resolve("peer-cert.pem"), peer.certificatePem()),
+            "--peer-key=" + Files.writeString(dir.resolve("peer-key.pem"), peer.keyPem())
         };
     }
 
