@@ -12,13 +12,13 @@ import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Decides which namespaces this gateway serves, and reports its {@link Fitness} to the other gateways.
@@ -92,14 +92,14 @@ public final class FitnessReporter {
                 registry.unserve(namespace);
             }
         }
-        publisher.reportFitness(new Fitness(
-                names(registry.all().stream().map(NamespaceRegistry::name)),
-                names(untrusted.stream()),
-                writes.update(audit.isWritable(), audit.failures())));
-        alarm.check(registry);
+        List<NamespaceName> served =
+                registry.all().stream().map(NamespaceRegistry::name).toList();
+        publisher.reportFitness(
+                new Fitness(names(served), names(untrusted), writes.update(audit.isWritable(), audit.failures())));
+        alarm.check(served);
     }
 
-    private static Set<String> names(Stream<NamespaceName> namespaces) {
-        return namespaces.map(NamespaceName::value).collect(Collectors.toUnmodifiableSet());
+    private static Set<String> names(Collection<NamespaceName> namespaces) {
+        return namespaces.stream().map(NamespaceName::value).collect(Collectors.toUnmodifiableSet());
     }
 }

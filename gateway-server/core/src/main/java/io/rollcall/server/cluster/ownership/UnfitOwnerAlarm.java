@@ -7,10 +7,9 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarm.Subject;
 import io.rollcall.server.ops.alarm.Alarms;
-import io.rollcall.server.registry.NamespaceRegistry;
-import io.rollcall.server.registry.Registry;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -35,14 +34,16 @@ public final class UnfitOwnerAlarm {
         this.ticker = ticker;
     }
 
-    void check(Registry registry) {
+    /** @param served the namespaces that this gateway serves */
+    void check(List<NamespaceName> served) {
         long now = ticker.read();
         Map<String, Member> peers = membership.all().stream()
-                .filter(member -> !member.id().equals(membership.self()))
-                .collect(Collectors.toMap(Member::id, member -> member));
+                .collect(Collectors.toMap(Member::id, member -> member, (first, second) -> first, HashMap::new));
+        if (peers.remove(membership.self()) == null) {
+            return; // An owner cannot hand a slot over to a gateway that has not published its record yet.
+        }
         Map<NamespaceName, Long> unserved = new HashMap<>();
-        for (NamespaceRegistry namespace : registry.all()) {
-            NamespaceName name = namespace.name();
+        for (NamespaceName name : served) {
             Member owner = peers.get(slots.owner(name));
             if (owner != null && !owner.fitness().serves(name.value())) {
                 long since = unservedSince.getOrDefault(name, now);

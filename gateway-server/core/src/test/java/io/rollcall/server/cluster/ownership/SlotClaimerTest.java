@@ -14,6 +14,7 @@ import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
 import io.rollcall.server.cluster.membership.Reachability;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.store.etcd.CommitFence;
 import io.rollcall.server.store.etcd.EtcdKeys;
@@ -204,6 +205,30 @@ class SlotClaimerTest {
         etcd.revoke(a.lease.current().id());
         advance(RULES.ttl());
         assertThat(b.membership.all().get(0).fitness().namespaces()).hasSize(names.length);
+    }
+
+    /** A starting gateway publishes its record only once its ports are open, which can take many seconds. */
+    @Test
+    void theUnfitOwnerAlarm_waitsUntilTheOwnerCanSeeThisGateway() throws IOException {
+        Gateway owner = new Gateway("a", "a:1").serving(NEIGHBOR);
+        advance(MOMENT);
+        Gateway starting = new Gateway("b", "b:1").serving("alpha");
+        starting.publisher.advertise("", "");
+        Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
+        UnfitOwnerAlarm alarm = new UnfitOwnerAlarm(starting.membership, starting.slots, alarms, () -> etcd.now);
+        List<NamespaceName> served = List.of(new NamespaceName("alpha"));
+        alarm.check(served);
+        advance(Duration.ofSeconds(6));
+        alarm.check(served);
+        assertThat(alarms.all()).isEmpty();
+
+        starting.publisher.advertise("b", "b");
+        advance(MOMENT);
+        alarm.check(served);
+        advance(Duration.ofSeconds(6));
+        alarm.check(served);
+        assertThat(owner.owned).containsKey(owner.slotOf("alpha"));
+        assertThat(alarms.all()).hasSize(1);
     }
 
     /** A write that has timed out may take effect after a later write. */
