@@ -99,7 +99,7 @@ class ReplicatedEventsTest extends AuditTrailFixture {
         owner.startBranch(7);
         owner.register(1, 11);
         logChange(0);
-        replicated.committed(ALPHA, owner.state(), history().subList(0, 1));
+        replicated.committed(ALPHA, owner.state(), history());
 
         trail.record(
                 AuditEvent.of(clock.instant(), AuditEvent.Kind.NAMESPACE_CLOSED).in(ALPHA));
