@@ -138,6 +138,8 @@ public final class GatewayReports implements ConsoleReports {
     }
 
     private static GatewayMemberView view(ClusterStatus status, Member member, GatewayState state) {
+        // A gateway's membership record disappears slightly before its slot claims.
+        boolean isRunning = state == GatewayState.RUNNING;
         return new GatewayMemberView(
                 member.id(),
                 state,
@@ -145,10 +147,10 @@ public final class GatewayReports implements ConsoleReports {
                 member.console(),
                 member.version(),
                 member.since(),
-                status.namespacesOf(member.id()),
+                isRunning ? status.namespacesOf(member.id()) : List.of(),
                 status.problemOf(member),
                 member.id().equals(status.self()),
-                state == GatewayState.RUNNING ? OptionalLong.of(member.behind()) : OptionalLong.empty(),
+                isRunning ? OptionalLong.of(member.behind()) : OptionalLong.empty(),
                 member.at());
     }
 
