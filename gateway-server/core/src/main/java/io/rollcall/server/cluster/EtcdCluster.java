@@ -178,6 +178,7 @@ final class EtcdCluster implements Cluster {
         List.of(background, maintenanceTimer, ownershipTimer)
                 .forEach(threads -> resources.register(threads::shutdownNow));
         resources.register(store::close);
+        loop.keepLeaseUntilJoin();
     }
 
     /** Returns the id of this gateway's etcd lease, or 0 while this gateway has lost etcd or must not write to it. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -102,6 +103,20 @@ class CopiedDataDirectoryIT {
         } finally {
             threads.shutdown();
             running.forEach(InProcessGateway::close);
+        }
+    }
+
+    /** A copy could take the id if the lease expired while the gateway loads a large registry. */
+    @Test
+    @Tag("long")
+    void aStartupThatOutlastsTheLeaseTtl_keepsTheLease() throws Exception {
+        GatewayBuilder slow = GatewayPair.first(dir, "--cluster-lease-ttl=5s").wrapStore(store -> {
+            Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(7));
+            return store;
+        });
+        try (InProcessGateway gateway = slow.start()) {
+            awaitRegistered(gateway, 1);
+            assertThat(gateway.log()).noneMatch(line -> line.contains("lease expired or was revoked"));
         }
     }
 

@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
  * the gateway as the owner of slots (groups of namespaces). The lease is kept alive while the gateway runs, and
  * is replaced if it expires or is revoked. A lease is used only if it holds the {@link GatewayIdLock}.
  *
- * <p>Threading: {@link #tick} must be called from one thread. The other methods may be called from any thread.
+ * <p>Threading: {@link #tick} and {@link #renew} must be called from one thread. The other methods may be called from
+ * any thread.
  */
 public final class GatewayLease {
     private static final Logger log = LoggerFactory.getLogger(GatewayLease.class);
@@ -109,15 +110,20 @@ public final class GatewayLease {
      * @return false if the lease has expired or was revoked, which deleted all of its keys
      */
     public boolean tick() throws EtcdException {
+        if (current.id() != 0) {
+            return renew();
+        }
+        if (!isIdInUse || idLock.isFree()) {
+            tryAcquire();
+        }
+        return true;
+    }
+
+    /** Like {@link #tick}, but never requests a new lease. */
+    public boolean renew() throws EtcdException {
         long sent = ticker.read();
         Granted lease = current;
-        if (lease.id() == 0) {
-            if (!isIdInUse || idLock.isFree()) {
-                tryAcquire();
-            }
-            return true;
-        }
-        if (sent - lastRequestAt < ttl.toNanos() / 3) {
+        if (lease.id() == 0 || sent - lastRequestAt < ttl.toNanos() / 3) {
             return true;
         }
         if (etcd.keepAlive(lease.id()) <= 0) {

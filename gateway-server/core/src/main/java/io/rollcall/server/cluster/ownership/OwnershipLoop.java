@@ -6,11 +6,13 @@ import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
 import io.rollcall.server.cluster.membership.Roster;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.store.etcd.EtcdException;
 import io.rollcall.server.store.etcd.EtcdStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -37,6 +39,7 @@ public final class OwnershipLoop {
     private final Roster roster;
     private final ScheduledExecutorService timer;
     private boolean didTickSucceed = true; // accessed only by the timer's thread
+    private Future<?> startupRenewals = CompletableFuture.completedFuture(null); // accessed only during the startup
 
     /** @param timer a dedicated thread, because the loop can block on etcd for seconds */
     public OwnershipLoop(
@@ -58,8 +61,25 @@ public final class OwnershipLoop {
         this.timer = timer;
     }
 
+    /**
+     * Renews the etcd lease until {@link #join} is called. Loading the registry can take longer than the lease's TTL,
+     * and a copy of this gateway could then take its id.
+     */
+    public void keepLeaseUntilJoin() {
+        startupRenewals = timer.scheduleWithFixedDelay(this::renewLease, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void renewLease() {
+        try {
+            lease.renew();
+        } catch (EtcdException e) {
+            log.debug("cannot renew this gateway's etcd lease; will retry shortly", e);
+        }
+    }
+
     /** Starts the loop. Then waits up to 10 seconds until this gateway or any other gateway owns some namespaces. */
     public void join(Registry registry) {
+        startupRenewals.cancel(false);
         var unused = timer.scheduleWithFixedDelay(this::tickAndLog, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
         long deadline = System.nanoTime() + JOIN_TIMEOUT.toNanos();
         try {
