@@ -102,7 +102,8 @@ public final class OwnershipLoop {
             store.format().raise(membership.commonFormat(), rules.rebalanceDelay());
         }
         // Check again, because the watch may have reported a rollback while the calls above were blocked.
-        if (store.isReplicating() && !lease.isIdInUse()) {
+        // Without a lease, another process may be using this gateway's id, and so its roster entry.
+        if (store.isReplicating() && lease.current().id() != 0) {
             // Add the address to the roster first, because a new membership record makes the others read the roster.
             String address = publisher.nodeAddress();
             roster.update(address, membership.all().stream().map(Member::id).collect(Collectors.toSet()));
