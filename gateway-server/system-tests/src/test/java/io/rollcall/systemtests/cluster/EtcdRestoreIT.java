@@ -72,6 +72,7 @@ class EtcdRestoreIT {
 
     /** The restored history has not been compacted, so the watch resumes without any error. */
     @Test
+    @Tag("long")
     void d3_aRestoreUnderARunningGateway_stopsIt_andKeepsNewGatewaysOut() throws Exception {
         try (InProcessGateway gateway = first().start();
                 MemberChannel node1 = node(gateway, 1);

@@ -49,6 +49,8 @@ class EtcdWatchTest {
     private final List<String> headers = new CopyOnWriteArrayList<>();
     private final List<String> callbacks = new CopyOnWriteArrayList<>();
     private final CountDownLatch listenerGate = new CountDownLatch(1);
+    private final AtomicInteger connections = new AtomicInteger();
+    private volatile boolean failsFirstConnection;
     private volatile long memberRevision = 990;
     private volatile long clusterRevision = 1_000;
     private volatile StreamObserver<WatchResponse> latestStream;
@@ -130,6 +132,13 @@ class EtcdWatchTest {
 
     private final class RecordingListener implements Etcd.Listener {
         @Override
+        public void connected() throws EtcdException {
+            if (connections.incrementAndGet() == 1 && failsFirstConnection) {
+                throw new EtcdException("no response", false, new IOException("in a test"));
+            }
+        }
+
+        @Override
         public void changed(List<Event> events) {
             callbacks.add("changed " + events.get(0).getKv().getModRevision());
             try {
@@ -181,6 +190,17 @@ class EtcdWatchTest {
 
     private void watch(long from) {
         var unused = client.watch(ByteString.copyFromUtf8("/rollcall/"), from, new RecordingListener());
+    }
+
+    @Test
+    void d3_noEventIsDelivered_untilTheListenerHasAcceptedAConnection() {
+        failsFirstConnection = true;
+        memberRevision = 1_000;
+
+        watch(1_000);
+
+        await().until(() -> callbacks.contains("changed 1000"));
+        assertThat(connections).hasValueGreaterThan(1);
     }
 
     @Test

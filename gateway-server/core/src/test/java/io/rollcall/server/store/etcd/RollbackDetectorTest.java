@@ -13,13 +13,18 @@ import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.server.cluster.ownership.SlotRules;
+import io.rollcall.server.cluster.ownership.SteppedGateway;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
+import io.rollcall.server.registry.SteppedRegistry;
 import io.rollcall.server.store.testing.ScriptedNamespace;
+import io.rollcall.server.testing.DiscardingAuditSink;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -192,6 +197,29 @@ class RollbackDetectorTest {
 
         assertRefused("a", "which an adoption had replaced");
         start("new");
+    }
+
+    @Test
+    void d3_aReplica_stops_ifACommitIsMissingWhenItsWatchReconnects() throws IOException {
+        EtcdStore store = new SteppedGateway(
+                        etcd,
+                        keys.prefix(),
+                        SeenRevision.of("b"),
+                        SlotRules.of(Duration.ofMinutes(5), Duration.ZERO),
+                        random,
+                        EtcdStore.TimeSource.real(() -> 0),
+                        Runnable::run)
+                .store;
+        new SteppedRegistry(store, new DiscardingAuditSink(), List.of(alpha.name()), List.of(), () -> 0);
+        Etcd.Listener replica = etcd.listeners.get(0);
+        commit(alpha.register(1, 1));
+        replica.connected();
+        assertThat(store.isRolledBack()).isFalse();
+
+        write(Requests.delete(keys.commit(alpha.name())));
+        replica.connected();
+
+        assertThat(store.isRolledBack()).isTrue();
     }
 
     /** For example, etcd was started without its volume, and then again with that volume or from a snapshot. */
