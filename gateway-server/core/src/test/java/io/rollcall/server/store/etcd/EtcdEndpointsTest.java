@@ -3,6 +3,7 @@ package io.rollcall.server.store.etcd;
 import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.Member;
@@ -107,10 +108,14 @@ class EtcdEndpointsTest {
     void d3_aStrayThatAppearsLater_isReported_andReceivesNoWrite() throws Exception {
         try (EtcdClient client = new EtcdClient(at(intended, stray))) {
             client.range(Requests.get(keys.meta()));
-            // An interrupted call has an unknown outcome, so the client fails over to the next endpoint.
-            Thread.currentThread().interrupt();
-            assertThatThrownBy(() -> client.revoke(1)).hasMessageContaining("CANCELLED");
-            assertThat(Thread.interrupted()).isTrue();
+            // An interrupted call has an unknown outcome, so the client fails over to the next endpoint. The call
+            // succeeds instead if etcd responds before the client has noticed the interrupt.
+            await().pollInSameThread().untilAsserted(() -> {
+                Thread.currentThread().interrupt();
+                Throwable failure = catchThrowable(() -> client.revoke(1));
+                assertThat(Thread.interrupted()).isTrue();
+                assertThat(failure).hasMessageContaining("CANCELLED");
+            });
 
             assertThatThrownBy(() -> client.txn(createRegistry))
                     .hasMessageContaining(stray + " belongs to another etcd cluster");
