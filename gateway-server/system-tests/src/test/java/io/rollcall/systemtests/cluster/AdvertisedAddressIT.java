@@ -6,6 +6,7 @@ import static io.rollcall.systemtests.harness.NodeCalls.node;
 import static io.rollcall.systemtests.harness.NodeCalls.register;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
@@ -13,6 +14,7 @@ import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.testing.EtcdProcess;
+import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;
 import io.rollcall.systemtests.harness.GatewayProcess;
@@ -101,6 +103,28 @@ class AdvertisedAddressIT {
                 other.awaitLogged("already advertises localhost:" + peerPort(first));
             }
             assertThatThrownBy(builder::start).hasMessageContaining("already advertises localhost:" + peerPort(first));
+        }
+    }
+
+    /**
+     * With a frozen clock, the first gateway keeps its lease but never republishes its record, like a gateway that has
+     * just crashed. The replacement waits for ten seconds, which is longer than its own lease TTL.
+     */
+    @Tag("long")
+    @Test
+    void aReplacementForACrashedGateway_keepsItsLeaseWhileItWaits_andStarts() throws Exception {
+        try (InProcessGateway crashed = first(dir, PEER_PORT).start()) {
+            ConsoleHttp console = new ConsoleHttp(crashed);
+            console.signIn("admin", crashed.consolePassword());
+            await("the record to be published")
+                    .until(() -> console.page("/gateways").contains(crashed.target()));
+            crashed.clock().freeze();
+            String address = "--advertise-ports=peer=" + peerPort(crashed);
+            try (InProcessGateway replacement = second(crashed, dir, PEER_PORT, address, "--cluster-lease-ttl=8s")
+                    .start()) {
+                replacement.awaitReadiness(200);
+                assertThat(replacement.log()).noneMatch(line -> line.contains("lease expired"));
+            }
         }
     }
 
