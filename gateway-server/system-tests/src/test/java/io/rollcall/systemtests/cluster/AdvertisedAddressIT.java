@@ -55,6 +55,7 @@ class AdvertisedAddressIT {
 
     /** Both gateways present the same peer certificate, so only the gateway id distinguishes them. */
     @Test
+    @Tag("long")
     void anAddressThatLeadsToTheWrongGateway_raisesAnAlarm_untilTheNatIsCorrected() throws Exception {
         try (Relay nat = new Relay(1);
                 InProcessGateway owner = first(dir, PEER_PORT, "--advertise-host=127.0.0.1", behind(nat))

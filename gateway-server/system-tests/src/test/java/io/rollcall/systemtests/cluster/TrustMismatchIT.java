@@ -11,6 +11,7 @@ import io.rollcall.systemtests.harness.TenantFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ class TrustMismatchIT {
     private static final String ALARM = "the CRLs differ between this gateway and gateway ";
 
     @Test
+    @Tag("long")
     void i1_i2_aRevocationAtOneGateway_raisesAnAlarmThatOnlyItsTenantSees(@TempDir Path dir) throws Exception {
         TenantFiles files = new TenantFiles(dir);
         String revoked = files.alpha

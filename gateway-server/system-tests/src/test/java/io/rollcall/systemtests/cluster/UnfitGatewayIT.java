@@ -108,6 +108,7 @@ class UnfitGatewayIT {
     }
 
     @Test
+    @Tag("long")
     void i4_aNamespaceThatTheOwnerLacks_worksThroughTheGatewayThatHasIt_andSoDoesItsNeighbor() throws Exception {
         try (InProcessGateway a = gateway("a", without("alpha"), PEER_PORT).start();
                 InProcessGateway b = gateway("b", complete, PEER_PORT).start();
