@@ -33,8 +33,10 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -49,6 +51,9 @@ public final class EtcdClient implements Etcd {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(5);
+    // The sum of the next two times is less than CALL_TIMEOUT, so that the survey completes before a failover.
+    private static final Duration SLOW_PROBE = Duration.ofMillis(500);
+    private static final Duration QUICK_SURVEY_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration SURVEY_INTERVAL = Duration.ofSeconds(30);
     private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(5);
     private static final int READ_ATTEMPTS = 3;
@@ -66,6 +71,8 @@ public final class EtcdClient implements Etcd {
     private volatile Function<String, Runnable> requestTimer = method -> () -> {};
     /** The connection whose cluster id has been checked, or null if there is none. */
     private volatile @Nullable ManagedChannel checked;
+
+    private volatile Future<?> quickSurvey = CompletableFuture.completedFuture(null);
 
     /** Creates a client for the etcd cluster that responds first. Use {@link #open} to compare the endpoints. */
     public EtcdClient(EtcdAddress address) {
@@ -123,19 +130,23 @@ public final class EtcdClient implements Etcd {
 
     /** Contacts every address, to find strays and the members that are suitable for a failover. */
     EndpointSurvey checkEndpoints() {
-        EndpointSurvey survey = EndpointSurvey.of(endpoints.all(), this::survey, surveys);
+        return checkEndpoints(SURVEY_TIMEOUT);
+    }
+
+    private EndpointSurvey checkEndpoints(Duration timeout) {
+        EndpointSurvey survey = EndpointSurvey.of(endpoints.all(), member -> survey(member, timeout), surveys);
         survey.responses()
                 .forEach((member, list) ->
                         endpoints.responded(member, list.getHeader().getClusterId()));
-        survey.failures().keySet().forEach(endpoints::foundDown);
+        survey.failures().forEach(endpoints::foundDown);
         return survey;
     }
 
-    private MemberListResponse survey(MemberAddress member) throws EtcdException {
+    private MemberListResponse survey(MemberAddress member, Duration timeout) throws EtcdException {
         ManagedChannel channel =
                 channels.builder(member).intercept(EtcdWatch.REQUIRE_LEADER).build();
         try {
-            return memberList(channel, SURVEY_TIMEOUT);
+            return memberList(channel, timeout);
         } catch (StatusRuntimeException e) {
             throw EtcdException.of(e);
         } finally {
@@ -190,12 +201,21 @@ public final class EtcdClient implements Etcd {
         }
     }
 
-    /** Unlike {@link #range}, makes one attempt with a short timeout, so that a hung member is noticed quickly. */
+    /**
+     * Unlike {@link #range}, makes one attempt with a short timeout, so that a hung member is noticed quickly. A slow or
+     * failed call starts a survey of the members, because this member may only be waiting for a hung leader. A
+     * failover to that leader would take another timeout, and the gateway's state would become stale (R2).
+     */
     @Override
     public long revision(ByteString key) throws EtcdException {
-        return call(KVGrpc.getRangeMethod(), Requests.get(key), CALL_TIMEOUT)
-                .getHeader()
-                .getRevision();
+        if (quickSurvey.isDone()) {
+            quickSurvey = CompletableFuture.runAsync(
+                    () -> checkEndpoints(QUICK_SURVEY_TIMEOUT),
+                    CompletableFuture.delayedExecutor(SLOW_PROBE.toMillis(), TimeUnit.MILLISECONDS, surveys));
+        }
+        RangeResponse response = call(KVGrpc.getRangeMethod(), Requests.get(key), CALL_TIMEOUT);
+        quickSurvey.cancel(false);
+        return response.getHeader().getRevision();
     }
 
     @Override

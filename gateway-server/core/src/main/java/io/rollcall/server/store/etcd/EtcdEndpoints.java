@@ -1,5 +1,6 @@
 package io.rollcall.server.store.etcd;
 
+import io.grpc.Status;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.transport.HostLookups;
 import java.net.InetSocketAddress;
@@ -27,6 +28,8 @@ final class EtcdEndpoints {
     private long clusterId;
 
     private final Set<MemberAddress> responsive = new HashSet<>();
+    /** The addresses at which the latest survey timed out. Trying such an address would cost another timeout. */
+    private final Set<MemberAddress> hung = new HashSet<>();
     /** The cluster id of each stray. */
     private final Map<MemberAddress, Long> strays = new HashMap<>();
 
@@ -54,6 +57,7 @@ final class EtcdEndpoints {
                     .distinct()
                     .toList();
             responsive.retainAll(found);
+            hung.retainAll(found);
             strays.keySet().retainAll(found);
         }
     }
@@ -78,14 +82,15 @@ final class EtcdEndpoints {
     }
 
     /**
-     * Returns the next address in rotation. Prefers those that have responded, and returns a stray only if there is no
-     * other address.
+     * Returns the next address in rotation. Prefers those that have responded, avoids those that hang, and returns a
+     * stray only if there is no other address.
      */
     synchronized MemberAddress next(@Nullable MemberAddress previous) {
         List<MemberAddress> order = new ArrayList<>(addresses);
         Collections.rotate(order, -(order.indexOf(previous) + 1));
         order.sort(Comparator.comparing((MemberAddress address) -> strays.containsKey(address))
                 .thenComparing(address -> address.socket().isUnresolved())
+                .thenComparing(hung::contains)
                 .thenComparing(address -> !responsive.contains(address)));
         return order.get(0);
     }
@@ -105,6 +110,7 @@ final class EtcdEndpoints {
             return false;
         }
         strays.remove(address);
+        hung.remove(address);
         responsive.add(address);
         return true;
     }
@@ -115,7 +121,12 @@ final class EtcdEndpoints {
     }
 
     /** Records that no etcd is running at the address, so that a stray that was shut down is no longer reported. */
-    synchronized void foundDown(MemberAddress address) {
+    synchronized void foundDown(MemberAddress address, EtcdException failure) {
+        if (failure.hasCode(Status.Code.DEADLINE_EXCEEDED)) {
+            hung.add(address);
+        } else {
+            hung.remove(address);
+        }
         responsive.remove(address);
         strays.remove(address);
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.rollcall.etcd.Member;
 import io.rollcall.etcd.MemberListResponse;
 import io.rollcall.etcd.TxnRequest;
@@ -166,6 +167,37 @@ class EtcdEndpointsTest {
                 assertThat(client.revision(keys.meta())).isEqualTo(revision);
             }
         }
+    }
+
+    @Tag("long")
+    @Tag("alone")
+    @Test
+    void r2_aProbeThatTimesOut_failsOverToAMemberThatResponds() throws IOException {
+        try (ServerSocket hung = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+                ServerSocket alsoHung = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+                EtcdClient client = new EtcdClient(at(address(hung), address(alsoHung), intended))) {
+            assertThatThrownBy(() -> client.revision(keys.meta())).hasMessageContaining("DEADLINE_EXCEEDED");
+
+            assertThat(client.revision(keys.meta())).isPositive();
+        }
+    }
+
+    @Test
+    void r2_duringAnElection_failoversSkipAHungMember_untilItResponds() {
+        EtcdEndpoints endpoints = new EtcdEndpoints(List.of(DOWN, stray, intended), name -> List.of(socket(name)));
+        endpoints.resolve();
+        MemberAddress hung = endpoints.all().get(0);
+        MemberAddress last = endpoints.all().get(2);
+
+        endpoints.foundDown(hung, EtcdException.of(Status.DEADLINE_EXCEEDED.asRuntimeException()));
+        assertThat(endpoints.next(last)).isEqualTo(endpoints.all().get(1));
+
+        endpoints.responded(hung, 1);
+        assertThat(endpoints.next(last)).isEqualTo(hung);
+    }
+
+    private static HostPort address(ServerSocket socket) {
+        return new HostPort(socket.getInetAddress().getHostAddress(), socket.getLocalPort());
     }
 
     @Tag("long")
