@@ -202,8 +202,8 @@ public final class EtcdClient implements Etcd {
     }
 
     /**
-     * Unlike {@link #range}, makes one attempt with a short timeout, so that a hung member is noticed quickly. A slow or
-     * failed call starts a survey of the members, because this member may only be waiting for a hung leader. A
+     * Unlike {@link #range}, makes one attempt with a short timeout, so that a hung member is noticed quickly. A slow
+     * or failed call starts a survey of the members, because this member may only be waiting for a hung leader. A
      * failover to that leader would take another timeout, and the gateway's state would become stale (R2).
      */
     @Override
