@@ -7,6 +7,7 @@ import io.rollcall.server.store.etcd.ReplicaFreshness;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Probes etcd so that this gateway's state stays confirmed, and raises an alarm while that state is stale (R2). */
@@ -18,6 +19,7 @@ final class FreshnessMonitor {
     private static final int CATCH_UP_PROBES = 8;
 
     private final ReplicaFreshness freshness;
+    private final BooleanSupplier isReplicating;
     private final Alarms alarms;
     private final ScheduledExecutorService timer;
 
@@ -27,8 +29,10 @@ final class FreshnessMonitor {
     private long laggingProbes;
 
     /** @param timer a dedicated thread, because a delayed probe would make the state stale */
-    FreshnessMonitor(ReplicaFreshness freshness, Alarms alarms, ScheduledExecutorService timer) {
+    FreshnessMonitor(
+            ReplicaFreshness freshness, BooleanSupplier isReplicating, Alarms alarms, ScheduledExecutorService timer) {
         this.freshness = freshness;
+        this.isReplicating = isReplicating;
         this.alarms = alarms;
         this.timer = timer;
     }
@@ -49,7 +53,8 @@ final class FreshnessMonitor {
                 EFFECT,
                 "check this gateway's connection to etcd, and that a majority of the etcd members are running");
         alarms.raiseIf(
-                laggingProbes > CATCH_UP_PROBES,
+                laggingProbes > CATCH_UP_PROBES
+                        && isReplicating.getAsBoolean(), // otherwise another alarm has the cause
                 AlarmType.REPLICA_LAG,
                 "etcd responds, but this gateway has not applied the latest changes",
                 EFFECT,

@@ -18,7 +18,7 @@ public final class ReplicaTasks implements Closeable {
     private final SeenStateSaver seenState;
 
     public ReplicaTasks(EtcdStore store, Alarms alarms) {
-        freshness = new FreshnessMonitor(store.freshness(), alarms, probeTimer);
+        freshness = new FreshnessMonitor(store.freshness(), store::isReplicating, alarms, probeTimer);
         positions = new PositionVerifier(store, positionTimer);
         seenState = new SeenStateSaver(store, saveTimer);
     }

@@ -25,6 +25,7 @@ class FreshnessMonitorTest {
     private final TestTicker clock = new TestTicker();
     private final Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
     private boolean isReachable = true;
+    private boolean isReplicating = true;
     private final ReliableEtcd etcd = new ReliableEtcd() {
         @Override
         public long revision(ByteString key) throws EtcdException {
@@ -37,7 +38,7 @@ class FreshnessMonitorTest {
     private final EtcdKeys keys = new EtcdKeys("/rollcall/");
     private final ReplicaFreshness freshness = new ReplicaFreshness(etcd, keys, clock);
     private final FreshnessMonitor monitor =
-            new FreshnessMonitor(freshness, alarms, Executors.newSingleThreadScheduledExecutor());
+            new FreshnessMonitor(freshness, () -> isReplicating, alarms, Executors.newSingleThreadScheduledExecutor());
 
     private List<Alarm.AlarmType> alarmsAfter(Duration time) {
         for (long i = 0; i < time.dividedBy(ReplicaFreshness.PROBE_INTERVAL); i++) {
@@ -68,5 +69,10 @@ class FreshnessMonitorTest {
                 .isTrue();
         assertThat(alarmsAfter(ReplicaFreshness.STALE_AFTER.plusSeconds(1))).isEmpty();
         assertThat(alarmsAfter(Duration.ofSeconds(2))).containsExactly(Alarm.AlarmType.REPLICA_LAG);
+
+        isReplicating = false;
+        assertThat(alarmsAfter(ReplicaFreshness.PROBE_INTERVAL))
+                .as("after a rollback")
+                .isEmpty();
     }
 }

@@ -21,8 +21,10 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -105,10 +107,24 @@ class EtcdEndpointsTest {
                 });
     }
 
+    /** A client stays with the cluster that responds first, so start again if the first call times out. */
+    private EtcdClient connectToIntendedWithStray() {
+        Callable<EtcdClient> connect = () -> {
+            EtcdClient client = new EtcdClient(at(intended, stray));
+            try {
+                client.revision(keys.meta());
+                return client;
+            } catch (EtcdException e) {
+                client.close();
+                throw e;
+            }
+        };
+        return await().ignoreException(EtcdException.class).until(connect, Objects::nonNull);
+    }
+
     @Test
     void d3_aStrayThatAppearsLater_isReported_andReceivesNoWrite() throws Exception {
-        try (EtcdClient client = new EtcdClient(at(intended, stray))) {
-            client.range(Requests.get(keys.meta()));
+        try (EtcdClient client = connectToIntendedWithStray()) {
             // An interrupted call has an unknown outcome, so the client fails over to the next endpoint. The call
             // succeeds instead if etcd responds before the client has noticed the interrupt.
             await().pollInSameThread().untilAsserted(() -> {
@@ -128,8 +144,7 @@ class EtcdEndpointsTest {
 
     @Test
     void anUnusedStray_isFoundByThePeriodicCheck() throws IOException {
-        try (EtcdClient client = new EtcdClient(at(intended, stray))) {
-            client.range(Requests.get(keys.meta()));
+        try (EtcdClient client = connectToIntendedWithStray()) {
             assertThat(client.describeStrays()).isEmpty();
             client.checkEndpoints();
             assertThat(client.describeStrays()).contains(stray + " is in cluster ");
