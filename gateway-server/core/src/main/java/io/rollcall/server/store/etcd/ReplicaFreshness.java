@@ -31,6 +31,12 @@ public final class ReplicaFreshness implements Freshness {
      */
     public static final Duration STALE_AFTER = Duration.ofMillis(3_500);
 
+    /**
+     * The time that a stale copy has to receive a peer's change before it counts as behind. After an outage or an
+     * election in etcd, the gateways reconnect at slightly different times, which must not close any streams.
+     */
+    public static final Duration CATCH_UP_TIME = Duration.ofSeconds(1);
+
     /** Peers are consulted earlier, so that their replies have arrived by the time the copy becomes stale. */
     private static final Duration CONSULT_PEERS_AFTER = Duration.ofMillis(1_500);
 
@@ -46,6 +52,7 @@ public final class ReplicaFreshness implements Freshness {
     private final Queue<Probe> unconfirmed = new ArrayDeque<>();
     private volatile long confirmedAt;
     private volatile boolean lacksPeerChange;
+    private volatile long lacksPeerChangeSince;
 
     private record Probe(long sentAt, long revision) {}
 
@@ -115,7 +122,11 @@ public final class ReplicaFreshness implements Freshness {
         while (!unconfirmed.isEmpty() && isApplied(unconfirmed.element().revision())) {
             confirmedAt = unconfirmed.remove().sentAt();
         }
-        lacksPeerChange = cursors.values().stream().anyMatch(cursor -> cursor.applied < cursor.latestPeerChange);
+        boolean lacksChange = cursors.values().stream().anyMatch(cursor -> cursor.applied < cursor.latestPeerChange);
+        if (lacksChange && !lacksPeerChange) {
+            lacksPeerChangeSince = ticker.read();
+        }
+        lacksPeerChange = lacksChange;
     }
 
     private boolean isApplied(long revision) {
@@ -150,6 +161,6 @@ public final class ReplicaFreshness implements Freshness {
 
     @Override
     public boolean isBehind() {
-        return lacksPeerChange && !age().isZero();
+        return lacksPeerChange && !age().isZero() && ticker.read() - lacksPeerChangeSince >= CATCH_UP_TIME.toNanos();
     }
 }

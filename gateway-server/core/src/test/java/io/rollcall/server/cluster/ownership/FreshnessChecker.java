@@ -3,6 +3,7 @@ package io.rollcall.server.cluster.ownership;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.etcd.ReplicaFreshness;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -14,6 +15,10 @@ final class FreshnessChecker {
 
     private final BiConsumer<Boolean, String> require;
     private final TreeMap<Long, Long> committedAt = new TreeMap<>();
+    private final Map<Report, Long> firstReportAt = new HashMap<>();
+
+    /** A peer's report to a gateway that is still at an earlier revision. */
+    private record Report(Freshness gateway, long revision) {}
 
     FreshnessChecker(BiConsumer<Boolean, String> require) {
         this.require = require;
@@ -47,7 +52,12 @@ final class FreshnessChecker {
                 && peerRevision > revision
                 && peer.age().isZero()
                 && now - firstMissing.getValue() > ReplicaFreshness.STALE_AFTER.toNanos() * DRIFT;
-        require.accept(!isConfirmedAtPeer || freshness.isBehind(), "R2: a gateway serves although a peer is ahead");
+        if (isConfirmedAtPeer) {
+            long reportedAt = firstReportAt.computeIfAbsent(new Report(freshness, revision), report -> now);
+            require.accept(
+                    now - reportedAt <= ReplicaFreshness.CATCH_UP_TIME.toNanos() * DRIFT || freshness.isBehind(),
+                    "R2: a gateway serves although a peer is ahead");
+        }
     }
 
     /** Checks a gateway some time after the last fault. */

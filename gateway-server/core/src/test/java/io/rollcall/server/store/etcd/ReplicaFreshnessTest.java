@@ -96,6 +96,19 @@ class ReplicaFreshnessTest {
     }
 
     @Test
+    void r2_afterAnOutage_aGatewayHasTimeToReceiveThePeersFirstChange() throws IOException {
+        clock.advance(LONG);
+        addAccountAtThePeer();
+
+        own.compareWith(peer.latestChanges());
+        assertThat(own.isBehind()).isFalse();
+
+        clock.advance(ReplicaFreshness.CATCH_UP_TIME);
+        own.compareWith(peer.latestChanges());
+        assertThat(own.isBehind()).isTrue();
+    }
+
+    @Test
     void r2_aPeerThatOnlySawUnrelatedWrites_doesNotPutTheGatewayBehind() {
         peerAccounts.progressed(etcd.etcd.revision() + 10);
         clock.advance(LONG);
