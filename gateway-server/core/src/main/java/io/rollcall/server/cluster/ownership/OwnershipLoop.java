@@ -152,7 +152,9 @@ public final class OwnershipLoop {
             if (membership.all().size() > 1) {
                 slots.leave().get(LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             }
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (TimeoutException e) {
+            log.warn("the handover of namespaces timed out; other gateways will take over after this gateway exits");
+        } catch (ExecutionException e) {
             log.warn("failed to hand over namespaces; other gateways will take over after this gateway exits", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
