@@ -188,7 +188,7 @@ public final class Registry implements AutoCloseable {
 
         @Override
         public void whenApplied(Runnable task) {
-            writer.schedule(task);
+            writer.afterScheduledTasks(task);
         }
     }
 

@@ -113,10 +113,23 @@ final class RegistryWriter implements AutoCloseable {
         ready.add(Optional.empty());
     }
 
+    /**
+     * Runs a task after the scheduled ones. If there are none, as after this gateway's own commits, the task runs on
+     * the calling thread, which saves waking the writer thread.
+     */
+    void afterScheduledTasks(Runnable task) {
+        if (storeEvents.isEmpty()) {
+            task.run();
+        } else {
+            schedule(task);
+        }
+    }
+
     /** Runs the scheduled tasks. Must be called on the writer thread, or before that thread has started. */
     void runScheduledTasks() {
-        for (Runnable task = storeEvents.poll(); task != null; task = storeEvents.poll()) {
+        for (Runnable task = storeEvents.peek(); task != null; task = storeEvents.peek()) {
             CatchAll.failureOf(task::run).ifPresent(e -> log.error("failed to handle an event from the store", e));
+            storeEvents.remove(); // only now, so that an empty queue means that all tasks have completed
         }
     }
 
