@@ -4,10 +4,12 @@ import static io.rollcall.server.store.ConsoleStoreContract.overwrite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.rollcall.etcd.RangeRequest;
 import io.rollcall.etcd.RangeResponse;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
+import io.rollcall.https.TestTicker;
 import io.rollcall.records.ConsoleStore.Change;
 import io.rollcall.records.ConsoleStore.Kind;
 import java.io.IOException;
@@ -38,7 +40,15 @@ class EtcdConsoleStoreTest {
 
     @Test
     void missedChanges_areReported_evenIfTheFirstReloadFails() throws IOException {
-        EtcdConsoleStore store = StoreInternals.consoleStore(etcd, "/rollcall/");
+        // A reload checks for a rollback, which requires a registry.
+        EtcdKeys keys = new EtcdKeys("/rollcall/");
+        etcd.txn(TxnRequest.newBuilder()
+                .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8("id"), 0))
+                .build());
+        RollbackDetector rollbacks = new RollbackDetector(etcd, keys, SeenRevision.of("a"));
+        rollbacks.start("id");
+        EtcdConsoleStore store =
+                new EtcdConsoleStore(etcd, keys, new ReplicaFreshness(etcd, keys, new TestTicker()), rollbacks);
         overwrite(store, Kind.CERTIFICATE_BLOCK, "kept", "1");
         overwrite(store, Kind.CERTIFICATE_BLOCK, "undone", "2");
         Map<String, String> reported = new HashMap<>();
