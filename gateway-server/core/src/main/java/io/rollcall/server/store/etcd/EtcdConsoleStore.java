@@ -195,14 +195,28 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
                 request.addSuccess(operation(change));
             }
         }
+        TxnRequest unmarked = request.build();
         if (request.getSuccessCount() > 0) {
             request.addSuccess(Requests.put(keys.consoleWrite(rollbacks.gateway()), ByteString.EMPTY, 0));
         }
         try {
-            return etcd.txn(request.build()).getSucceeded();
+            return send(request.build(), changes);
+        } catch (EtcdException e) {
+            // A full etcd still accepts deletions. Revoking access matters more than detecting a restore of that
+            // change.
+            if (e.isNoSpace() && unmarked.getSuccessList().stream().noneMatch(RequestOp::hasRequestPut)) {
+                return send(unmarked, changes);
+            }
+            throw e;
+        }
+    }
+
+    private boolean send(TxnRequest request, List<Change> changes) throws IOException {
+        try {
+            return etcd.txn(request).getSucceeded();
         } catch (EtcdException e) {
             // A full etcd would refuse a retry. If only the response was lost, the retry fails its comparison.
-            if (!e.isDefinite() && ((e.mayBeInFlight() && resend(request.build())) || isApplied(changes))) {
+            if (!e.isDefinite() && ((e.mayBeInFlight() && resend(request)) || isApplied(changes))) {
                 return true;
             }
             throw e;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.RangeRequest;
 import io.rollcall.etcd.RangeResponse;
+import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.https.TestTicker;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -113,6 +115,29 @@ class EtcdConsoleStoreTest {
         assertThat(store.commit(CREATE)).isTrue();
         assertThatThrownBy(() -> store.commit(List.of(new Change(Kind.ACCOUNT, "anna", "chosen", "reset"))))
                 .hasMessageContaining("database space exceeded");
+    }
+
+    @Test
+    void i2_aFullEtcd_stillAllowsARemoval() throws IOException {
+        AtomicBoolean isFull = new AtomicBoolean();
+        EtcdConsoleStore store = StoreInternals.consoleStore(
+                new ReliableEtcd() {
+                    @Override
+                    public TxnResponse txn(TxnRequest request) throws EtcdException {
+                        if (isFull.get() && request.getSuccessList().stream().anyMatch(RequestOp::hasRequestPut)) {
+                            throw FakeEtcd.noSpace();
+                        }
+                        return super.txn(request);
+                    }
+                },
+                "/rollcall/");
+        assertThat(store.commit(CREATE)).isTrue();
+        isFull.set(true);
+
+        assertThatThrownBy(() -> overwrite(store, Kind.ACCOUNT, "anna", "reset"))
+                .hasMessageContaining("database space exceeded");
+        overwrite(store, Kind.ACCOUNT, "anna", null);
+        assertThat(store.get(Kind.ACCOUNT, "anna")).isNull();
     }
 
     private interface Transaction {
