@@ -229,14 +229,16 @@ final class ClusterSimulation {
         for (int i = 0; i < 100; i++) {
             step(false);
         }
+        // etcd still loses some responses. Several in a row can block a gateway for long enough to make it stale.
+        for (int i = 0; i < 100 && Arrays.stream(gateways).anyMatch(Gateway::isStale); i++) {
+            step(false);
+        }
         long last = truth.isEmpty() ? 0 : truth.lastKey();
         for (Gateway gateway : gateways) {
             require(
                     gateway.revision() == last,
                     gateway + " ended at revision " + gateway.revision() + ", but etcd is at revision " + last);
-            if (gateway.process != null) {
-                staleness.converged(gateway.process.freshness());
-            }
+            require(!gateway.isStale(), "R2: " + gateway + " stays stale after the last fault");
         }
         truth.forEach((revision, committed) -> requireAudited(revision, committed.by()));
         if (violation != null) {
@@ -576,6 +578,10 @@ final class ClusterSimulation {
 
         boolean isReachable() {
             return process != null && now >= pausedUntil;
+        }
+
+        boolean isStale() {
+            return process != null && !process.freshness().age().isZero();
         }
 
         boolean isPartitioned() {

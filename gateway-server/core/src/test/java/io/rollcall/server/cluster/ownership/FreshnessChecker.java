@@ -59,9 +59,4 @@ final class FreshnessChecker {
                     "R2: a gateway serves although a peer is ahead");
         }
     }
-
-    /** Checks a gateway some time after the last fault. */
-    void converged(Freshness freshness) {
-        require.accept(freshness.age().isZero(), "R2: a gateway stays stale without any fault");
-    }
 }
