@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.google.common.collect.Iterables;
 import io.rollcall.cli.Main;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.ClusterWatch;
@@ -140,7 +139,11 @@ class StaleGatewayClientsIT {
         assertThatThrownBy(reader::leader)
                 .as("R1: a read at the isolated gateway must not return the previous leader")
                 .hasMessageContaining("UNAVAILABLE");
-        await().until(() -> Iterables.getLast(pythonNode.lines()).equals("UNAVAILABLE"));
+        // Python prints the result of a read whenever it changes. Its log lines are in the same output.
+        await().untilAsserted(() -> assertThat(pythonNode.lines())
+                .filteredOn(line -> line.matches("watch=.*|[A-Z_]+"))
+                .last()
+                .isEqualTo("UNAVAILABLE"));
         assertThat(lastPythonLine()).as("Python's last successful read").contains("read=3");
     }
 
