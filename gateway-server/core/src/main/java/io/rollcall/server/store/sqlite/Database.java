@@ -2,6 +2,7 @@ package io.rollcall.server.store.sqlite;
 
 import io.rollcall.server.store.DurableFiles;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -26,6 +27,12 @@ public final class Database implements AutoCloseable {
     private final Object fileKey;
     private @Nullable Connection connection;
     private boolean isClosed;
+
+    /**
+     * The write-ahead log, which stays open so that {@link #sync} works while the process has no free file descriptor.
+     * SQLite never replaces the file while the connection is open. Null if it is not open.
+     */
+    private volatile @Nullable RandomAccessFile wal;
 
     Database(DatabaseFile file, Connection connection) throws IOException {
         this.file = file;
@@ -68,7 +75,10 @@ public final class Database implements AutoCloseable {
 
     /** Makes all earlier transactions durable. Other threads can commit while this method waits for the disk. */
     public void sync() throws IOException {
-        if (file.hasWal()) {
+        RandomAccessFile open = wal;
+        if (open != null) {
+            open.getFD().sync();
+        } else if (file.hasWal()) {
             DurableFiles.force(file.walPath());
         }
     }
@@ -86,6 +96,7 @@ public final class Database implements AutoCloseable {
             }
             work.run(connection);
             isUsable = true;
+            openWal();
         } catch (SQLException e) {
             throw Sqlite.failure(file, e);
         } finally {
@@ -107,7 +118,31 @@ public final class Database implements AutoCloseable {
         }
     }
 
+    /** A failure is not reported to the caller, whose transaction has already been committed. */
+    private void openWal() {
+        try {
+            if (wal == null && file.hasWal()) {
+                wal = new RandomAccessFile(file.walPath().toFile(), "rw");
+            }
+        } catch (IOException e) {
+            log.debug("cannot keep {} open; each sync opens it instead", file.walPath(), e);
+        }
+    }
+
+    private void closeWal() {
+        RandomAccessFile open = wal;
+        wal = null;
+        if (open != null) {
+            try {
+                open.close();
+            } catch (IOException e) {
+                log.warn("could not close {}", file.walPath(), e);
+            }
+        }
+    }
+
     private void disconnect() {
+        closeWal();
         Connection open = connection;
         connection = null;
         if (open != null) {
