@@ -202,6 +202,12 @@
         <version>1.6.6</version>
       </dependency>
       <dependency>
+        <!-- Version 9 needs Jackson 3, which would be a second copy of Jackson in the distribution. -->
+        <groupId>net.logstash.logback</groupId>
+        <artifactId>logstash-logback-encoder</artifactId>
+        <version>8.1</version>
+      </dependency>
+      <dependency>
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>10.10</version>
