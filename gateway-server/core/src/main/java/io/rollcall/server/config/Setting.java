@@ -243,6 +243,12 @@ public final class Setting<T> {
             "info",
             List.of("error", "warn", "info", "debug", "trace"),
             "Minimum severity of the messages to log.");
+    public static final Setting<String> LOG_FORMAT = oneOf(
+            "log-format",
+            ReloadMode.AT_START,
+            "text",
+            List.of("text", "json"),
+            "Format of the log on standard error. With json, each line is one JSON object.");
     public static final Setting<Duration> HEARTBEAT_INTERVAL = duration(
                     "heartbeat-interval",
                     ReloadMode.AT_START,

@@ -8,7 +8,7 @@ import java.util.List;
  */
 @SuppressWarnings("ImmutableEnumChecker") // The lists are immutable, and settings do not change after initialization.
 enum SettingGroup {
-    GENERAL("General", Setting.DATA_DIR, Setting.STORE, Setting.LOG_LEVEL, Setting.DEV),
+    GENERAL("General", Setting.DATA_DIR, Setting.STORE, Setting.LOG_LEVEL, Setting.LOG_FORMAT, Setting.DEV),
     LISTENERS(
             "Listeners",
             Setting.HOST,
