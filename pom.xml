@@ -417,7 +417,7 @@
               <id>default-testCompile</id>
               <configuration>
                 <compilerArgs combine.self="override">
-                  <arg>-Xlint:all,-processing,-serial,-exports,-try</arg>
+                  <arg>-Xlint:all,-processing,-serial,-exports,-try,-path</arg>
                 </compilerArgs>
                 <annotationProcessorPaths combine.self="override"/>
                 <proc>none</proc>

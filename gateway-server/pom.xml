@@ -10,7 +10,7 @@
   <artifactId>rollcall-server-modules</artifactId>
   <packaging>pom</packaging>
   <name>Rollcall server</name>
-  <description>Aggregates the gateway, its system tests and its benchmarks.</description>
+  <description>Aggregates the gateway, its distribution, its system tests and its benchmarks.</description>
 
   <modules>
     <module>internal-proto</module>
@@ -36,6 +36,12 @@
       <id>benchmarks</id>
       <modules>
         <module>benchmarks</module>
+      </modules>
+    </profile>
+    <profile>
+      <id>distribution</id>
+      <modules>
+        <module>distribution</module>
       </modules>
     </profile>
   </profiles>

@@ -1,0 +1,67 @@
+# shellcheck shell=sh
+# The part that the launchers in bin/ have in common. A launcher sets $home to the root of the installation, sources
+# this file, and calls one of the two functions at the end.
+# shellcheck disable=SC2154
+
+min_java=17
+
+fail() {
+  printf '%s: %s\n' "${0##*/}" "$*" >&2
+  exit 1
+}
+
+# Sets $java to the path of the JVM's executable.
+find_java() {
+  if [ -n "${JAVA_HOME:-}" ]; then
+    java=$JAVA_HOME/bin/java
+    [ -x "$java" ] || fail "JAVA_HOME is $JAVA_HOME, which has no bin/java. Set it to Java $min_java or later, or unset it."
+  else
+    java=$(command -v java) || fail "Java was not found. Install Java $min_java or later, and add it to PATH or set JAVA_HOME."
+  fi
+}
+
+# Prints the version of $java, such as 17.0.15 or 1.8.0_402. Reading the runtime's "release" file avoids starting a JVM.
+# A wrapper, such as /usr/bin/java on macOS, has no such file.
+java_version() {
+  release=$(follow_links "$java")
+  release=${release%/*}/../release
+  if [ -r "$release" ]; then cat "$release"; else "$java" -version 2>&1; fi |
+    sed -n -e 's/^JAVA_VERSION="\([^"]*\)".*/\1/p' -e 's/^[a-z]* version "\([^"]*\)".*/\1/p'
+}
+
+# launch JVM_OPTIONS_FILE JAR ARGUMENT...: replaces this process with the JVM, so that signals reach the program.
+launch() {
+  find_java
+  version=$(java_version)
+  major=${version%%[!0-9]*}
+  [ "${major:-$min_java}" -ge "$min_java" ] ||
+    fail "$java is Java $version. Install Java $min_java or later, and add it to PATH or set JAVA_HOME."
+
+  # In the C locale, a JVM cannot open a file whose path has non-ASCII characters. The JVM also falls back to that
+  # locale if the configured one is not installed, in which case "locale" prints a warning.
+  case $(locale charmap 2>&1) in
+    ANSI_X3.4-1968 | *' '*) export LC_ALL=C.UTF-8 ;;
+  esac
+
+  options=$1 jar=$2
+  shift 2
+  set -f # JAVA_OPTS is split into words, but an option such as -Xlog:gc* must not be expanded as a file name pattern.
+  # shellcheck disable=SC2086
+  exec "$java" "@$options" ${collector:-} ${JAVA_OPTS:-} -jar "$home/lib/$jar" "$@"
+}
+
+# run_server JAR ARGUMENT...: runs a program with the gateway's JVM options.
+run_server() {
+  collector=
+  launch "$home/conf/jvm.options" "$@"
+}
+
+# run_tool JAR ARGUMENT...: runs a program that should start quickly and use little memory.
+run_tool() {
+  # The serial garbage collector needs the least memory, but the JVM refuses to start if two collectors are selected.
+  case "${JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in
+    *-XX:+Use*GC*) collector= ;;
+    *) collector=-XX:+UseSerialGC ;;
+  esac
+  launch "$home/lib/tool.options" "$@"
+}

@@ -1,0 +1,42 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- The archive that holds only the command-line client. -->
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0">
+  <id>cli</id>
+  <formats>
+    <format>tar.gz</format>
+  </formats>
+  <fileSets>
+    <fileSet>
+      <directory>${tree}</directory>
+      <outputDirectory/>
+      <includes>
+        <include>bin/rollcall</include>
+      </includes>
+      <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${tree}</directory>
+      <outputDirectory/>
+      <includes>
+        <include>LICENSE</include>
+        <include>lib/rollcall.jar</include>
+        <include>lib/launcher.sh</include>
+        <include>lib/tool.options</include>
+        <include>share/bash-completion/completions/rollcall</include>
+        <include>share/man/man1/*</include>
+      </includes>
+      <excludes>
+        <exclude>**/rollcall-gateway*</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>../../gateway-client/cli/target/lib</directory>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+  </fileSets>
+</assembly>
