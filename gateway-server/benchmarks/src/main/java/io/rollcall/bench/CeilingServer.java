@@ -52,7 +52,7 @@ final class CeilingServer {
         // Tune Netty exactly as the gateway does, so that comparing the two servers shows only the cost of the
         // gateway's own code.
         NettyDiagnostics.disable();
-        DirectMemory.limit();
+        DirectMemory.limit(Long.MAX_VALUE);
         var loops = new MultiThreadIoEventLoopGroup(
                 Runtime.getRuntime().availableProcessors(), EpollIoHandler.newFactory());
         Path certs = Path.of(arguments[0]);

@@ -1,6 +1,5 @@
 package io.rollcall.server;
 
-import io.netty.util.internal.PlatformDependent;
 import io.rollcall.server.config.Arguments;
 import io.rollcall.server.config.ConfigException;
 import io.rollcall.server.config.ConfigSource;
@@ -10,10 +9,8 @@ import io.rollcall.server.ops.health.StartupChecks;
 import io.rollcall.server.ops.logging.LogLayout;
 import io.rollcall.server.ops.logging.LogLevel;
 import io.rollcall.server.ops.reload.HangUpSignal;
-import io.rollcall.server.ops.system.OpenFiles;
 import io.rollcall.server.ops.watchdog.OutOfMemory;
 import io.rollcall.server.ops.watchdog.Program;
-import io.rollcall.server.transport.DirectMemory;
 import io.rollcall.server.transport.NettyDiagnostics;
 import io.rollcall.server.transport.TlsDefaults;
 import java.io.IOException;
@@ -84,16 +81,9 @@ public final class Main {
 
     private static void serve(Starter starter, ConfigSource source, HangUpSignal hangUp, PrintStream out)
             throws IOException {
-        DirectMemory.limit();
         GatewayConfig config = source.read();
         LogLevel.set(config.get(Setting.LOG_LEVEL));
-        StartupChecks.warnings(
-                        config,
-                        hangUp.isIgnored(),
-                        OpenFiles.limit(),
-                        Runtime.getRuntime().maxMemory(),
-                        PlatformDependent.maxDirectMemory())
-                .forEach(log::warn);
+        StartupChecks.applyLimits(config, hangUp.isIgnored()).forEach(log::warn);
         // The startup can wait for etcd indefinitely. No node is connected yet, so SIGTERM halts the process.
         AtomicReference<Runnable> onExit =
                 new AtomicReference<>(() -> Runtime.getRuntime().halt(0));

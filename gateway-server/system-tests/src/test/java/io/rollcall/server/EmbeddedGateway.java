@@ -36,7 +36,7 @@ public final class EmbeddedGateway {
     /** Applies the gateway's process-wide settings. Must be called before any Netty or TLS class is loaded. */
     public static void configureJvm() {
         Main.configureJvm();
-        DirectMemory.limit();
+        DirectMemory.limit(Long.MAX_VALUE);
     }
 
     /** Starts a gateway from command-line arguments. Startup errors are thrown instead of printed. */

@@ -1,8 +1,12 @@
 package io.rollcall.server.limits;
 
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
+import io.rollcall.server.ops.system.JvmMemory;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Optional;
+import java.util.List;
 
 /**
  * An estimate of the memory that the gateway needs if every namespace uses its full quotas. Immutable.
@@ -10,26 +14,29 @@ import java.util.Optional;
  * <pre>
  *   heap per namespace            = quota-call-memory
  *                                 + quota-buffered-bytes (for requests)
- *                                 + quota-connections × {@value #CONNECTION_BYTES}
  *                                 + quota-nodes × {@value #NODE_BYTES}
  *                                 + quota-metadata × 4
  *                                 + quota-node-ids × {@value #NODE_ID_BYTES}
  *                                 + {@value #FIXED_BYTES}
  *   direct memory per namespace   = quota-buffered-bytes (for replies)
+ *   connections                   = the sum of quota-connections, but at most max-connections
  * </pre>
  *
- * <p>In addition, the gateway itself needs {@value #BASE_HEAP_BYTES} bytes of heap and {@value #BASE_DIRECT_BYTES}
- * bytes of direct memory.
+ * <p>Each connection needs heap and native memory, and the gateway itself needs some memory of each kind.
  *
  * @param heapBytes the required heap memory
  * @param directBytes the required direct memory
+ * @param nativeBytes the other memory that the process requires, except for the garbage collector's tables
  */
-public record MemoryEstimate(long heapBytes, long directBytes) {
+public record MemoryEstimate(long heapBytes, long directBytes, long nativeBytes) {
     /**
-     * The estimated memory per connection. In measurements, a connection with one small client certificate used 11 KB.
-     * The estimate is higher because a client may send a certificate chain of up to 16 KiB.
+     * The heap per connection. In measurements, an idle connection used 10 KiB with one small client certificate, and
+     * 24 KiB with a chain of almost the maximum size. The rest is for the connection's token and header tables.
      */
     static final int CONNECTION_BYTES = 40 << 10;
+
+    /** The memory that the TLS library allocates per connection. The same measurements showed 8 KiB and 22 KiB. */
+    static final int CONNECTION_NATIVE_BYTES = 24 << 10;
 
     /** The memory per node, excluding its metadata and addresses. */
     static final int NODE_BYTES = 1 << 10;
@@ -58,50 +65,99 @@ public record MemoryEstimate(long heapBytes, long directBytes) {
      */
     private static final int METADATA_FACTOR = 4;
 
+    /** The JVM's memory for classes, compiled code and thread stacks, and SQLite's caches. */
+    private static final int BASE_NATIVE_BYTES = 160 << 20;
+
+    /** The tables of the G1 garbage collector are outside the heap, and take about 4% of the heap's size. */
+    private static final int HEAP_BYTES_PER_COLLECTOR_BYTE = 24;
+
+    /** The JVM rounds the heap size up by at most this amount. */
+    private static final int HEAP_ALIGNMENT = 32 << 20;
+
+    private static final int ADVICE_STEP = 128 << 20;
     private static final int MIB = 1 << 20;
 
-    static MemoryEstimate of(Quotas quotas) {
-        return new MemoryEstimate(
-                quotas.callMemory()
-                        + quotas.bufferedBytes()
-                        + (long) CONNECTION_BYTES * quotas.connections()
-                        + (long) NODE_BYTES * quotas.registry().nodes()
-                        + METADATA_FACTOR * quotas.registry().metadataBytes()
-                        + (long) NODE_ID_BYTES * quotas.registry().nodeIds()
-                        + FIXED_BYTES,
-                quotas.bufferedBytes());
+    /** Returns the estimate for the configured quotas. Overrides that were made in the console are not included. */
+    public static MemoryEstimate of(GatewayConfig config) {
+        return of(config.quotas().values(), config.get(Setting.MAX_CONNECTIONS));
     }
 
-    /** Returns the estimate for a gateway that serves namespaces with the given quotas. */
-    public static MemoryEstimate of(Collection<Settings> namespaces) {
+    static MemoryEstimate of(Collection<Settings> namespaces, int maxConnections) {
         long heap = BASE_HEAP_BYTES;
         long direct = BASE_DIRECT_BYTES;
+        long connections = 0;
         for (Settings settings : namespaces) {
-            MemoryEstimate estimate = of(Quotas.from(settings));
-            heap += estimate.heapBytes;
-            direct += estimate.directBytes;
+            Quotas quotas = Quotas.from(settings);
+            heap += quotas.callMemory()
+                    + quotas.bufferedBytes()
+                    + (long) NODE_BYTES * quotas.registry().nodes()
+                    + METADATA_FACTOR * quotas.registry().metadataBytes()
+                    + (long) NODE_ID_BYTES * quotas.registry().nodeIds()
+                    + FIXED_BYTES;
+            direct += quotas.bufferedBytes();
+            connections = Math.min(connections + quotas.connections(), maxConnections);
         }
-        return new MemoryEstimate(heap, direct);
+        return new MemoryEstimate(
+                heap + CONNECTION_BYTES * connections,
+                direct,
+                BASE_NATIVE_BYTES + CONNECTION_NATIVE_BYTES * connections);
+    }
+
+    /**
+     * Returns the direct memory that the process can use without exceeding its total memory, but at least the amount
+     * that the quotas require. The JVM's own limit equals the heap size, which usually does not fit in a container.
+     */
+    public long directBudget(JvmMemory jvm) {
+        return Math.max(directBytes, jvm.total() - totalWithoutDirect(jvm.heap()));
     }
 
     /**
      * Compares this estimate with the JVM's memory limits.
      *
-     * @param heap the maximum heap size in bytes ({@code -Xmx})
-     * @param direct the maximum direct memory in bytes ({@code -XX:MaxDirectMemorySize}, which defaults to
-     *     {@code -Xmx})
-     * @return a warning for the operator, or empty if there is enough memory
+     * @param direct the maximum size of the network buffers in bytes
+     * @return the warnings for the operator, or an empty list if there is enough memory
      */
-    public Optional<String> shortage(long heap, long direct) {
-        if (heapBytes <= heap && directBytes <= direct) {
-            return Optional.empty();
+    public List<String> shortages(JvmMemory jvm, long direct) {
+        List<String> warnings = new ArrayList<>();
+        long total = totalWithoutDirect(jvm.heap()) + directBytes;
+        if (heapBytes > jvm.usableHeap()) {
+            warnings.add(shortage(heapBytes, "of heap", jvm.usableHeap()) + sizeAdvice());
+        } else if (total > jvm.total()) {
+            warnings.add(shortage(total, "of memory with a heap of " + mib(jvm.heap()) + " MiB", jvm.total())
+                    + "the kernel may therefore kill the gateway; " + sizeAdvice());
         }
-        return Optional.of("the combined quotas of all namespaces may require " + mib(heapBytes) + " MiB of heap and "
-                + mib(directBytes) + " MiB of direct memory, but the JVM has " + mib(heap) + " MiB of heap and "
-                + mib(direct)
-                + " MiB of direct memory; raise the JVM's limits (-Xmx, -XX:MaxDirectMemorySize in JAVA_OPTS),"
-                + " or lower quota-connections,"
-                + " quota-call-memory, quota-buffered-bytes, quota-metadata or quota-node-ids");
+        if (directBytes > direct) {
+            // Network buffers get three quarters of the direct memory.
+            warnings.add(shortage(directBytes, "of direct memory", direct) + "pass -XX:MaxDirectMemorySize="
+                    + mib(directBytes * 4 / 3) + "m in JAVA_OPTS, or lower quota-buffered-bytes");
+        }
+        return warnings;
+    }
+
+    private long totalWithoutDirect(long heap) {
+        return heap + heap / HEAP_BYTES_PER_COLLECTOR_BYTE + nativeBytes;
+    }
+
+    private static String shortage(long required, String kind, long available) {
+        return "the combined quotas of all namespaces may require " + mib(required) + " MiB " + kind + ", but only "
+                + available / MIB + " MiB are available; ";
+    }
+
+    /** Recommends sizes that are sufficient with either of the garbage collectors that the JVM selects by default. */
+    private String sizeAdvice() {
+        long heap = roundUp(heapBytes * 30 / 29);
+        // The shipped JVM options give two thirds of the memory limit to the heap.
+        long limit = roundUp(heap * 3 / 2);
+        while (totalWithoutDirect(limit * 2 / 3 + HEAP_ALIGNMENT) + directBytes > limit) {
+            limit += ADVICE_STEP;
+        }
+        return "give the gateway's container a memory limit of " + mib(limit) + " MiB, or pass -Xmx" + mib(heap)
+                + "m in JAVA_OPTS on a machine with that much memory, or lower quota-connections, quota-call-memory,"
+                + " quota-buffered-bytes, quota-metadata or quota-node-ids";
+    }
+
+    private static long roundUp(long bytes) {
+        return (bytes + ADVICE_STEP - 1) / ADVICE_STEP * ADVICE_STEP;
     }
 
     /** Converts bytes to MiB, rounding up. */

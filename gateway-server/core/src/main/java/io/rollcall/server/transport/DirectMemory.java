@@ -1,16 +1,15 @@
 package io.rollcall.server.transport;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
 import io.grpc.KnownLength;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.internal.PlatformDependent;
+import io.rollcall.server.ops.system.JvmMemory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the direct memory that network buffers may use. The rest of the direct memory stays available to the store,
@@ -50,13 +49,19 @@ public final class DirectMemory {
     /**
      * Limits Netty to three quarters of the direct memory, unless JVM options specify otherwise. Must be called before
      * any Netty class is used.
+     *
+     * @param budget a further limit in bytes, which applies unless {@code -XX:MaxDirectMemorySize} is set
      */
-    public static void limit() {
+    public static void limit(long budget) {
         if (System.getProperty(REFLECTION_PROPERTY) == null) {
             System.setProperty(REFLECTION_PROPERTY, "true");
         }
         if (System.getProperty(NETTY_LIMIT_PROPERTY) == null) {
-            System.setProperty(NETTY_LIMIT_PROPERTY, Long.toString(jvmLimit() / 4 * NETWORK_QUARTERS));
+            // By default, the JVM allows as much direct memory as heap.
+            long limit = JvmMemory.configuredDirectMemory()
+                    .map(bytes -> bytes / 4 * NETWORK_QUARTERS)
+                    .orElse(Math.min(budget, Runtime.getRuntime().maxMemory() / 4 * NETWORK_QUARTERS));
+            System.setProperty(NETTY_LIMIT_PROPERTY, Long.toString(limit));
         }
     }
 
@@ -116,17 +121,5 @@ public final class DirectMemory {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot determine the size of a reply", e);
         }
-    }
-
-    /**
-     * Returns the JVM's direct memory limit in bytes. This is {@code -XX:MaxDirectMemorySize} if that option is set,
-     * and otherwise the maximum heap size.
-     */
-    private static long jvmLimit() {
-        @Nullable HotSpotDiagnosticMXBean bean = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        long configured = bean == null
-                ? 0 // This JVM is not HotSpot, so the option cannot be read.
-                : Long.parseLong(bean.getVMOption("MaxDirectMemorySize").getValue());
-        return configured > 0 ? configured : Runtime.getRuntime().maxMemory();
     }
 }

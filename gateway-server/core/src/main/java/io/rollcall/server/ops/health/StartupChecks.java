@@ -1,10 +1,13 @@
 package io.rollcall.server.ops.health;
 
+import io.netty.util.internal.PlatformDependent;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.limits.MemoryEstimate;
+import io.rollcall.server.ops.system.JvmMemory;
 import io.rollcall.server.ops.system.OpenFiles;
 import io.rollcall.server.ops.system.OwnerOnly;
+import io.rollcall.server.transport.DirectMemory;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,13 +19,19 @@ public final class StartupChecks {
     private StartupChecks() {}
 
     /**
+     * Fits the network buffers into the memory that the configuration leaves free, and returns the warnings for this
+     * process. Must be called before any Netty class is used.
+     *
      * @param isHangUpIgnored whether the process was started with SIGHUP ignored
-     * @param maxOpenFiles the file descriptor limit of the process
-     * @param heap the maximum heap size in bytes
-     * @param direct the maximum direct (off-heap) memory in bytes
      */
-    public static List<String> warnings(
-            GatewayConfig config, boolean isHangUpIgnored, long maxOpenFiles, long heap, long direct) {
+    public static List<String> applyLimits(GatewayConfig config, boolean isHangUpIgnored) {
+        JvmMemory memory = JvmMemory.current();
+        DirectMemory.limit(MemoryEstimate.of(config).directBudget(memory));
+        return warnings(config, isHangUpIgnored, OpenFiles.limit(), memory, PlatformDependent.maxDirectMemory());
+    }
+
+    private static List<String> warnings(
+            GatewayConfig config, boolean isHangUpIgnored, long maxOpenFiles, JvmMemory memory, long direct) {
         List<String> warnings = new ArrayList<>();
         if (isHangUpIgnored) {
             warnings.add("this process ignores SIGHUP, probably because it was started with nohup. SIGHUP therefore"
@@ -37,7 +46,7 @@ public final class StartupChecks {
                     + ", so some connections will not be accepted; raise the hard limit to " + needed
                     + " (ulimit -Hn, LimitNOFILE), or " + lowerConnectionsHint(maxOpenFiles));
         }
-        MemoryEstimate.of(config.quotas().values()).shortage(heap, direct).ifPresent(warnings::add);
+        warnings.addAll(MemoryEstimate.of(config).shortages(memory, direct));
         OwnerOnly.permissionWarning(config.get(Setting.TLS_KEY)).ifPresent(warnings::add);
         return warnings;
     }
