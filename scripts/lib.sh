@@ -291,8 +291,9 @@ list_gateway_classes() {
   local scratch=$1 pid waited
   say "creating a JVM class-data archive, so that the gateway starts faster"
   ROLLCALL_SKIP_BUILD=true "$ROOT/scripts/dev-certs" "$scratch/certs" --namespace training:1-1 >/dev/null || return
-  java "-XX:DumpLoadedClassList=$scratch/list" "${SHORT_JVM[@]}" -cp "$(class_path "$GATEWAY")" io.rollcall.server.Main \
-    --config "$scratch/certs/gateway.yaml" --data-dir "$scratch/data" --port 0 --console-port 0 >"$scratch/output" 2>&1 &
+  java "-XX:DumpLoadedClassList=$scratch/list" "${SHORT_JVM[@]}" -cp "$(class_path "$GATEWAY")" \
+    io.rollcall.server.command.Main serve --config "$scratch/certs/gateway.yaml" --data-dir "$scratch/data" \
+    --port 0 --console-port 0 >"$scratch/output" 2>&1 &
   pid=$!
   trap 'kill "$pid"; exit 1' INT TERM # The gateway runs in the background and ignores Ctrl-C, so stop it explicitly.
   for ((waited = 0; waited < 900; waited++)); do
@@ -320,45 +321,6 @@ run_gateway_tool() {
   use_class_archive "$GATEWAY"
   cd "$CALLER_DIR" || exit 1
   exec java "${CLASS_ARCHIVE[@]}" "${SHORT_JVM[@]}" -cp "$(class_path "$GATEWAY")" "io.rollcall.server.$1" "${@:2}"
-}
-
-# run_with_etcd TASK NEEDS_FILE ARGUMENT...: parses the script's arguments, and runs TASK (backup, import or
-# adopt-restore) on the registry in etcd. Options such as --config have the same meaning as for the gateway. NEEDS_FILE
-# is non-empty if the task takes a FILE argument. The calling script must define usage(), which is called for --help.
-run_with_etcd() {
-  local task=$1 needs_file=$2 file=
-  shift 2
-  local -a options=()
-  while (($#)); do
-    case $1 in
-      -h | --help)
-        usage
-        exit
-        ;;
-      --*=*) options+=("$1") ;;
-      --*)
-        (($# > 1)) || {
-          echo "$task: $1 needs a value (see --help)" >&2
-          exit 2
-        }
-        options+=("$1" "$2")
-        shift
-        ;;
-      *)
-        [[ $needs_file && ! $file ]] || {
-          echo "$task: unexpected argument $1 (see --help)" >&2
-          exit 2
-        }
-        file=$1
-        ;;
-    esac
-    shift
-  done
-  [[ ! $needs_file || $file ]] || {
-    echo "$task: the FILE argument is missing (see --help)" >&2
-    exit 2
-  }
-  run_gateway_tool store.etcd.EtcdBackupTool "$task" "$file" ${options[@]+"${options[@]}"}
 }
 
 # install_python_client DIR: copies the Python client's sources into DIR, and installs the client there by running the

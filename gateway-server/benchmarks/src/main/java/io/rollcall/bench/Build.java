@@ -17,8 +17,11 @@ import java.util.stream.Stream;
  * @param name the build's label in the result tables
  * @param hasOriginalSettingNames whether the build predates the renaming of settings, and so expects the old names in
  *     {@link RenamedSettings}
+ * @param hasSubcommands whether the build has the program {@code rollcall-gateway}. Earlier builds have another main
+ *     class, which takes no {@code serve} argument.
  */
-record Build(String name, String classPath, List<String> options, boolean hasOriginalSettingNames) {
+record Build(
+        String name, String classPath, List<String> options, boolean hasOriginalSettingNames, boolean hasSubcommands) {
     /** The label that the result tables use for the gateway built from this checkout. */
     static final String GATEWAY = "gateway";
 
@@ -50,7 +53,8 @@ record Build(String name, String classPath, List<String> options, boolean hasOri
         }
         boolean hasOriginalSettingNames =
                 !Files.exists(core.resolve("src/main/java/io/rollcall/server/config/RenamedSettings.java"));
-        return new Build(name, classPath, options, hasOriginalSettingNames);
+        boolean hasSubcommands = Files.exists(core.resolve("src/main/java/io/rollcall/server/command/Main.java"));
+        return new Build(name, classPath, options, hasOriginalSettingNames, hasSubcommands);
     }
 
     /**

@@ -84,7 +84,11 @@ final class ServerProcess implements Closeable {
                 "--log-level",
                 "error"));
         options.forEach(option -> arguments.add(build.translate(option)));
-        return java("Gateway ready: nodes localhost:", build, "io.rollcall.server.Main", arguments);
+        if (build.hasSubcommands()) {
+            arguments.add(0, "serve");
+        }
+        String main = build.hasSubcommands() ? "io.rollcall.server.command.Main" : "io.rollcall.server.Main";
+        return java("Gateway ready: nodes localhost:", build, main, arguments);
     }
 
     /**
@@ -99,6 +103,7 @@ final class ServerProcess implements Closeable {
                         CeilingServer.NAME,
                         System.getProperty("java.class.path"),
                         List.of("@gateway-server/core/jvm.options"),
+                        false,
                         false),
                 CeilingServer.class.getName(),
                 List.of(certs.toString(), Integer.toString(replyBytes)));

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * Closes all resources even if some fail. Thread-safe.
  */
-final class Lifecycle implements AutoCloseable {
+public final class Lifecycle implements AutoCloseable {
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
     /**
@@ -25,7 +25,7 @@ final class Lifecycle implements AutoCloseable {
      *
      * @return the resource
      */
-    synchronized <T extends AutoCloseable> T register(T resource) {
+    public synchronized <T extends AutoCloseable> T register(T resource) {
         opened.push(resource);
         return resource;
     }
@@ -73,7 +73,7 @@ final class Lifecycle implements AutoCloseable {
      * Closes all resources after an operation has failed with {@code failure}. If closing throws, that exception is
      * added to {@code failure} as a suppressed exception.
      */
-    void closeAfter(Throwable failure) {
+    public void closeAfter(Throwable failure) {
         OutOfMemory.exitIfOutOfMemory(failure); // Closing needs memory, and might hang without it.
         try {
             close();

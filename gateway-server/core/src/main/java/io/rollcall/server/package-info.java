@@ -1,4 +1,4 @@
-/** The entry point of the gateway process. It parses the arguments and wires the components in dependency order. */
+/** Wires the components of a gateway in dependency order. */
 @NullMarked
 package io.rollcall.server;
 

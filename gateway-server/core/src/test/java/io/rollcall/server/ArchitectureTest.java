@@ -44,7 +44,7 @@ class ArchitectureTest {
         "..server.namespace", "..server.leader", "..server.registry", "..server.liveness", "..server.watch"
     };
 
-    /** Every package, lowest first. A package may depend only on the packages before it. The last one is the root. */
+    /** Every package, lowest first. A package may depend only on the packages before it. The root package is "". */
     private static final List<String> LAYERS = List.of(
             "namespace",
             "ops.system",
@@ -91,7 +91,8 @@ class ArchitectureTest {
             "console.history",
             "console.events",
             "console",
-            "");
+            "",
+            "command");
 
     @ArchTest
     static final ArchRule packages_dependOnlyOnLowerLayers = classes().should(new ArchCondition<>("use lower layers") {
@@ -105,11 +106,11 @@ class ArchitectureTest {
     });
 
     @ArchTest
-    static final ArchRule root_holdsOnlyMainGatewayAndLifecycle = classes()
+    static final ArchRule root_holdsOnlyGatewayAndLifecycle = classes()
             .that()
             .resideInAPackage("io.rollcall.server")
             .should()
-            .haveNameMatching(".*\\.(Main|Gateway|Lifecycle|package-info)(\\$.*)?");
+            .haveNameMatching(".*\\.(Gateway|Lifecycle|package-info)(\\$.*)?");
 
     @ArchTest
     static final ArchRule domain_usesNoWireProtocolAndNoStorage = noClasses()
@@ -126,13 +127,11 @@ class ArchitectureTest {
                     "java.nio.file..",
                     "java.sql..");
 
-    /** The backup tool is a separate program, which only works with etcd. */
+    /** The commands work on the store directly, without a gateway. */
     @ArchTest
     static final ArchRule onlyTheCluster_checksTheKindOfStore = noClasses()
             .that()
-            .resideOutsideOfPackage("..server.cluster")
-            .and()
-            .doNotHaveSimpleName("EtcdBackupTool")
+            .resideOutsideOfPackages("..server.cluster", "..server.command")
             .should()
             .callMethod(GatewayConfig.class, "isShared")
             .orShould()
@@ -141,7 +140,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheCluster_usesTheEtcdStore = noClasses()
             .that()
-            .resideOutsideOfPackages("..server.cluster..", "..store.etcd")
+            .resideOutsideOfPackages("..server.cluster..", "..store.etcd", "..server.command")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("..store.etcd");
@@ -264,7 +263,9 @@ class ArchitectureTest {
                 .results()
                 .map(row -> row.group(1));
         assertThat(classes.stream().map(ArchitectureTest::layer).distinct()).hasSameSizeAs(LAYERS);
-        assertThat(listed).containsExactlyElementsOf(LAYERS.subList(0, LAYERS.size() - 1));
+        assertThat(listed)
+                .containsExactlyElementsOf(
+                        LAYERS.stream().filter(name -> !name.isEmpty()).toList());
     }
 
     /** Returns the position in {@link #LAYERS} of the class's package, or -1 for a class outside the server. */

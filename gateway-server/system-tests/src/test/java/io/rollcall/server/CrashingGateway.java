@@ -1,5 +1,6 @@
 package io.rollcall.server;
 
+import io.rollcall.server.command.Serve;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.testing.ForwardingStore;
 import java.io.IOException;
@@ -53,7 +54,7 @@ public final class CrashingGateway {
     public static void main(String[] arguments) {
         String[] spec = System.getenv(CRASH_AT).split(":");
         CrashingGateway crash = new CrashingGateway(Point.valueOf(spec[0]), Integer.parseInt(spec[1]));
-        Main.run(
+        Serve.run(
                 arguments,
                 config -> Gateway.start(
                         config,

@@ -1,7 +1,7 @@
 package io.rollcall.server;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.server.config.Arguments;
+import io.rollcall.server.command.Serve;
 import io.rollcall.server.config.ConfigSource;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * Starts a gateway as {@link Main} does, but inside the test JVM. This class is in the gateway's package because
+ * Starts a gateway as {@code serve} does, but inside the test JVM. This class is in the gateway's package because
  * starting a gateway needs package-private access.
  */
 public final class EmbeddedGateway {
@@ -35,14 +35,14 @@ public final class EmbeddedGateway {
 
     /** Applies the gateway's process-wide settings. Must be called before any Netty or TLS class is loaded. */
     public static void configureJvm() {
-        Main.configureJvm();
+        Serve.configureJvm();
         DirectMemory.limit(Long.MAX_VALUE);
     }
 
     /** Starts a gateway from command-line arguments. Startup errors are thrown instead of printed. */
     public EmbeddedGateway(List<String> arguments, Clock clock, Ticker ticker, UnaryOperator<RegistryStore> store)
             throws IOException {
-        ConfigSource source = Arguments.parse(arguments.toArray(String[]::new)).orElseThrow();
+        ConfigSource source = Serve.parse(arguments);
         config = source.read();
         LogLevel.set(config.get(Setting.LOG_LEVEL));
         gateway = Gateway.start(
@@ -55,7 +55,7 @@ public final class EmbeddedGateway {
     }
 
     public String readyLine() {
-        return Main.readyLine(gateway);
+        return Serve.readyLine(gateway);
     }
 
     public void sendSighup() {

@@ -1,5 +1,6 @@
 package io.rollcall.server;
 
+import io.rollcall.server.command.Serve;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.testing.ForwardingStore;
 import java.io.IOException;
@@ -79,7 +80,7 @@ public final class FailingGateway {
         waiter.setDaemon(true);
         waiter.start();
         int limit = Integer.parseInt(System.getenv(WATCHDOG_SECONDS));
-        Main.run(
+        Serve.run(
                 arguments,
                 config -> Gateway.start(
                         config,

@@ -1,5 +1,6 @@
 package io.rollcall.server;
 
+import io.rollcall.server.command.Serve;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
@@ -45,7 +46,7 @@ public final class FailingStartGateway {
 
     public static void main(String[] arguments) {
         FailureMode mode = FailureMode.valueOf(System.getenv(MODE));
-        Main.run(
+        Serve.run(
                 arguments,
                 config ->
                         Gateway.start(config, Gateway.Dependencies.defaults().withExtraListener(new RegistryListener() {

@@ -1,5 +1,6 @@
 package io.rollcall.server;
 
+import io.rollcall.server.command.Serve;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ public final class SlowStartGateway {
 
     public static void main(String[] arguments) {
         Path file = Path.of(System.getenv(RELEASE_FILE));
-        Main.run(arguments, config -> {
+        Serve.run(arguments, config -> {
             System.out.println(WAITING);
             while (!Files.exists(file)) {
                 pause();

@@ -9,13 +9,13 @@ import org.apache.commons.text.similarity.LevenshteinDistance;
  * Suggests a correction for an unknown option or configuration key. The suggestion is the new name if the setting was
  * renamed, and otherwise the valid name with the closest spelling.
  */
-final class NearestName {
+public final class NearestName {
     private static final int MAX_EDIT_DISTANCE = 4;
 
     private NearestName() {}
 
     /** Returns a message suffix such as {@code "; did you mean 'port'?"}, or an empty string if no name is similar. */
-    static String hint(String input, Collection<String> names) {
+    public static String hint(String input, Collection<String> names) {
         return RenamedSettings.replacement(input, names)
                 .map(name -> "; it was renamed to '" + name + "'")
                 .or(() -> RenamedSettings.removal(input))

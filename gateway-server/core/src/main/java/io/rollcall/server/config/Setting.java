@@ -822,7 +822,7 @@ public final class Setting<T> {
     }
 
     /** Returns all settings in declaration order. */
-    static List<Setting<?>> all() {
+    public static List<Setting<?>> all() {
         return Collections.unmodifiableList(DECLARED);
     }
 
@@ -863,23 +863,22 @@ public final class Setting<T> {
     }
 
     /** Returns whether the command-line option may be given without a value. */
-    boolean isFlag() {
+    public boolean isFlag() {
         return valueLabel.equals(BOOLEAN);
     }
 
     /** Returns the placeholder for the value in {@code --help}, such as {@code DURATION}. */
-    String valueLabel() {
+    public String valueLabel() {
         return valueLabel;
     }
 
     /** Returns the default value in configuration file syntax, or null if the setting is required. */
-    @Nullable
-    String defaultValue() {
+    public @Nullable String defaultValue() {
         return defaultValue;
     }
 
     /** Returns the description for {@code --help} and the configuration reference. */
-    String help() {
+    public String help() {
         return help;
     }
 

@@ -7,7 +7,7 @@ import java.util.List;
  * section.
  */
 @SuppressWarnings("ImmutableEnumChecker") // The lists are immutable, and settings do not change after initialization.
-enum SettingGroup {
+public enum SettingGroup {
     GENERAL("General", Setting.DATA_DIR, Setting.STORE, Setting.LOG_LEVEL, Setting.LOG_FORMAT, Setting.DEV),
     LISTENERS(
             "Listeners",
@@ -91,11 +91,11 @@ enum SettingGroup {
         this.settings = List.of(settings);
     }
 
-    String title() {
+    public String title() {
         return title;
     }
 
-    List<Setting<?>> settings() {
+    public List<Setting<?>> settings() {
         return settings;
     }
 }

@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class DataDirectory implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
     private static final String LOCK_FILE = "gateway.lock";
+    private static final String ROOT = "root";
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final int MAX_HOLDER_BYTES = 200;
 
@@ -68,6 +69,26 @@ public final class DataDirectory implements AutoCloseable {
         } catch (IOException e) {
             close(lockFile);
             throw e;
+        }
+    }
+
+    /**
+     * Prevents root from creating files in the data directory of a gateway that runs as another user, because that
+     * gateway could not open them. Every command that creates files in the directory calls this method first. Reading a
+     * database is safe, because SQLite gives its working files to the database's owner.
+     *
+     * @throws IOException if this process runs as root and the directory is in use by another user
+     */
+    public static void requireNotRootForOtherUser(Path path) throws IOException {
+        // The lock file identifies the gateway's user more reliably, because a mounted volume often belongs to root.
+        Path owned = Files.exists(path.resolve(LOCK_FILE)) ? path.resolve(LOCK_FILE) : path;
+        if (!ROOT.equals(System.getProperty("user.name")) || !Files.exists(owned)) {
+            return;
+        }
+        String owner = Files.getOwner(owned).getName();
+        if (!owner.equals(ROOT)) {
+            throw new IOException("data-dir: " + path + " belongs to user " + owner + ", who could not open files that"
+                    + " root creates; run this command as that user, for example with 'sudo -u " + owner + "'");
         }
     }
 

@@ -85,7 +85,7 @@ class EmbeddedAuditTest {
         register(1);
         stop();
         Path backup = backups.resolve("backup.db");
-        Backup.main(new String[] {dataDir.toString(), backup.toString()});
+        Backup.copy(dataDir, backup);
         assertThat(Files.readString(backup, StandardCharsets.ISO_8859_1)).doesNotContain("spiffe://", "checkpoint");
         Files.copy(backup, dataDir.resolve(SqliteStore.FILE), StandardCopyOption.REPLACE_EXISTING);
         start();

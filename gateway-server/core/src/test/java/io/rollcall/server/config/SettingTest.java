@@ -4,18 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.namespace.NamespaceName;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.PrintStream;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class SettingTest {
     @Test
@@ -24,50 +18,6 @@ class SettingTest {
                         .flatMap(group -> group.settings().stream())
                         .toList())
                 .containsExactlyInAnyOrderElementsOf(Setting.all());
-    }
-
-    @Test
-    void unknownOptions_areReportedWithAHint_butWithoutTheirValues() {
-        String[] arguments = {"--key", "a.pem", "--quota-reads=7", "--prot", "1", "stray"};
-        assertThatThrownBy(() -> Arguments.parse(arguments))
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("--key: unknown option; it was renamed to '--tls-key'")
-                .hasMessageContaining("--quota-reads: unknown option; it was renamed to '--quota-read-rate'")
-                .hasMessageContaining("--prot: unknown option; did you mean '--port'?")
-                .hasMessageContaining("stray: unexpected argument")
-                .hasMessageNotContaining("a.pem");
-    }
-
-    @Test
-    void anArgumentThatStartsWithAnAtSign_isNotReadAsAFile(@TempDir Path directory) throws IOException {
-        String argument = "@" + Files.writeString(directory.resolve("arguments"), "--port 1");
-
-        assertThatThrownBy(() -> Arguments.parse(new String[] {argument}))
-                .hasMessageContaining(argument + ": unexpected argument");
-    }
-
-    @Test
-    void help_listsEverySettingWithItsDefault_groupedByTopic() {
-        PrintStream before = System.out;
-        ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
-        try {
-            assertThat(Arguments.parse(new String[] {"--help"})).isEmpty();
-        } finally {
-            System.setOut(before);
-        }
-        String help = printed.toString(StandardCharsets.UTF_8).replaceAll("\\s+", " ");
-        assertThat(help)
-                .containsSubsequence(
-                        " Listeners: --host=HOST", "--port=N", " Failure detection: --heartbeat-interval=DURATION");
-        assertThat(Setting.all()).allSatisfy(setting -> {
-            String defaultValue = setting.defaultValue();
-            boolean hasDefault = defaultValue != null && !defaultValue.isEmpty();
-
-            assertThat(help)
-                    .contains("--" + setting.name())
-                    .contains(setting.help() + (hasDefault ? " Default: " + defaultValue + "." : ""));
-        });
     }
 
     @Test

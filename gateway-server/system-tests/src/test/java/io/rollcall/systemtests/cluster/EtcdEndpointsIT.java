@@ -69,8 +69,8 @@ class EtcdEndpointsIT {
             GatewayBuilder builder =
                     gateway(stray.endpoints() + "," + SharedEtcd.get().endpoints());
             assertThatThrownBy(() -> builder.start().close()).hasMessageContaining("different etcd clusters");
-            Script.Result adoption =
-                    Script.run("adopt-restore", builder.arguments().toArray());
+            Script.Result adoption = Script.run(
+                    "rollcall-gateway adopt-restore", builder.arguments().toArray());
             assertThat(adoption.output()).contains("Nothing was changed", stray.endpoints() + " is in cluster ");
             assertThat(stray.ctl("get", "--prefix", "/")).isEmpty();
         }
@@ -102,7 +102,9 @@ class EtcdEndpointsIT {
         try (EtcdProcess etcd = etcd("etcd")) {
             etcd.members().get(0).kill();
             GatewayBuilder builder = gateway(etcd.endpoints()).certs(certs);
-            assertThat(Script.run("adopt-restore", builder.arguments().toArray())
+            assertThat(Script.run(
+                                    "rollcall-gateway adopt-restore",
+                                    builder.arguments().toArray())
                             .output())
                     .contains("no etcd endpoint can be used");
 

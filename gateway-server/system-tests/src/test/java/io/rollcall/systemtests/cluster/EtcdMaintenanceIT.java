@@ -195,7 +195,8 @@ class EtcdMaintenanceIT {
 
             assertThatThrownBy(() -> first(etcd).start().close())
                     .hasMessageContaining("etcd holds an older copy of the registry than this gateway has seen");
-            assertThat(Script.output("adopt-restore", arguments(first(etcd)))).contains("The new registry id is ");
+            assertThat(Script.output("rollcall-gateway adopt-restore", arguments(first(etcd))))
+                    .contains("The new registry id is ");
             try (InProcessGateway gateway = first(etcd).start();
                     MemberChannel node1 = node(gateway, 1)) {
                 assertThat(listed(node1)).containsExactly(1);
@@ -221,10 +222,11 @@ class EtcdMaintenanceIT {
             register(node1, 1, 11);
         }
         Path copy = dir.resolve("copy.db");
-        Script.output("backup", "--data-dir", single.resolve("data"), copy);
+        Script.output("rollcall-gateway backup", "--data-dir", single.resolve("data"), copy);
         GatewayBuilder onEtcd = GatewayPair.first(dir);
-        assertThat(Script.output("import", arguments(onEtcd, copy))).contains("Imported the registry");
-        Script.Result secondImport = Script.run("import", arguments(onEtcd, copy));
+        assertThat(Script.output("rollcall-gateway restore", arguments(onEtcd, copy)))
+                .contains("Imported the registry");
+        Script.Result secondImport = Script.run("rollcall-gateway restore", arguments(onEtcd, copy));
         assertThat(secondImport.output()).contains("Nothing was imported: etcd already has keys under /");
         assertThat(secondImport.exit()).isEqualTo(1);
         try (InProcessGateway gateway = onEtcd.start();
@@ -234,7 +236,8 @@ class EtcdMaintenanceIT {
             register(node2, 2, 21);
         }
         Path exported = Files.createDirectories(dir.resolve("home/data")).resolve("registry.db");
-        assertThat(Script.output("backup", arguments(onEtcd, exported))).contains("1 namespace");
+        assertThat(Script.output("rollcall-gateway backup", arguments(onEtcd, exported)))
+                .contains("1 namespace");
         try (InProcessGateway gateway = InProcessGateway.start(dir.resolve("home"), "--store", "sqlite");
                 MemberChannel node1 = node(gateway, 1)) {
             assertThat(listed(node1)).containsExactly(1, 2);

@@ -116,7 +116,7 @@ class CrashIT {
     void d1_aRestoredBackup_survivesKillMinus9() throws Exception {
         gateway().start().shutDown();
         Path copy = dir.resolve("copy.db");
-        Script.output("backup", "--data-dir", dir.resolve("data"), copy);
+        Script.output("rollcall-gateway backup", "--data-dir", dir.resolve("data"), copy);
         Files.move(copy, dir.resolve("data/registry.db"), StandardCopyOption.REPLACE_EXISTING);
         surviveCrashes(2);
     }

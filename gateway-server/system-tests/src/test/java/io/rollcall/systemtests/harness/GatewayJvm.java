@@ -1,6 +1,6 @@
 package io.rollcall.systemtests.harness;
 
-import io.rollcall.server.Main;
+import io.rollcall.server.command.Main;
 import io.rollcall.server.testing.Checkout;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -53,20 +53,27 @@ public final class GatewayJvm {
         return this;
     }
 
-    /** Runs another main class, such as a gateway tool or a test gateway that injects a fault. */
+    /** Runs another main class, such as a test gateway that injects a fault. */
     public GatewayJvm main(Class<?> mainClass) {
         main = mainClass;
         return this;
     }
 
-    /** Starts the JVM with the given program arguments, and returns without waiting for it to be ready. */
-    public ChildProcess run(List<String> arguments) {
+    /** Starts {@code serve} with the given options, and returns without waiting for the gateway to be ready. */
+    public ChildProcess run(List<String> serveOptions) {
+        List<String> arguments = new ArrayList<>(List.of("serve"));
+        arguments.addAll(serveOptions);
+        return command(arguments.toArray(String[]::new));
+    }
+
+    /** Starts {@code rollcall-gateway} with the given arguments, and returns without waiting for it. */
+    public ChildProcess command(String... arguments) {
         return ChildProcess.java(
                 wrapper,
                 options == null ? shippedOptions() : options,
                 fullClassPath(),
                 main.getName(),
-                arguments,
+                List.of(arguments),
                 environment);
     }
 

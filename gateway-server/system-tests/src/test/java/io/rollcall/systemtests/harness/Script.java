@@ -19,10 +19,13 @@ public final class Script {
      */
     public record Result(int exit, String output) {}
 
-    /** Runs {@code scripts/NAME} and waits until it has exited. */
+    /**
+     * Runs {@code scripts/NAME} and waits until it has exited. The name may be followed by a subcommand, as in
+     * {@code "rollcall-gateway backup"}.
+     */
     public static Result run(String name, Object... arguments) throws IOException, InterruptedException {
-        List<String> command =
-                new ArrayList<>(List.of(Checkout.path("scripts/" + name).toString()));
+        List<String> command = new ArrayList<>(List.of(name.split(" ")));
+        command.set(0, Checkout.path("scripts/" + command.get(0)).toString());
         for (Object argument : arguments) {
             command.add(argument.toString());
         }

@@ -15,7 +15,6 @@ import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.server.store.sqlite.Backup;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -353,8 +352,10 @@ class CommandLineIT {
         try (ChildProcess backup = ChildProcess.java(
                 WITHOUT_STDOUT,
                 System.getProperty("java.class.path"),
-                Backup.class.getName(),
+                "io.rollcall.server.command.Main",
                 List.of(
+                        "backup",
+                        "--data-dir",
                         gateway.dataDir().toString(),
                         testDir.resolve("backup.db").toString()),
                 Map.of())) {

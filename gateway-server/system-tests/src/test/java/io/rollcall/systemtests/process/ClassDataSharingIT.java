@@ -125,11 +125,11 @@ class ClassDataSharingIT {
 
     @Test
     void theRealArchive_isUsed_withTheShippedOptions() throws Exception {
-        try (ChildProcess process = loggingClassLoads().run(List.of("--version"))) {
+        try (ChildProcess process = loggingClassLoads().command("--version")) {
             assertThat(process.exitCode()).isZero();
         }
         assertThat(loadedFromTheArchive())
-                .anyMatch(line -> line.contains(" io.rollcall.server.Main "))
+                .anyMatch(line -> line.contains(" io.rollcall.server.command.Main "))
                 .anyMatch(line -> line.contains(" picocli.CommandLine "));
     }
 
@@ -166,7 +166,7 @@ class ClassDataSharingIT {
         options.set(1, "-XX:SharedArchiveFile=" + file);
         String classPath = jar + ":" + TARGET.resolve("lib") + "/*";
         try (ChildProcess process =
-                new GatewayJvm().options(options).classPath(classPath).run(List.of("--version"))) {
+                new GatewayJvm().options(options).classPath(classPath).command("--version")) {
             assertThat(process.exitCode()).isZero();
             assertThat(process.lines()).hasSize(1);
         }

@@ -2,7 +2,6 @@ package io.rollcall.systemtests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.store.sqlite.Backup;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;
@@ -72,10 +71,11 @@ class FilePermissionsIT {
             assertOwnerOnly(modes());
             try (ChildProcess backup = new GatewayJvm()
                     .wrappedIn(WITHOUT_UMASK)
-                    .main(Backup.class)
-                    .run(List.of(
+                    .command(
+                            "backup",
+                            "--data-dir",
                             gateway.dataDir().toString(),
-                            gateway.dataDir().resolve("copy.db").toString()))) {
+                            gateway.dataDir().resolve("copy.db").toString())) {
                 assertThat(backup.exitCode()).as(backup.lines().toString()).isZero();
             }
             assertThat(modes()).containsKey("data/copy.db");

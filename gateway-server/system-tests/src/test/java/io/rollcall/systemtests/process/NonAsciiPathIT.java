@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.audit.AuditVerifyTool;
-import io.rollcall.server.store.sqlite.Backup;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;
@@ -104,12 +103,9 @@ class NonAsciiPathIT {
     @Test
     void backupAndAuditVerify_refuseNonAsciiPaths() throws Exception {
         String data = nonAsciiDir.resolve("data").toString();
+        assertRefused(inLocale("C").command("backup", "--data-dir", data, "copy.db"), 2, "(the path has characters");
         assertRefused(
-                inLocale("C").main(Backup.class).run(List.of(data, "copy.db")),
-                2,
-                "No backup was made: invalid path: the path has characters");
-        assertRefused(
-                inLocale("C").main(AuditVerifyTool.class).run(List.of("", "", data)),
+                inLocale("C").main(AuditVerifyTool.class).command("", "", data),
                 2,
                 "audit-verify: invalid directory path: the path has characters");
     }

@@ -3,7 +3,6 @@ package io.rollcall.systemtests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.FailingStartGateway;
-import io.rollcall.server.store.sqlite.Backup;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ChildProcess;
@@ -234,8 +233,11 @@ class StartFailureIT {
         Files.write(data("registry.db"), new byte[0]);
         Path file = Files.createFile(dir.resolve("file"));
         try (ChildProcess backup = jvmWith("java.io.tmpdir", file)
-                .main(Backup.class)
-                .run(List.of(dir.resolve("data").toString(), dir.resolve("copy").toString()))) {
+                .command(
+                        "backup",
+                        "--data-dir",
+                        dir.resolve("data").toString(),
+                        dir.resolve("copy").toString())) {
             assertThat(backup.exitCode()).isEqualTo(1);
             assertThat(backup.lines())
                     .singleElement()

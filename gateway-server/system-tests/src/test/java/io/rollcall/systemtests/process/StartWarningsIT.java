@@ -71,12 +71,14 @@ class StartWarningsIT {
         try (ChildProcess gateway = pausingJvm().wrappedIn(wrapper).run(arguments)) {
             gateway.awaitLine(SlowStartGateway.WAITING);
             assertThat(printed(gateway))
-                    .contains("WARN  Main this process ignores SIGHUP, probably because it was started with nohup")
+                    .contains(
+                            "WARN  ServeCommand this process ignores SIGHUP, probably because it was started with nohup")
                     .contains("start the gateway with setsid or a supervisor")
                     .contains(
                             "this process is limited to 700 open files, but needs 1500 because max-connections is 1000")
                     .contains("raise the hard limit to 1500 (ulimit -Hn, LimitNOFILE), or lower max-connections to 200")
-                    .contains("WARN  Main " + key + " is accessible to other users (rw-r-----); run 'chmod go= " + key);
+                    .contains("WARN  ServeCommand " + key + " is accessible to other users (rw-r-----); run 'chmod go= "
+                            + key);
         }
     }
 

@@ -1,8 +1,6 @@
 package io.rollcall.server.store.sqlite;
 
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.ops.system.UserPath;
-import io.rollcall.server.ops.watchdog.Program;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import io.rollcall.server.store.DurableFiles;
 import io.rollcall.server.store.RegistryIds;
@@ -13,43 +11,18 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Locale;
 import java.util.Map;
 
 /**
- * Writes a consistent backup of the store, even while a gateway is using it. This class is run by
- * {@code scripts/backup}. The backup has no audit records, so a restored backup cannot fork the audit log.
+ * Writes a consistent backup of the store, even while a gateway is using it. The backup has no audit records,
+ * so a restored backup cannot fork the audit log.
  *
  * <p>The file is marked as a backup, so the first gateway that opens it assigns a new registry id. A new id is needed
  * because the restored registry reuses revision numbers. The original registry may already have used those numbers for
  * other changes.
  */
 public final class Backup {
-    private static final String NO_BACKUP = "No backup was made: ";
-    private static final int FAILED = 1;
-    private static final int BAD_ARGUMENTS = 2;
-
     private Backup() {}
-
-    /** @param arguments the gateway's data directory and the backup file to write */
-    public static void main(String[] arguments) {
-        Program.run(NO_BACKUP, FAILED, () -> run(arguments));
-    }
-
-    private static void run(String[] arguments) throws IOException {
-        if (arguments.length != 2) {
-            Program.exit(
-                    NO_BACKUP + "expected two arguments, the gateway's data directory and the backup file",
-                    BAD_ARGUMENTS);
-        }
-        try {
-            Path file = UserPath.of(arguments[1]).toAbsolutePath();
-            copy(UserPath.of(arguments[0]), file);
-            System.out.printf(Locale.ROOT, "Backup written to %s (%,d bytes)%n", file, Files.size(file));
-        } catch (IllegalArgumentException e) {
-            Program.exit(NO_BACKUP + "invalid path: " + e.getMessage(), BAD_ARGUMENTS);
-        }
-    }
 
     /**
      * Writes a backup of the store in a data directory. The file gets its final name only after it is complete and
@@ -57,7 +30,7 @@ public final class Backup {
      *
      * @throws IOException if there is no store, or if the backup file already exists or cannot be written
      */
-    static void copy(Path dataDir, Path to) throws IOException {
+    public static void copy(Path dataDir, Path to) throws IOException {
         SqliteLibrary.require();
         DatabaseFile store = DatabaseFile.in(dataDir);
         if (!Files.exists(store.path())) {

@@ -1,37 +1,54 @@
-package io.rollcall.server;
+package io.rollcall.server.command;
 
-import io.rollcall.server.config.Arguments;
-import io.rollcall.server.config.ConfigException;
+import io.rollcall.server.Gateway;
+import io.rollcall.server.Lifecycle;
 import io.rollcall.server.config.ConfigSource;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.ops.health.StartupChecks;
-import io.rollcall.server.ops.logging.LogLayout;
 import io.rollcall.server.ops.logging.LogLevel;
 import io.rollcall.server.ops.reload.HangUpSignal;
 import io.rollcall.server.ops.watchdog.OutOfMemory;
-import io.rollcall.server.ops.watchdog.Program;
-import io.rollcall.server.transport.NettyDiagnostics;
-import io.rollcall.server.transport.TlsDefaults;
+import io.rollcall.server.store.DataDirectory;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
-/**
- * The entry point of the server. Starts a gateway from the command-line arguments, and runs the gateway until the
- * process is terminated.
- */
-public final class Main {
-    private static final Logger log = LoggerFactory.getLogger(Main.class);
-    private static final int CANNOT_RUN = 1;
-    private static final int BAD_ARGUMENTS = 2;
+/** Starts a gateway, and runs it until the process is terminated. */
+@Command(
+        name = "serve",
+        customSynopsis = "rollcall-gateway serve [--config=FILE] [OPTIONS]",
+        description = {
+            "Runs the gateway.",
+            "",
+            "The gateway logs to standard error. When it accepts nodes, it prints a line that starts with 'Gateway"
+                    + " ready:' to standard output. SIGHUP reloads the configuration file and the files that it names."
+                    + " SIGTERM and Ctrl-C stop the gateway gracefully.",
+            "",
+            "The keys of the configuration file are the option names without the leading dashes. Write a DURATION like"
+                    + " 500ms, 30s, 5m, 1h or 30d, and a SIZE like 64KiB or 2GiB."
+        },
+        exitCodeList = {
+            "0:the gateway was stopped by a signal",
+            "1:the gateway cannot start, stopped making progress, or did not shut down cleanly",
+            "2:the arguments or the configuration are invalid",
+            "3:the gateway ran out of memory"
+        },
+        footer = {
+            "  rollcall-gateway serve --config /etc/rollcall/gateway.yaml",
+            "  rollcall-gateway serve --config gateway.yaml --log-level debug"
+        })
+final class ServeCommand extends Subcommand {
+    private static final Logger log = LoggerFactory.getLogger(ServeCommand.class);
 
     /**
      * The time after which a shutdown is aborted and the process is halted. This timeout is longer than any normal
@@ -39,49 +56,44 @@ public final class Main {
      */
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(20);
 
-    private Main() {}
+    @Mixin
+    private ConfigOptions options = ConfigOptions.listingAllSettings();
 
-    public static void main(String[] arguments) {
-        LogLayout.applyToJavaLogging(java.util.logging.Logger.getLogger(""));
-        run(arguments, Gateway::start);
-    }
+    private Starter starter = Gateway::start;
+    private @Nullable HangUpSignal hangUpSignal;
 
     /** Starts a gateway with the given configuration. */
     interface Starter {
         Gateway start(GatewayConfig config) throws IOException;
     }
 
-    static void run(String[] arguments, Starter starter) {
-        try {
-            // Install the SIGHUP handler first, because a SIGHUP without a handler terminates the process.
-            HangUpSignal hangUp = HangUpSignal.listen();
-            OutOfMemory.arm();
-            configureJvm();
-            Optional<ConfigSource> source = Arguments.parse(arguments);
-            if (source.isPresent()) {
-                serve(starter, source.get(), hangUp, System.out);
-            }
-        } catch (ConfigException e) {
-            fail(String.valueOf(e.getMessage()), BAD_ARGUMENTS);
-        } catch (IOException | RuntimeException | Error e) {
-            OutOfMemory.exitIfOutOfMemory(e);
-            log.debug("startup failed", e);
-            fail(Program.describe(e), CANNOT_RUN);
-        }
+    /**
+     * Installs the process's handlers for SIGHUP and for out-of-memory errors, and returns a command that can be run.
+     * An instance that picocli creates can only describe the command.
+     */
+    static ServeCommand prepare(Starter starter) {
+        HangUpSignal hangUp = HangUpSignal.listen();
+        OutOfMemory.arm();
+        ServeCommand command = new ServeCommand();
+        command.starter = starter;
+        command.hangUpSignal = hangUp;
+        return command;
     }
 
-    /** Applies process-wide settings. Must be called before any Netty or TLS class is loaded. */
-    static void configureJvm() {
-        // Use the root locale, because some libraries convert case with the default locale. In a Turkish locale, for
-        // example, Conscrypt fails to recognize "linux" and password4j fails to recognize "argon2id".
-        Locale.setDefault(Locale.ROOT);
-        TlsDefaults.apply();
-        NettyDiagnostics.disable();
+    @Override
+    void run() throws IOException, InterruptedException {
+        start(options.source(), Objects.requireNonNull(hangUpSignal, "the command was not prepared"));
+        new CountDownLatch(1).await(); // The shutdown hook halts the process.
     }
 
-    private static void serve(Starter starter, ConfigSource source, HangUpSignal hangUp, PrintStream out)
-            throws IOException {
+    @Override
+    String failureMessage(String reason) {
+        return "The gateway cannot start:\n" + reason.indent(2).stripTrailing();
+    }
+
+    private void start(ConfigSource source, HangUpSignal hangUp) throws IOException {
         GatewayConfig config = source.read();
+        DataDirectory.requireNotRootForOtherUser(config.get(Setting.DATA_DIR));
         LogLevel.set(config.get(Setting.LOG_LEVEL));
         StartupChecks.applyLimits(config, hangUp.isIgnored()).forEach(log::warn);
         // The startup can wait for etcd indefinitely. No node is connected yet, so SIGTERM halts the process.
@@ -96,8 +108,8 @@ public final class Main {
             gateway.watchConfig(source, hangUp);
             Optional<Path> password = gateway.consolePasswordFile();
             onExit.set(() -> shutDown(gateway));
-            password.ifPresent(file -> out.println("Console sign-in: user admin, password in " + file));
-            out.println(readyLine(gateway));
+            password.ifPresent(file -> out().println("Console sign-in: user admin, password in " + file));
+            out().println(readyLine(gateway));
         } catch (IOException | RuntimeException | Error e) {
             onExit.set(() -> {}); // keeps the exit code of the failure
             lifecycle.closeAfter(e);
@@ -122,7 +134,7 @@ public final class Main {
         } catch (IOException | RuntimeException | Error e) {
             OutOfMemory.exitIfOutOfMemory(e);
             log.error("the gateway did not shut down cleanly", e);
-            code = CANNOT_RUN;
+            code = ExitCode.FAILED;
         }
         // Halt with an explicit exit code. By default, the JVM exits with code 143 after SIGTERM, which supervisors
         // treat as a failure.
@@ -138,14 +150,10 @@ public final class Main {
                         return; // unreachable in practice, because no code interrupts this thread
                     }
                     log.error("the gateway did not shut down within {}; halting the process", limit);
-                    Runtime.getRuntime().halt(CANNOT_RUN);
+                    Runtime.getRuntime().halt(ExitCode.FAILED);
                 },
                 "shutdown-limit");
         watchdog.setDaemon(true);
         watchdog.start();
-    }
-
-    private static void fail(String reason, int code) {
-        Program.exit("The gateway cannot start:\n" + reason.indent(2).stripTrailing(), code);
     }
 }

@@ -1,0 +1,18 @@
+package io.rollcall.server.command;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.stream.Stream;
+
+/** The outcome of a {@code rollcall-gateway} command that ran in the test's JVM. */
+public record CommandResult(int exit, String out, String err) {
+    public static CommandResult run(Object... arguments) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int exit = Main.run(
+                new PrintWriter(out, true),
+                new PrintWriter(err, true),
+                Stream.of(arguments).map(Object::toString).toArray(String[]::new));
+        return new CommandResult(exit, out.toString(), err.toString());
+    }
+}
