@@ -5,6 +5,7 @@ import io.javalin.Javalin;
 import io.rollcall.adminui.accounts.Accounts;
 import io.rollcall.adminui.accounts.AccountsPage;
 import io.rollcall.adminui.accounts.ApiTokens;
+import io.rollcall.adminui.accounts.InitialPassword;
 import io.rollcall.adminui.accounts.TokensPage;
 import io.rollcall.adminui.actions.ActionPage;
 import io.rollcall.adminui.actions.ActionPages;
@@ -113,6 +114,7 @@ public final class AdminConsole implements AutoCloseable {
      * @param certificateChain the PEM certificate chain, starting with the console's own certificate
      * @param privateKey the unencrypted EC or RSA private key, in PEM format
      * @param dataDir the directory for the file that holds the initial administrator password
+     * @param initialPassword the first administrator's password, or empty to generate a one-time password
      * @param externalUrl the origin at which browsers reach the console, without a trailing slash, or empty if browsers
      *     connect directly
      * @param oidc the OIDC provider through which users can sign in, in addition to local accounts
@@ -125,6 +127,7 @@ public final class AdminConsole implements AutoCloseable {
             Path certificateChain,
             Path privateKey,
             Path dataDir,
+            Optional<InitialPassword> initialPassword,
             Optional<URI> externalUrl,
             Optional<OidcSettings> oidc,
             boolean isClustered) {
@@ -192,7 +195,8 @@ public final class AdminConsole implements AutoCloseable {
         SslContextFactory.Server tls =
                 HttpsConnector.tls(PemIdentity.read(settings.certificateChain(), settings.privateKey()));
         Assets assets = new Assets();
-        Accounts accounts = Accounts.open(store, settings.dataDir(), settings.host(), random, clock);
+        Accounts accounts =
+                Accounts.open(store, settings.dataDir(), settings.host(), settings.initialPassword(), random, clock);
         ApiTokens tokens = new ApiTokens(store, random, clock);
         ApiTokenAuthenticator tokenAuthenticator = new ApiTokenAuthenticator(tokens, backend, audit, ticker);
         List<MonitoringEndpoint> endpoints = monitoring.endpoints(tokenAuthenticator);

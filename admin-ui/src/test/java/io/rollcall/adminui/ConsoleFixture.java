@@ -93,6 +93,7 @@ public final class ConsoleFixture implements AutoCloseable {
                         certificates.chain(),
                         certificates.key(),
                         data,
+                        Optional.empty(),
                         externalUrl,
                         oidc,
                         true),

@@ -15,6 +15,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -167,8 +168,13 @@ class FirstAdministratorTest extends ConsoleTest {
         String first = store.get(Kind.ACCOUNT, "admin");
         FakeConsoleStore shared = new FakeConsoleStore();
         shared.beforeNextCommit(() -> shared.put(Kind.ACCOUNT, "admin", first));
-        Accounts second =
-                Accounts.open(shared, directory.resolve("second"), "localhost", new SecureRandom(), new TestClock());
+        Accounts second = Accounts.open(
+                shared,
+                directory.resolve("second"),
+                "localhost",
+                Optional.empty(),
+                new SecureRandom(),
+                new TestClock());
         assertThat(shared.get(Kind.ACCOUNT, "admin")).isEqualTo(first);
         assertThat(second.passwordFile()).isEmpty();
     }
@@ -179,7 +185,12 @@ class FirstAdministratorTest extends ConsoleTest {
         Files.writeString(passwordFile(), content + "\n");
 
         assertThatThrownBy(() -> Accounts.open(
-                        new FakeConsoleStore(), fixture.data, "localhost", new SecureRandom(), new TestClock()))
+                        new FakeConsoleStore(),
+                        fixture.data,
+                        "localhost",
+                        Optional.empty(),
+                        new SecureRandom(),
+                        new TestClock()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("console-admin-password is damaged");
     }

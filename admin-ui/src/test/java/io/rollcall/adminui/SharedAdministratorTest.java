@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.adminui.accounts.Accounts;
+import io.rollcall.adminui.accounts.InitialPassword;
 import io.rollcall.records.ConsoleStore.Kind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,8 +23,13 @@ class SharedAdministratorTest {
     private Path dir;
 
     private Accounts start(String gateway) {
+        return start(gateway, Optional.empty());
+    }
+
+    private Accounts start(String gateway, Optional<InitialPassword> password) {
         try {
-            return Accounts.open(store, dir.resolve(gateway), "localhost", new SecureRandom(), new TestClock());
+            return Accounts.open(
+                    store, dir.resolve(gateway), "localhost", password, new SecureRandom(), new TestClock());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -49,6 +56,20 @@ class SharedAdministratorTest {
             throw new IllegalStateException("crash");
         });
         assertThatThrownBy(() -> start(gateway)).hasMessage("crash");
+    }
+
+    @Test
+    void aConfiguredPassword_isSetOnce_evenIfGatewaysStartTogether_andIsWrittenNowhere() {
+        String first = "the first password";
+        store.beforeNextCommit(() -> start("a", Optional.of(new InitialPassword(first))));
+        start("b", Optional.of(new InitialPassword("the second password")));
+        String stored = store.get(Kind.ACCOUNT, "admin");
+
+        Accounts restarted = start("a", Optional.of(new InitialPassword("a changed password")));
+        assertThat(store.get(Kind.ACCOUNT, "admin")).isEqualTo(stored).doesNotContain(first);
+        assertThat(restarted.verify("admin", first, false)).isPresent();
+        assertThat(dir.resolve("a")).isEmptyDirectory();
+        assertThat(dir.resolve("b")).isEmptyDirectory();
     }
 
     @Test

@@ -35,6 +35,7 @@ public final class TestConsoles {
                 dataDir,
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 false);
     }
 

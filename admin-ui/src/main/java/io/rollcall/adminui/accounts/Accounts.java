@@ -59,11 +59,18 @@ public final class Accounts {
      *
      * @param dataDir the directory for the file that holds the first administrator's one-time password
      * @param host the host on which the console listens, which other gateways log as the location of that file
+     * @param initialPassword the first administrator's password, or empty to generate a one-time password
      * @throws IOException if the store or the files are inaccessible or corrupt
      */
-    public static Accounts open(ConsoleStore store, Path dataDir, String host, SecureRandom random, Clock clock)
+    public static Accounts open(
+            ConsoleStore store,
+            Path dataDir,
+            String host,
+            Optional<InitialPassword> initialPassword,
+            SecureRandom random,
+            Clock clock)
             throws IOException {
-        FirstAdministrator firstAdministrator = new FirstAdministrator(dataDir, host);
+        FirstAdministrator firstAdministrator = new FirstAdministrator(dataDir, host, initialPassword);
         StoredRecords<Account> accounts = new StoredRecords<>(
                 store, ConsoleStore.Kind.ACCOUNT, Account.class, firstAdministrator::accountChanged);
         Accounts opened = new Accounts(accounts, random, clock, firstAdministrator);
@@ -86,6 +93,11 @@ public final class Accounts {
             // A conflict means that another gateway has just added the expiry time or replaced the password.
             accounts.replaceBestEffort(old.name(), old, expiring, List.of());
         }
+    }
+
+    /** Returns whether a password that a user has chosen is neither too short nor too long. */
+    public static boolean hasValidLength(String password) {
+        return password.length() >= MIN_PASSWORD_LENGTH && password.length() <= MAX_PASSWORD_LENGTH;
     }
 
     static boolean isValidName(String name) {
@@ -179,6 +191,11 @@ public final class Accounts {
     void create(String name, Access access, String hash, @Nullable String location, List<Change> conditions)
             throws IOException {
         accounts.replace(name, null, edited(name, access, hash, expiry(hash), location), conditions);
+    }
+
+    /** Creates an account whose password does not expire and need not be changed. */
+    void create(String name, Access access, InitialPassword password) throws IOException {
+        create(name, access, hasher.hash(access.caller(name), password.text()), null, List.of());
     }
 
     /** Gives an account a new one-time password, and returns that password. */

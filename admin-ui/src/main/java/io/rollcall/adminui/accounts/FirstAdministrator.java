@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the initial account, {@value #USER}, on a gateway that has no accounts, and writes the account's one-time
- * password to a file in the data directory.
+ * Creates the initial account, {@value #USER}, on a gateway that has no accounts. Unless a password is configured,
+ * the account gets a one-time password, which is written to a file in the data directory.
  *
  * <pre>
  * console-admin-password           Holds the one-time password until that password is replaced at any gateway.
@@ -41,6 +41,7 @@ final class FirstAdministrator {
 
     private final Path dataDir;
     private final String host;
+    private final Optional<InitialPassword> initialPassword;
     private final Path passwordFile;
     private final Path pendingFile;
     private final Path legacyAccountFile;
@@ -49,7 +50,8 @@ final class FirstAdministrator {
     private volatile @Nullable Accounts prepared;
 
     /** @param host the host on which the console listens */
-    FirstAdministrator(Path dataDir, String host) {
+    FirstAdministrator(Path dataDir, String host, Optional<InitialPassword> initialPassword) {
+        this.initialPassword = initialPassword;
         this.dataDir = dataDir;
         this.host = host;
         this.passwordFile = dataDir.resolve("console-admin-password");
@@ -99,6 +101,9 @@ final class FirstAdministrator {
     private void create(Accounts accounts, String password, SecureRandom random) throws IOException {
         if (Files.exists(legacyAccountFile)) {
             accounts.create(USER, FULL_ACCESS, readLegacyHash(), null, List.of());
+        } else if (initialPassword.isPresent()) {
+            accounts.create(USER, FULL_ACCESS, initialPassword.get());
+            log.info("Created console user {} with the configured password", USER);
         } else if (!password.isEmpty()) {
             accounts.create(
                     USER, FULL_ACCESS, OneTimePassword.hash(requireValidFormat(password)), location(), List.of());

@@ -15,7 +15,7 @@ record NewPassword(String text, boolean isConfirmed) {
 
     /** Returns an error message for the user, or empty if the password is acceptable. */
     Optional<String> validate() {
-        if (text.length() < Accounts.MIN_PASSWORD_LENGTH || text.length() > Accounts.MAX_PASSWORD_LENGTH) {
+        if (!Accounts.hasValidLength(text)) {
             return Optional.of("The new password must have " + Accounts.MIN_PASSWORD_LENGTH + " to "
                     + Accounts.MAX_PASSWORD_LENGTH + " characters; this one has " + text.length() + ".");
         }

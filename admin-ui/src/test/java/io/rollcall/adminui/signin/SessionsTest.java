@@ -25,8 +25,12 @@ class SessionsTest {
         FakeConsoleStore store = new FakeConsoleStore();
         SecureRandom random = new SecureRandom();
         Clock clock = Clock.systemUTC();
-        Sessions sessions =
-                new Sessions(store, Accounts.open(store, directory, "localhost", random, clock), "1", random, clock);
+        Sessions sessions = new Sessions(
+                store,
+                Accounts.open(store, directory, "localhost", Optional.empty(), random, clock),
+                "1",
+                random,
+                clock);
         List<String> others = List.of(
                 begin(sessions, "admin", Access.everywhere(Role.ADMINISTRATOR)),
                 begin(sessions, "bob", Access.in(List.of("beta"), Role.VIEWER)),

@@ -298,7 +298,7 @@ public final class Gateway implements AutoCloseable {
                 clock,
                 ticker));
         actions = new RegistryActions(registry, forwarding, forwarding.noOwnerRetry(), cluster::dismiss, clock);
-        console = lifecycle.register(new ConsoleServer(config, clock));
+        console = lifecycle.register(new ConsoleServer(config, reports, clock));
         console.start(cluster, consoleBackend(), audit, readiness, metrics);
         httpSd = lifecycle.register(new HttpSdPort(
                 config,
@@ -435,6 +435,7 @@ public final class Gateway implements AutoCloseable {
                         reports,
                         clock),
                 auth.reloader(),
+                console,
                 cluster));
         features.addAll(forwarding.reloadables());
         return features;

@@ -82,6 +82,12 @@ public final class ConfigReader {
                         + " (expected: more than heartbeat-interval, which is " + Durations.format(interval) + ")");
             }
         });
+        checkIfParsed(Setting.CONSOLE_ADMIN_PASSWORD, Setting.DATA_DIR, (password, dataDir) -> {
+            if (password.equals(Optional.of(dataDir.resolve("console-admin-password")))) {
+                problems.add("console-admin-password: " + password.get() + " is reserved for one-time passwords,"
+                        + " and the gateway would delete it (use a file outside data-dir)");
+            }
+        });
         checkEtcd();
         checkPeers();
         checkAdvertisedAddress();

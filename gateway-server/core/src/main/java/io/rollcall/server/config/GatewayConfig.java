@@ -2,10 +2,12 @@ package io.rollcall.server.config;
 
 import io.rollcall.net.Network;
 import io.rollcall.server.namespace.NamespaceName;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The complete configuration of a gateway.
@@ -41,6 +43,21 @@ public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces,
      */
     public List<Network> balancersOf(String port) {
         return get(Setting.PROXY_PROTOCOL_PORTS).contains(port) ? get(Setting.PROXY_PROTOCOL_FROM) : List.of();
+    }
+
+    /** Returns the configured files that hold a private key, a password or a token. */
+    public List<Path> secretFiles() {
+        Stream<Path> optional = Stream.of(
+                        Setting.PEER_KEY,
+                        Setting.ETCD_KEY,
+                        Setting.ETCD_LOGIN,
+                        Setting.OIDC_CLIENT_SECRET,
+                        Setting.CONSOLE_ADMIN_PASSWORD,
+                        Setting.METRICS_TOKEN)
+                .flatMap(setting -> get(setting).stream());
+        return Stream.concat(Stream.of(get(Setting.TLS_KEY)), optional)
+                .distinct()
+                .toList();
     }
 
     /** Returns the rules for validating certificates and tokens. */

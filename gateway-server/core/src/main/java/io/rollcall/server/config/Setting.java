@@ -445,6 +445,18 @@ public final class Setting<T> {
                     + " redirects, origin checks, and the links and commands that the console shows.",
             "URL");
 
+    /** If the value is empty, the gateway generates a one-time password. */
+    public static final Setting<Optional<Path>> CONSOLE_ADMIN_PASSWORD = optionalPath(
+            "console-admin-password",
+            "Path to the file with the password of the first console user, admin. Applies only if there are no"
+                    + " accounts yet. If not set, the gateway writes a one-time password to data-dir.");
+
+    /** If the value is empty, the gateway generates a token. */
+    public static final Setting<Optional<Path>> METRICS_TOKEN = optionalPath(
+            "metrics-token",
+            "Path to the file with the bearer token for /metrics, which needs at least 32 characters. The file is"
+                    + " reloaded when it changes. If not set, the gateway writes a token to data-dir.");
+
     /** The value is empty if OIDC sign-in is disabled. */
     public static final Setting<Optional<URI>> OIDC_ISSUER = new Setting<>(
             "oidc-issuer",

@@ -53,6 +53,8 @@ public enum SettingGroup {
     CONSOLE(
             "Console",
             Setting.CONSOLE_URL,
+            Setting.CONSOLE_ADMIN_PASSWORD,
+            Setting.METRICS_TOKEN,
             Setting.OIDC_ISSUER,
             Setting.OIDC_CLIENT_ID,
             Setting.OIDC_CLIENT_SECRET,

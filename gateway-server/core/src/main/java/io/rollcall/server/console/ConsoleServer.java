@@ -3,6 +3,7 @@ package io.rollcall.server.console;
 import static java.util.Objects.requireNonNull;
 
 import io.rollcall.adminui.AdminConsole;
+import io.rollcall.adminui.accounts.InitialPassword;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.cluster.Cluster;
@@ -11,9 +12,14 @@ import io.rollcall.server.config.Setting;
 import io.rollcall.server.console.events.ConsoleActionAudit;
 import io.rollcall.server.ops.health.HealthProbes;
 import io.rollcall.server.ops.health.Readiness;
+import io.rollcall.server.ops.metrics.ConfiguredScrapeToken;
 import io.rollcall.server.ops.metrics.GatewayMetrics;
 import io.rollcall.server.ops.metrics.MetricsEndpoint;
 import io.rollcall.server.ops.metrics.ScrapeToken;
+import io.rollcall.server.ops.reload.ReloadReports;
+import io.rollcall.server.ops.reload.Reloadable;
+import io.rollcall.server.ops.reload.WatchedFiles;
+import io.rollcall.server.ops.system.SmallFile;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -21,23 +27,50 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the web console, the health probes and the metrics on the console port. */
-public final class ConsoleServer implements AutoCloseable {
+public final class ConsoleServer implements Reloadable, AutoCloseable {
     private final GatewayConfig config;
     private final Clock clock;
     private final ConsoleThreads threads = new ConsoleThreads();
+    private final Optional<ConfiguredScrapeToken> metricsToken;
     private volatile @Nullable AdminConsole console;
 
-    public ConsoleServer(GatewayConfig config, Clock clock) {
+    /** @throws IOException if the file of the {@code metrics-token} setting cannot be used */
+    public ConsoleServer(GatewayConfig config, ReloadReports reports, Clock clock) throws IOException {
+        Optional<Path> tokenFile = config.get(Setting.METRICS_TOKEN);
+        this.metricsToken = tokenFile.isPresent()
+                ? Optional.of(new ConfiguredScrapeToken(tokenFile.get(), reports))
+                : Optional.empty();
         this.clock = clock;
         this.config = config;
     }
 
-    /** Loads the OIDC credentials that a start with this configuration would use. Opens no connection. */
+    /** Loads the credentials that a start with this configuration would use. Opens no connection. */
     public static void checkCredentials(GatewayConfig config) throws IOException {
-        var unused = OidcConfigReader.of(config);
+        var unusedOidc = OidcConfigReader.of(config);
+        var unusedPassword = initialPassword(config);
+        Optional<Path> tokenFile = config.get(Setting.METRICS_TOKEN);
+        if (tokenFile.isPresent()) {
+            var unusedToken = ConfiguredScrapeToken.read(tokenFile.get());
+        } else {
+            ScrapeToken.check(config.get(Setting.DATA_DIR));
+        }
+    }
+
+    private static Optional<InitialPassword> initialPassword(GatewayConfig config) throws IOException {
+        Setting<Optional<Path>> setting = Setting.CONSOLE_ADMIN_PASSWORD;
+        Optional<Path> file = config.get(setting);
+        if (file.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new InitialPassword(SmallFile.secret(setting.name(), file.get())));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(setting + ": in " + file.get() + ", " + e.getMessage(), e);
+        }
     }
 
     /**
@@ -56,6 +89,7 @@ public final class ConsoleServer implements AutoCloseable {
                         config.get(Setting.TLS_CERTIFICATE),
                         config.get(Setting.TLS_KEY),
                         config.get(Setting.DATA_DIR),
+                        initialPassword(config),
                         config.get(Setting.CONSOLE_URL),
                         OidcConfigReader.of(config),
                         cluster.status().isPresent()),
@@ -67,11 +101,23 @@ public final class ConsoleServer implements AutoCloseable {
                         new HealthProbes(readiness::isLive, readiness::isReady),
                         new MetricsEndpoint(
                                 metrics::scrape,
-                                ScrapeToken.open(
-                                        config.get(Setting.DATA_DIR),
-                                        apiTokens::isValidForAllNamespaces,
-                                        new SecureRandom()),
+                                scrapeToken(apiTokens::isValidForAllNamespaces),
                                 apiTokens::recordFailure)));
+    }
+
+    private ScrapeToken scrapeToken(Predicate<String> isApiToken) throws IOException {
+        return metricsToken.isPresent()
+                ? metricsToken.get().scrapeToken(isApiToken)
+                : ScrapeToken.open(config.get(Setting.DATA_DIR), isApiToken, new SecureRandom());
+    }
+
+    /** Does nothing, because the console's settings need a restart. */
+    @Override
+    public void configure(GatewayConfig changed) {}
+
+    @Override
+    public List<WatchedFiles> files() {
+        return metricsToken.stream().map(ConfiguredScrapeToken::files).toList();
     }
 
     public ConsoleThreads threads() {

@@ -8,12 +8,10 @@ import io.rollcall.server.auth.cert.PemFile;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.RoleMapping;
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.ops.system.FileFailure;
 import io.rollcall.server.ops.system.SmallFile;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -40,7 +38,7 @@ public final class OidcConfigReader {
                 issuer.get(),
                 trust(issuer.get(), config.get(Setting.OIDC_CA)),
                 config.get(Setting.OIDC_CLIENT_ID),
-                secret.isPresent() ? secret(secret.get()) : "",
+                secret.isPresent() ? SmallFile.secret(Setting.OIDC_CLIENT_SECRET.name(), secret.get()) : "",
                 config.get(Setting.OIDC_SCOPES),
                 config.get(Setting.OIDC_GROUPS_CLAIM),
                 new GroupRoles(config.get(Setting.OIDC_ROLES).stream()
@@ -64,16 +62,5 @@ public final class OidcConfigReader {
         }
         return caFile.map(file -> PemFile.serverTrust(Setting.OIDC_CA.name(), file))
                 .orElse(ServerTrust.JVM_DEFAULT);
-    }
-
-    private static String secret(Path file) throws IOException {
-        try {
-            return new String(SmallFile.bytes(file), StandardCharsets.UTF_8).strip();
-        } catch (IOException e) {
-            throw new IOException(
-                    Setting.OIDC_CLIENT_SECRET + ": " + file + " "
-                            + FileFailure.describe("cannot be read", e, "make it readable by the gateway's user"),
-                    e);
-        }
     }
 }

@@ -91,7 +91,7 @@ class FilePermissionsIT {
             Path data = gateway.dataDir();
             assertThat(gateway.log())
                     .anyMatch(line -> line.contains("WARN  DataDirectory " + data
-                            + " is accessible to other users (rwxr-xr-x); run 'chmod go= " + data + "'"));
+                            + " is accessible to other users (rwxr-xr-x); run 'chmod o= " + data + "'"));
         }
     }
 

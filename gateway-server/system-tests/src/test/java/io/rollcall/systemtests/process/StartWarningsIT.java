@@ -66,7 +66,7 @@ class StartWarningsIT {
         List<String> arguments =
                 GatewayBuilder.in(dir).options("--max-connections", "1000").arguments();
         Path key = dir.resolve("certs/gateway/key.pem");
-        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r-----"));
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
         List<String> wrapper = List.of(Tool.PRLIMIT.path(), "--nofile=700:700", "nohup");
         try (ChildProcess gateway = pausingJvm().wrappedIn(wrapper).run(arguments)) {
             gateway.awaitLine(SlowStartGateway.WAITING);
@@ -77,7 +77,7 @@ class StartWarningsIT {
                     .contains(
                             "this process is limited to 700 open files, but needs 1500 because max-connections is 1000")
                     .contains("raise the hard limit to 1500 (ulimit -Hn, LimitNOFILE), or lower max-connections to 200")
-                    .contains("WARN  ServeCommand " + key + " is accessible to other users (rw-r-----); run 'chmod go= "
+                    .contains("WARN  ServeCommand " + key + " is accessible to other users (rw-r--r--); run 'chmod o= "
                             + key);
         }
     }

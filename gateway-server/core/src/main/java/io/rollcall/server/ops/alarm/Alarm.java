@@ -39,6 +39,8 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         CERTIFICATE,
         /** The gateway's active server certificate has expired. Renew the certificate. */
         CERTIFICATE_EXPIRED,
+        /** The changed file of the metrics-token setting cannot be used. The previous token remains valid. */
+        METRICS_TOKEN,
         /**
          * The new certificate, key, CA bundle or revocation list for connections between gateways is invalid or
          * unreadable. The previous files remain active.

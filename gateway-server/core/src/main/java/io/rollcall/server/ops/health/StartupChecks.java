@@ -47,7 +47,7 @@ public final class StartupChecks {
                     + " (ulimit -Hn, LimitNOFILE), or " + lowerConnectionsHint(maxOpenFiles));
         }
         warnings.addAll(MemoryEstimate.of(config).shortages(memory, direct));
-        OwnerOnly.permissionWarning(config.get(Setting.TLS_KEY)).ifPresent(warnings::add);
+        config.secretFiles().forEach(file -> OwnerOnly.permissionWarning(file).ifPresent(warnings::add));
         return warnings;
     }
 

@@ -2,6 +2,7 @@ package io.rollcall.server.ops.metrics;
 
 import io.rollcall.https.BearerHeader;
 import io.rollcall.server.ops.system.OwnerOnly;
+import io.rollcall.server.ops.system.SmallFile;
 import io.rollcall.server.store.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,12 +12,14 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bearer token that Prometheus and other scrapers send to read {@code /metrics}. The token is generated at the
- * first start and stored in the file {@code metrics-token} in the data directory. To change the token, delete or
- * replace the file and restart the gateway. The token is never logged.
+ * The bearer token that Prometheus and other scrapers send to read {@code /metrics}. Unless it is a
+ * {@link ConfiguredScrapeToken}, the token is generated at the first start and stored in the file {@code metrics-token}
+ * in the data directory. To change that token, delete or replace the file and restart the gateway. The token is never
+ * logged.
  *
  * <p>An API token that has access to all namespaces is also accepted. Unlike the token in the file, an API token works
  * at every gateway of a gateway cluster. Thread-safe.
@@ -26,11 +29,11 @@ public final class ScrapeToken {
     private static final int MIN_LENGTH = 16;
     private static final int RANDOM_BYTES = 32;
 
-    private final byte[] token;
+    private final Supplier<String> token;
     private final Predicate<String> isApiToken;
 
-    private ScrapeToken(String token, Predicate<String> isApiToken) {
-        this.token = token.getBytes(StandardCharsets.UTF_8);
+    ScrapeToken(Supplier<String> token, Predicate<String> isApiToken) {
+        this.token = token;
         this.isApiToken = isApiToken;
     }
 
@@ -46,12 +49,24 @@ public final class ScrapeToken {
         if (!Files.exists(file)) {
             generate(file, random);
         }
-        String token = Files.readString(file).strip();
+        String token = read(file);
+        return new ScrapeToken(() -> token, isApiToken);
+    }
+
+    /** Checks the token that an earlier start has generated, if there is one. Changes nothing. */
+    public static void check(Path dataDir) throws IOException {
+        if (Files.exists(dataDir.resolve(FILE))) {
+            var unused = read(dataDir.resolve(FILE));
+        }
+    }
+
+    private static String read(Path file) throws IOException {
+        String token = SmallFile.secret(FILE, file);
         if (token.length() < MIN_LENGTH) {
             throw new IOException(file + ": the token has only " + token.length() + " characters (expected: at least "
                     + MIN_LENGTH + "); delete the file and restart the gateway to generate a new token");
         }
-        return new ScrapeToken(token, isApiToken);
+        return token;
     }
 
     /** Writes the file atomically, so that a crash cannot leave a truncated token. */
@@ -72,7 +87,9 @@ public final class ScrapeToken {
      */
     boolean accepts(@Nullable String authorization) {
         return BearerHeader.token(authorization)
-                .filter(presented -> MessageDigest.isEqual(token, presented.getBytes(StandardCharsets.UTF_8))
+                .filter(presented -> MessageDigest.isEqual(
+                                token.get().getBytes(StandardCharsets.UTF_8),
+                                presented.getBytes(StandardCharsets.UTF_8))
                         || isApiToken.test(presented))
                 .isPresent();
     }

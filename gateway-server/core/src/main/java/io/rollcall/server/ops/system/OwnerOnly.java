@@ -1,5 +1,6 @@
 package io.rollcall.server.ops.system;
 
+import com.google.common.collect.Sets;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystems;
@@ -8,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.EnumSet;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -22,13 +23,9 @@ public final class OwnerOnly {
     private static final Logger log = LoggerFactory.getLogger(OwnerOnly.class);
     private static final boolean IS_POSIX =
             FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
-    private static final Set<PosixFilePermission> OTHERS = EnumSet.of(
-            PosixFilePermission.GROUP_READ,
-            PosixFilePermission.GROUP_WRITE,
-            PosixFilePermission.GROUP_EXECUTE,
-            PosixFilePermission.OTHERS_READ,
-            PosixFilePermission.OTHERS_WRITE,
-            PosixFilePermission.OTHERS_EXECUTE);
+    private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString("rwx------");
+    private static final Set<PosixFilePermission> WORLD = PosixFilePermissions.fromString("------rwx");
+    private static final int SET_GROUP_ID = 1 << 10;
 
     private OwnerOnly() {}
 
@@ -65,50 +62,52 @@ public final class OwnerOnly {
     }
 
     /**
-     * Removes all group and other permissions from a file. The file may have such permissions if it was copied, or
-     * created by an earlier gateway version. Logs a warning if the permissions cannot be changed.
+     * Removes all group and other permissions from a file. The file may have such permissions if it was copied, created
+     * by an earlier gateway version, or is on a volume that Kubernetes has mounted. Logs a warning if the file remains
+     * accessible to every user.
      */
     public static void restrict(Path file) throws IOException {
-        Set<PosixFilePermission> others = permissionsOfOthers(file);
-        if (others.isEmpty()) {
+        Set<PosixFilePermission> before = permissions(file);
+        if (OWNER.containsAll(before)) {
             return;
         }
-        Set<PosixFilePermission> before = Files.getPosixFilePermissions(file);
-        Set<PosixFilePermission> remaining = EnumSet.copyOf(before);
-        remaining.removeAll(OTHERS);
         try {
-            Files.setPosixFilePermissions(file, remaining);
+            Files.setPosixFilePermissions(file, Sets.intersection(before, OWNER));
             log.info("{} is now accessible only to its owner (was {})", file, PosixFilePermissions.toString(before));
         } catch (IOException e) {
-            log.warn("{} is accessible to other users; run 'chmod go= {}' as the file's owner", file, file, e);
+            // The file belongs to another user, so this process may depend on the group's permissions.
+            permissionWarning(file).ifPresent(warning -> log.warn("{} as the file's owner", warning, e));
         }
     }
 
     /**
-     * Returns a warning if users other than the file's owner have permissions on the file, and empty otherwise. The
-     * warning includes a remedy.
+     * Returns a warning with a remedy if every user has permissions on a file or directory. Permissions of the group
+     * cause no warning, because a service usually receives its secrets and its volume through its group.
      */
     public static Optional<String> permissionWarning(Path file) {
         try {
-            Set<PosixFilePermission> others = permissionsOfOthers(file);
-            return others.isEmpty()
+            Set<PosixFilePermission> permissions = permissions(file);
+            return Collections.disjoint(permissions, WORLD) || isGroupVolume(file, permissions)
                     ? Optional.empty()
-                    : Optional.of(file + " is accessible to other users ("
-                            + PosixFilePermissions.toString(Files.getPosixFilePermissions(file)) + "); run 'chmod go= "
-                            + file + "'");
+                    : Optional.of(file + " is accessible to other users (" + PosixFilePermissions.toString(permissions)
+                            + "); run 'chmod o= " + file + "'");
         } catch (IOException e) {
             // No warning is needed, because the code that reads the file reports the I/O error.
             return Optional.empty();
         }
     }
 
-    private static Set<PosixFilePermission> permissionsOfOthers(Path file) throws IOException {
-        if (!IS_POSIX || !Files.exists(file)) {
-            return Set.of();
-        }
-        Set<PosixFilePermission> others = EnumSet.noneOf(PosixFilePermission.class);
-        others.addAll(Files.getPosixFilePermissions(file));
-        others.retainAll(OTHERS);
-        return others;
+    /**
+     * Recognizes a volume that Kubernetes has prepared for a pod's {@code fsGroup}. Its root directory usually has mode
+     * 2775, which the pod cannot change. That mode reveals only the names of the files.
+     */
+    private static boolean isGroupVolume(Path file, Set<PosixFilePermission> permissions) throws IOException {
+        return Files.isDirectory(file)
+                && !permissions.contains(PosixFilePermission.OTHERS_WRITE)
+                && ((Integer) Files.getAttribute(file, "unix:mode") & SET_GROUP_ID) != 0;
+    }
+
+    private static Set<PosixFilePermission> permissions(Path file) throws IOException {
+        return IS_POSIX && Files.exists(file) ? Files.getPosixFilePermissions(file) : Set.of();
     }
 }

@@ -2,6 +2,7 @@ package io.rollcall.server.ops.system;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -21,6 +22,22 @@ public final class SmallFile {
     private static final class NotARegularFile extends IOException {}
 
     private static final class FileTooLarge extends IOException {}
+
+    /**
+     * Reads a password or a token, without the white space around it.
+     *
+     * @throws IOException if the file cannot be read; the message names the setting and the file, and gives a remedy
+     */
+    public static String secret(String setting, Path file) throws IOException {
+        try {
+            return new String(bytes(file), StandardCharsets.UTF_8).strip();
+        } catch (IOException e) {
+            throw new IOException(
+                    setting + ": " + file + " "
+                            + FileFailure.describe("cannot be read", e, "make it readable by the gateway's user"),
+                    e);
+        }
+    }
 
     /** @throws IOException if the file cannot be read; the simple name of the exception class gives the reason */
     public static byte[] bytes(Path file) throws IOException {
