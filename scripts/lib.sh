@@ -311,17 +311,7 @@ list_gateway_classes() {
   return 1
 }
 
-# --- The gateway's offline tools
-
-# run_gateway_tool CLASS ARGUMENT...: builds the gateway if necessary, and runs the main class io.rollcall.server.CLASS.
-# The JVM replaces the calling script, so this function does not return.
-run_gateway_tool() {
-  build
-  need_jdk
-  use_class_archive "$GATEWAY"
-  cd "$CALLER_DIR" || exit 1
-  exec java "${CLASS_ARCHIVE[@]}" "${SHORT_JVM[@]}" -cp "$(class_path "$GATEWAY")" "io.rollcall.server.$1" "${@:2}"
-}
+# --- The Python client
 
 # install_python_client DIR: copies the Python client's sources into DIR, and installs the client there by running the
 # commands from the client's README. pip is not allowed to use the network.

@@ -34,7 +34,7 @@ public interface ConsoleReports {
     EventPage events(EventQuery query);
 
     /**
-     * Returns the head of the audit log's latest checkpoint, in the form that {@code audit-verify --head} accepts, or
+     * Returns the head of the audit log's latest checkpoint, in the form that {@code audit verify --head} accepts, or
      * empty if the user may not see it.
      */
     Optional<String> auditHead();

@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   registry ───────────▶ ChangeAudit ─┐                                          ┌─▶ Events page
  *   identity, refusals ─▶ AccessAudit ─┤                                          ├─▶ AuditStream
- *   xDS clients ────────▶ XdsAudit ────┼─▶ AuditTrail ─▶ AuditTables  AuditReader ┼─▶ AuditExportTool
- *   reloaded files ─────▶ ReloadAudit ─┤   (queue)            │            ▲      └─▶ AuditVerifyTool
+ *   xDS clients ────────▶ XdsAudit ────┼─▶ AuditTrail ─▶ AuditTables  AuditReader ┼─▶ AuditExport
+ *   reloaded files ─────▶ ReloadAudit ─┤   (queue)            │            ▲      └─▶ LogVerification
  *   console ───────────────────────────┤                      └─▶ SQLite ──┘
  *   Checkpoints, AuditRetention ───────┘
  * </pre>
@@ -194,7 +194,7 @@ public final class Audit implements AutoCloseable {
         return retention;
     }
 
-    /** Returns the head of the latest checkpoint, in the form that {@code audit-verify --head} accepts. */
+    /** Returns the head of the latest checkpoint, in the form that {@code audit verify --head} accepts. */
     public String head() {
         return checkpoints.head().toString();
     }

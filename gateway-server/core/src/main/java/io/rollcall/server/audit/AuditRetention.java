@@ -246,7 +246,7 @@ final class AuditRetention {
                         "the oldest of these records are deleted earlier than audit-retention specifies;"
                                 + " other records are not affected",
                         "raise audit-max-size, or look on the Events page for the caller that generates the most"
-                                + " events; to keep the old records, save them with scripts/audit-export");
+                                + " events; to keep the old records, save them with rollcall-gateway audit export");
             }
         }
         raised.stream().filter(subject -> !current.contains(subject)).forEach(alarms::clear);

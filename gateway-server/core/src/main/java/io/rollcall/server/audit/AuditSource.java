@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * An audit log that a command-line tool reads: a gateway's data directory, a database file, or a file that
- * {@code scripts/audit-export} has written.
+ * {@code rollcall-gateway audit export} has written.
  *
  * @param path the directory or file
  */
@@ -27,11 +27,11 @@ public record AuditSource(Path path) {
      *
      * @throws IllegalArgumentException if the path is invalid or does not exist
      */
-    static AuditSource of(String argument) {
+    public static AuditSource of(String argument) {
         Path path = UserPath.of(argument);
         if (!Files.exists(path)) {
             throw new IllegalArgumentException(
-                    path + " does not exist; pass the gateway's data directory or an exported log");
+                    "the path does not exist; pass the gateway's data directory or an exported log");
         }
         return new AuditSource(path);
     }

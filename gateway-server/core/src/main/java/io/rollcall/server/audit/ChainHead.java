@@ -12,13 +12,13 @@ import java.util.regex.Pattern;
  * @param seq the number of the last record, or 0 if the chain is empty
  * @param hash the SHA-256 hash of that record, in lower-case hex
  */
-record ChainHead(long seq, String hash) {
+public record ChainHead(long seq, String hash) {
     static final int HASH_LENGTH = 64;
     static final ChainHead NONE = new ChainHead(0, "0".repeat(HASH_LENGTH));
 
     private static final Pattern PATTERN = Pattern.compile("(\\d{1,18}):([0-9a-f]{64})");
 
-    static Optional<ChainHead> parse(String text) {
+    public static Optional<ChainHead> parse(String text) {
         Matcher matcher = PATTERN.matcher(text);
         return matcher.matches()
                 ? Optional.of(new ChainHead(Long.parseLong(matcher.group(1)), matcher.group(2)))

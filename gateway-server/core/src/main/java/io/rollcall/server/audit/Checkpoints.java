@@ -87,7 +87,7 @@ final class Checkpoints {
         head = checkpoint.head();
         log.info(
                 "audit log: head {} (latest checkpoint's number and hash;"
-                        + " pass this value to audit-verify --head to detect truncation)",
+                        + " pass this value to rollcall-gateway audit verify --head to detect truncation)",
                 head);
         new HeadFile(database, head).write(dataDir);
     }
@@ -150,7 +150,7 @@ final class Checkpoints {
                 Subject.of(AlarmType.AUDIT_BROKEN),
                 "the audit log was modified or corrupted: " + problem,
                 "missing records cannot be recovered; audit logging continues, and the damage is recorded in the log",
-                "run scripts/audit-verify to find the first invalid record, and find out what modified the log; then"
+                "run rollcall-gateway audit verify to find the first invalid record, and find out what modified the log; then"
                         + " restart the gateway to clear this alarm");
     }
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The result of checking several audit logs against each other, as printed by {@code scripts/audit-verify}.
+ * The result of checking several audit logs against each other, as printed by {@code rollcall-gateway audit verify}.
  *
  * @param isOk whether the logs are complete and consistent
  */

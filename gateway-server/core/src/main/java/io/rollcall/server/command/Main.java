@@ -1,6 +1,7 @@
 package io.rollcall.server.command;
 
 import io.rollcall.server.Gateway;
+import io.rollcall.server.audit.AuditSource;
 import io.rollcall.server.ops.logging.LogLayout;
 import io.rollcall.server.ops.system.UserPath;
 import io.rollcall.server.ops.watchdog.OutOfMemory;
@@ -11,13 +12,16 @@ import io.rollcall.text.Printable;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** The entry point of {@code rollcall-gateway}. */
@@ -57,6 +61,8 @@ public final class Main {
         COMMANDS.put("backup", BackupCommand.class);
         COMMANDS.put("restore", RestoreCommand.class);
         COMMANDS.put("adopt-restore", AdoptRestoreCommand.class);
+        COMMANDS.put("audit", AuditCommand.class);
+        COMMANDS.put("completion", CompletionCommand.class);
         COMMANDS.put("version", VersionCommand.class);
     }
 
@@ -72,7 +78,8 @@ public final class Main {
         // Unlike picocli's default writer, a writer that wraps System.out directly reports that stream's errors.
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
         PrintWriter err = new PrintWriter(System.err, true, Charset.defaultCharset());
-        int exitCode = ExitCode.FAILED;
+        int exitCode =
+                Arrays.asList(arguments).indexOf("verify") == 1 ? AuditVerifyCommand.NOT_CHECKED : ExitCode.FAILED;
         try {
             // Prepare "serve" first, because a SIGHUP terminates the process until its handler is installed.
             Collection<?> commands = arguments.length > 0 && arguments[0].equals(SERVE)
@@ -128,7 +135,8 @@ public final class Main {
                 .setUsageHelpWidth(HELP_WIDTH)
                 .setUsageHelpLongOptionsMaxWidth(OPTION_COLUMN_WIDTH)
                 .setParameterExceptionHandler(new UsageErrorHandler())
-                .registerConverter(Path.class, Main::path);
+                .registerConverter(Path.class, converter(UserPath::of))
+                .registerConverter(AuditSource.class, converter(AuditSource::of));
     }
 
     private static int execute(CommandLine line, String... arguments) {
@@ -140,11 +148,14 @@ public final class Main {
         return exitCode;
     }
 
-    private static Path path(String text) {
-        try {
-            return UserPath.of(text);
-        } catch (IllegalArgumentException e) {
-            throw new TypeConversionException("'" + text + "' (" + e.getMessage() + ")");
-        }
+    /** Keeps the exception's class name out of the message about an invalid argument. */
+    private static <T> ITypeConverter<T> converter(Function<String, T> parser) {
+        return text -> {
+            try {
+                return parser.apply(text);
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException("'" + text + "' (" + e.getMessage() + ")");
+            }
+        };
     }
 }

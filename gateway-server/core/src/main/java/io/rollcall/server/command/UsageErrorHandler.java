@@ -9,6 +9,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Reports an invalid command line briefly, and suggests a correction. */
@@ -21,14 +22,22 @@ final class UsageErrorHandler implements IParameterExceptionHandler {
                 error instanceof UnmatchedArgumentException unknown ? unknown.getUnmatched() : List.of();
         String message;
         if (spec.userObject() instanceof Subcommand command) {
-            message = command.failureMessage(
-                    unmatched.isEmpty() ? String.valueOf(error.getMessage()) : describeUnknown(unmatched, spec));
+            message = command.failureMessage(unmatched.isEmpty() ? describe(error) : describeUnknown(unmatched, spec));
         } else {
             message = spec.qualifiedName() + ": " + describeMissingCommand(unmatched, spec) + "\nThe commands are "
                     + String.join(", ", spec.subcommands().keySet()) + ". See '" + spec.qualifiedName() + " --help'.";
         }
         line.getErr().println(Printable.lines(message));
         return ExitCode.USAGE;
+    }
+
+    private static String describe(ParameterException error) {
+        // picocli's own message would call an argument a "positional parameter at index 0..*".
+        return error.getArgSpec() != null
+                        && error.getArgSpec().isPositional()
+                        && error.getCause() instanceof TypeConversionException cause
+                ? error.getArgSpec().paramLabel() + ": " + cause.getMessage()
+                : String.valueOf(error.getMessage());
     }
 
     private static String describeMissingCommand(List<String> unmatched, CommandSpec group) {

@@ -52,7 +52,7 @@ public final class LostBranchDetector {
                     caller + " presented revision " + revision + ", which is not in this registry's history",
                     "if the store was restored to an earlier state, all changes acknowledged after that state"
                             + " are lost; affected clients receive a full snapshot of the current state",
-                    "restore the store only from backups made by scripts/backup; if the store was not restored,"
+                    "restore the store only from backups made by rollcall-gateway backup; if the store was not restored,"
                             + " find out where that client got the revision");
         }
         return false;

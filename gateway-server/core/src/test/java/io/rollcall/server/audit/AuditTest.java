@@ -19,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -185,7 +187,11 @@ class AuditTest {
 
     private static List<String> export(Path source, String chain, String since) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        AuditExportTool.export(new AuditSource(source), chain, since, out);
+        AuditExport.write(
+                new AuditSource(source),
+                chain,
+                since.isEmpty() ? Instant.EPOCH : OffsetDateTime.parse(since).toInstant(),
+                out);
         return out.toString(StandardCharsets.UTF_8).lines().toList();
     }
 }

@@ -105,8 +105,8 @@ class AbsentGatewayIT {
                     new AuditLines(fourth.dataDir()).await("cluster-member", record -> record.path("member")
                             .asText()
                             .equals(id));
-                    Script.Result verified =
-                            Script.run("audit-verify", restarted.dataDir(), third.dataDir(), fourth.dataDir());
+                    Script.Result verified = Script.run(
+                            "rollcall-gateway audit verify", restarted.dataDir(), third.dataDir(), fourth.dataDir());
                     assertThat(verified.output()).contains("the log of gateway " + id);
                     assertThat(verified.exit()).isOne();
                 }

@@ -169,7 +169,7 @@ class AnyGatewayIT {
             assertThat(Metrics.value(other, Metrics.HANDOVERS)).isZero();
 
             other.shutDown();
-            assertThat(Script.output("audit-verify", first.dataDir(), other.dataDir()))
+            assertThat(Script.output("rollcall-gateway audit verify", first.dataDir(), other.dataDir()))
                     .as("each change is in the audit log of the gateway that owned the namespace at the time")
                     .contains("The audit logs are consistent with each other.")
                     .contains("verify this directory separately with --head")

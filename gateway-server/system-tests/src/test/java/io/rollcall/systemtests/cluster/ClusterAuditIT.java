@@ -100,12 +100,12 @@ class ClusterAuditIT {
     void d2_aKillBetweenARecordAndItsCommit_leavesLogsThatVerify() throws Exception {
         assertThat(changesOfRevision(crashed, 4)).as("the uncommitted change").hasSize(1);
         assertThat(changesOfRevision(middle, 4)).as("the committed change").hasSize(1);
-        assertThat(Script.output("audit-verify", crashed.dataDir, middle.dataDir, last.dataDir))
+        assertThat(Script.output("rollcall-gateway audit verify", crashed.dataDir, middle.dataDir, last.dataDir))
                 .contains("The audit logs are consistent with each other.", crashed.id, middle.id, last.id);
     }
 
     private static void assertNamed(Log missing, Log one, Log other) throws Exception {
-        Script.Result result = Script.run("audit-verify", one.dataDir, other.dataDir);
+        Script.Result result = Script.run("rollcall-gateway audit verify", one.dataDir, other.dataDir);
         assertThat(result.output()).contains(missing.missing()).doesNotContain("in none of the logs");
         assertThat(result.exit()).isOne();
     }
@@ -126,9 +126,10 @@ class ClusterAuditIT {
     @Test
     @Tag("long")
     void aLogThatIsOmittedOnPurpose_isOnlyMentioned() throws Exception {
-        assertThat(Script.output("audit-verify", last.dataDir))
+        assertThat(Script.output("rollcall-gateway audit verify", last.dataDir))
                 .contains("Not checked: " + crashed.missing(), "Not checked: " + middle.missing());
-        assertThat(Script.output("audit-verify", crashed.dataDir, last.dataDir, "--without", middle.id))
+        assertThat(Script.output(
+                        "rollcall-gateway audit verify", crashed.dataDir, last.dataDir, "--without", middle.id))
                 .contains("Not checked: " + middle.missing(), "consistent with each other");
     }
 }

@@ -166,7 +166,7 @@ class CopiedDataDirectoryIT {
 
             awaitRegistered(original, 3);
             assertThat(listed(atOriginal)).containsExactly(1, 2, 3);
-            assertThat(Script.output("audit-verify", original.dataDir(), copied))
+            assertThat(Script.output("rollcall-gateway audit verify", original.dataDir(), copied))
                     .contains("The audit logs are consistent with each other.");
         }
     }

@@ -61,7 +61,7 @@ class EtcdRestoreIT {
 
     private static void assertRefused(GatewayBuilder gateway, String evidence) {
         assertThatThrownBy(() -> gateway.start().close())
-                .hasMessageContainingAll("etcd was rolled back", evidence, "scripts/adopt-restore");
+                .hasMessageContainingAll("etcd was rolled back", evidence, "rollcall-gateway adopt-restore");
     }
 
     private void adopt() throws IOException {

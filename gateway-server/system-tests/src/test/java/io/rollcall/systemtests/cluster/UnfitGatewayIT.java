@@ -239,7 +239,8 @@ class UnfitGatewayIT {
             assertThat(listed(node1)).containsExactly(1, 2);
             a.shutDown();
             b.shutDown();
-            assertThat(Script.output("audit-verify", a.dataDir(), b.dataDir())).contains("consistent with each other");
+            assertThat(Script.output("rollcall-gateway audit verify", a.dataDir(), b.dataDir()))
+                    .contains("consistent with each other");
         }
     }
 

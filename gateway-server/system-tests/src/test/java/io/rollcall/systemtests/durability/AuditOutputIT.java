@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the ways to read the audit log: {@code scripts/audit-export}, standard output and the Events page. */
+/** Tests the ways to read the audit log: {@code rollcall-gateway audit export}, standard output and the Events page. */
 @Tag("etcd")
 class AuditOutputIT {
     @TempDir
@@ -43,7 +43,7 @@ class AuditOutputIT {
             registerNode(gateway, 1);
             AuditLines audit = new AuditLines(gateway.dataDir());
             String before = audit.text();
-            String export = Script.output("audit-export", gateway.dataDir());
+            String export = Script.output("rollcall-gateway audit export", gateway.dataDir());
             assertThat(export).startsWith(before).contains(NodeCalls.address(1));
             assertThat(audit.text()).startsWith(export);
             assertThat(AuditVerification.of(Files.writeString(dir.resolve("export.jsonl"), export))
@@ -63,11 +63,16 @@ class AuditOutputIT {
             gateway.shutDown();
         }
         String since = new AuditLines(data).of("change").get(1).get("time").asText();
-        String export = Script.output("audit-export", data, "--namespace", "alpha", "--since=" + since);
+        String export =
+                Script.output("rollcall-gateway audit export", data, "--namespace", "alpha", "--since=" + since);
         assertThat(export).contains(NodeCalls.address(2)).doesNotContain(NodeCalls.address(1));
         assertThat(export.lines()).allMatch(line -> line.contains("\"chain\":\"alpha\""));
-        assertThat(Script.run("audit-export", data, "--since=yesterday").exit()).isEqualTo(2);
-        assertThat(Script.run("audit-export", dir.resolve("nowhere")).exit()).isEqualTo(2);
+        assertThat(Script.run("rollcall-gateway audit export", data, "--since=yesterday")
+                        .exit())
+                .isEqualTo(2);
+        assertThat(Script.run("rollcall-gateway audit export", dir.resolve("nowhere"))
+                        .exit())
+                .isEqualTo(2);
     }
 
     private static List<String> streamed(GatewayProcess gateway) {

@@ -119,7 +119,7 @@ class AuditRetentionIT {
                             "namespace-opened",
                             line -> line.get("namespace").asText().equals("beta")))
                     .hasSize(1);
-            assertThat(Script.output("audit-verify", gateway.dataDir()))
+            assertThat(Script.output("rollcall-gateway audit verify", gateway.dataDir()))
                     .containsPattern(
                             "Chain alpha starts at record \\d+ .*; retention deleted its records up to \\d+, as recorded in the log")
                     .containsPattern("Chain beta starts at record 1 \\([^,]*\\) and has \\d+ records\n");

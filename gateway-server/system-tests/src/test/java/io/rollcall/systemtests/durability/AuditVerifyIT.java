@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests the verification of a real gateway's audit log, both intact and after tampering. To check output and exit
- * codes, some tests run {@code scripts/audit-verify}. The other tests call the verifier directly.
+ * codes, some tests run {@code rollcall-gateway audit verify}. The other tests call the verifier directly.
  * {@code ChainVerifierTest} covers more kinds of tampering.
  */
 class AuditVerifyIT {
@@ -97,19 +97,20 @@ class AuditVerifyIT {
     }
 
     private static Script.Result script(Object... arguments) throws IOException, InterruptedException {
-        return Script.run("audit-verify", arguments);
+        return Script.run("rollcall-gateway audit verify", arguments);
     }
 
     @Test
     void anIntactLog_verifies_withAndWithoutAHead() throws Exception {
-        assertThat(Script.output("audit-verify", copy))
+        assertThat(Script.output("rollcall-gateway audit verify", copy))
                 .contains("Verified " + copy + ": " + audit.all().size() + " records, head " + head())
                 .contains(
                         "Chain alpha starts at record 1 (",
                         "Chain _gateway starts at record 1 (",
                         "Audit log OK. To detect truncation too, pass --head with the latest 'audit log: head'"
                                 + " value in the gateway's log.");
-        assertThat(Script.output("audit-verify", copy.resolve("registry.db"), "--head=" + heads.get(0)))
+        assertThat(Script.output(
+                        "rollcall-gateway audit verify", copy.resolve("registry.db"), "--head=" + heads.get(0)))
                 .doesNotContain("pass --head");
         for (String earlier : heads) {
             assertThat(AuditVerification.of(copy, earlier).fault()).isEmpty();
@@ -199,11 +200,11 @@ class AuditVerifyIT {
         });
         assertThat(script(dir.resolve("nowhere"))).satisfies(result -> {
             assertThat(result.exit()).isEqualTo(2);
-            assertThat(result.output()).startsWith("audit-verify: ");
+            assertThat(result.output()).startsWith("rollcall-gateway audit verify: ");
             assertThat(result.output()).contains("does not exist");
         });
         assertThat(script().exit()).isEqualTo(2);
-        assertThat(script("--nonsense", copy).output()).contains("unknown option --nonsense");
+        assertThat(script("--nonsense", copy).output()).contains("--nonsense: unknown option");
         assertThat(script("--help").exit()).isZero();
     }
 }

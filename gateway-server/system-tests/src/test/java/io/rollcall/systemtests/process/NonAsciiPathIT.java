@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.server.audit.AuditVerifyTool;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;
@@ -104,10 +103,7 @@ class NonAsciiPathIT {
     void backupAndAuditVerify_refuseNonAsciiPaths() throws Exception {
         String data = nonAsciiDir.resolve("data").toString();
         assertRefused(inLocale("C").command("backup", "--data-dir", data, "copy.db"), 2, "(the path has characters");
-        assertRefused(
-                inLocale("C").main(AuditVerifyTool.class).command("", "", data),
-                2,
-                "audit-verify: invalid directory path: the path has characters");
+        assertRefused(inLocale("C").command("audit", "verify", data), 2, "(the path has characters");
     }
 
     @Tag("long")

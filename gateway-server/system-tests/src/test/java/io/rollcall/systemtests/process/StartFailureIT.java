@@ -249,7 +249,7 @@ class StartFailureIT {
     }
 
     /**
-     * Verifies that {@code audit-verify} exits with code 3 on an internal error. Exit code 1 would wrongly indicate
+     * Verifies that {@code audit verify} exits with code 3 on an internal error. Exit code 1 would wrongly indicate
      * that the audit log was tampered with.
      */
     @Test
@@ -263,13 +263,14 @@ class StartFailureIT {
         assertStarts();
         try (ChildProcess verifier = ChildProcess.java(
                 String.join(":", classPath),
-                "io.rollcall.server.audit.AuditVerifyTool",
-                List.of("", "", dir.resolve("data").toString()))) {
+                "io.rollcall.server.command.Main",
+                List.of("audit", "verify", dir.resolve("data").toString()))) {
             assertThat(verifier.exitCode()).isEqualTo(3);
             assertThat(verifier.lines())
                     .singleElement()
                     .asString()
-                    .startsWith("audit-verify: unexpected java.lang.NoClassDefFoundError: com/fasterxml/jackson/");
+                    .startsWith(
+                            "rollcall-gateway audit verify: unexpected java.lang.NoClassDefFoundError: com/fasterxml/jackson/");
         }
     }
 }

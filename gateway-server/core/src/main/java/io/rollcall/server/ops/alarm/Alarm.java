@@ -76,8 +76,8 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         AUDIT_LOG,
         /**
-         * Part of the audit log is missing or has been modified. Run scripts/audit-verify to find the first affected
-         * record.
+         * Part of the audit log is missing or has been modified. Run rollcall-gateway audit verify to find the
+         * first affected record.
          */
         AUDIT_BROKEN,
         /**

@@ -94,7 +94,7 @@ public final class EtcdRegistry {
             throw new UnfinishedException(
                     "import",
                     e,
-                    "Run scripts/import again before you start a gateway. If it reports that etcd already has keys,"
+                    "Run rollcall-gateway restore again before you start a gateway. If it reports that etcd already has keys,"
                             + " this import did finish");
         }
     }
@@ -148,7 +148,8 @@ public final class EtcdRegistry {
                     .addSuccess(Requests.delete(keys.rollbackMarker()))
                     .build());
         } catch (EtcdException e) {
-            throw new UnfinishedException("adoption", e, "Run scripts/adopt-restore again before you start a gateway");
+            throw new UnfinishedException(
+                    "adoption", e, "Run rollcall-gateway adopt-restore again before you start a gateway");
         }
         if (!response.getSucceeded()) {
             throw noRegistry();

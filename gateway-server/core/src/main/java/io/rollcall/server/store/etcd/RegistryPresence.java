@@ -61,14 +61,14 @@ final class RegistryPresence {
             throw new IOException("etcd has keys under " + keys.prefix() + ", but the registry id (" + meta
                     + ") is missing, so the registry may be incomplete; restore an etcd snapshot, or delete the keys"
                     + " and import a backup. If you are certain that only this key was lost, run 'etcdctl put " + meta
-                    + " 0' and then scripts/adopt-restore");
+                    + " 0' and then rollcall-gateway adopt-restore");
         }
         return false;
     }
 
     static IOException unfinishedImport(EtcdKeys keys) {
         return new IOException("an import into etcd under " + keys.prefix()
-                + " has not finished; wait for it, or run scripts/import again if it was interrupted");
+                + " has not finished; wait for it, or run rollcall-gateway restore again if it was interrupted");
     }
 
     static boolean hasKeys(Etcd etcd, ByteString prefix) throws EtcdException {

@@ -65,7 +65,7 @@ public final class SeenRevision {
             throw new IOException(
                     file + " is damaged (" + e.getMessage()
                             + "); delete the file and restart the gateway. If etcd was restored from a snapshot,"
-                            + " run scripts/adopt-restore before you restart the gateway",
+                            + " run rollcall-gateway adopt-restore before you restart the gateway",
                     e);
         }
     }
@@ -97,7 +97,7 @@ public final class SeenRevision {
         Path embedded = file.resolveSibling(SqliteStore.FILE);
         if (Files.exists(embedded)) {
             throw new IOException("etcd has no registry under " + prefix + ", but this gateway has one in " + embedded
-                    + "; copy that registry to etcd with scripts/import. To start with an empty registry, move the"
+                    + "; copy that registry to etcd with rollcall-gateway restore. To start with an empty registry, move the"
                     + " file to another directory");
         }
     }

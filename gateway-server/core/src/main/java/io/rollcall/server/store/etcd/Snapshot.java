@@ -59,7 +59,7 @@ record Snapshot(long revision, List<KeyValue> watched, Map<NamespaceName, Stored
             if (!states.containsKey(namespace)) {
                 throw new IOException("etcd has nodes of namespace " + namespace + ", but the namespace's key "
                         + keys.commit(namespace).toStringUtf8() + " is missing; import a backup, or restore an intact"
-                        + " etcd snapshot and run scripts/adopt-restore");
+                        + " etcd snapshot and run rollcall-gateway adopt-restore");
             }
         }
         Map<NamespaceName, List<LogEntry>> histories = CommitHistory.read(etcd, keys, watched, states);
@@ -91,7 +91,7 @@ record Snapshot(long revision, List<KeyValue> watched, Map<NamespaceName, Stored
                     + rows.ended.byNode().size() + " ended-session records for namespace " + name + ", but should have "
                     + last.nodes()
                     + " nodes and " + last.ended()
-                    + " ended-session records; restore an intact etcd snapshot and run scripts/adopt-restore");
+                    + " ended-session records; restore an intact etcd snapshot and run rollcall-gateway adopt-restore");
         }
         return NamespaceState.of(
                 last.revision(),

@@ -67,7 +67,7 @@ public final class Backup {
         SqliteLibrary.require();
         DatabaseFile file = new DatabaseFile(from);
         if (!Files.exists(from)) {
-            throw new IOException(from + " does not exist; specify a file created by scripts/backup");
+            throw new IOException(from + " does not exist; specify a file created by rollcall-gateway backup");
         }
         file.inspect();
         try (Connection connection =

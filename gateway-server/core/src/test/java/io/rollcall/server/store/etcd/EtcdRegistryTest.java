@@ -67,7 +67,7 @@ class EtcdRegistryTest {
         });
         assertThatThrownBy(() -> new EtcdRegistry(failing, keys.prefix()).fill(backup("alpha", 150), random))
                 .isInstanceOf(EtcdRegistry.UnfinishedException.class)
-                .hasMessageContainingAll("the connection was lost", "Run scripts/import again");
+                .hasMessageContainingAll("the connection was lost", "Run rollcall-gateway restore again");
     }
 
     private Map<NamespaceName, StoredNamespace> startGateway(Etcd client) throws IOException {
@@ -90,7 +90,8 @@ class EtcdRegistryTest {
             interruptImport(txn);
             for (Executable use :
                     List.<Executable>of(() -> startGateway(etcd), registry::read, () -> registry.adopt(random))) {
-                assertThatThrownBy(use::execute).hasMessageContainingAll("has not finished", "scripts/import again");
+                assertThatThrownBy(use::execute)
+                        .hasMessageContainingAll("has not finished", "rollcall-gateway restore again");
             }
         }
         Map<NamespaceName, StoredNamespace> other = backup("beta", 2);
@@ -135,7 +136,7 @@ class EtcdRegistryTest {
     @Test
     void d3_anEmbeddedRegistryThatWasNotImported_isNotReplacedByAnEmptyOne() throws IOException {
         Files.createFile(dir.resolve("registry.db"));
-        assertThatThrownBy(() -> startGateway(etcd)).hasMessageContainingAll("registry.db", "scripts/import");
+        assertThatThrownBy(() -> startGateway(etcd)).hasMessageContainingAll("registry.db", "rollcall-gateway restore");
         registry.fill(backup("alpha", 1), random);
         assertThat(startGateway(etcd)).hasSize(1);
     }
