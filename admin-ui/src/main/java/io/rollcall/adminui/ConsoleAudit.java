@@ -19,15 +19,21 @@ public interface ConsoleAudit {
      * @param namespace the namespace that the action affects; users with access to that namespace can see the audit
      *     event. An empty string means a gateway-wide action, whose event is visible only to users with access to all
      *     namespaces.
+     * @param node the id of the node that the action affects, or an empty string if there is none
      * @param details a description of what the action changes; may be empty
      */
-    record UserAction(String name, String namespace, String details) {
+    record UserAction(String name, String namespace, String node, String details) {
         /** A change of the user's own password. */
         public static final UserAction CHANGE_PASSWORD = new UserAction("change-password", "");
 
         /** Creates a gateway-wide action, which does not belong to any namespace. */
         public UserAction(String name, String details) {
             this(name, "", details);
+        }
+
+        /** Creates an action that affects no particular node. */
+        public UserAction(String name, String namespace, String details) {
+            this(name, namespace, "", details);
         }
     }
 

@@ -71,7 +71,7 @@ public final class ActionPage {
             return;
         }
         Actor actor = PageUser.actor(ctx);
-        UserAction recorded = new UserAction(action.name(), namespace, action.details() + ": " + reason);
+        UserAction recorded = new UserAction(action.name(), namespace, action.node(), action.details() + ": " + reason);
         try {
             ctx.redirect(
                     actions.execute(ctx, recorded, () -> {

@@ -33,7 +33,8 @@ public final class ActionPages {
             page.execute(
                     ctx,
                     removeForm(ctx),
-                    new UserAction("remove-node", namespace, "node " + node + " of " + namespace),
+                    new UserAction(
+                            "remove-node", namespace, Integer.toString(node), "node " + node + " of " + namespace),
                     Role.OPERATOR,
                     namespace,
                     (gateway, actor, reason) -> gateway.actions().removeNode(actor, namespace, node));

@@ -68,7 +68,7 @@ public final class BlockPages {
     }
 
     private static UserAction action(String name, MemberCertificate certificate) {
-        return new UserAction(name, certificate.namespace(), certificate.description());
+        return new UserAction(name, certificate.namespace(), certificate.node(), certificate.description());
     }
 
     private static ActionForm blockForm(String member, String serial) {

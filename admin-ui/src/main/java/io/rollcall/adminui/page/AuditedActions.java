@@ -103,8 +103,14 @@ public final class AuditedActions {
         try {
             audit.recordAction(user, address, userAction);
         } catch (IOException e) {
-            log.error(
-                    "User {} could not perform {} because the audit log cannot be written", user, userAction.name(), e);
+            log.atError()
+                    .addKeyValue("namespace", userAction.namespace())
+                    .addKeyValue("node", userAction.node())
+                    .setCause(e)
+                    .log(
+                            "User {} could not perform {} because the audit log cannot be written",
+                            user,
+                            userAction.name());
             throw new ServiceUnavailableResponse(
                     "Nothing was changed: the audit log cannot be written. See the gateway log for details.");
         }
@@ -112,12 +118,19 @@ public final class AuditedActions {
         try {
             T result = action.execute();
             isDone = true;
-            log.info("User {} performed {}: {}", user, userAction.name(), userAction.details());
+            log.atInfo()
+                    .addKeyValue("namespace", userAction.namespace())
+                    .addKeyValue("node", userAction.node())
+                    .log("User {} performed {}: {}", user, userAction.name(), userAction.details());
             return result;
         } catch (WriteConflictException e) {
             throw new ConflictResponse(WriteConflictException.MESSAGE);
         } catch (IOException e) {
-            log.error("The store did not confirm the action {} of user {}", userAction.name(), user, e);
+            log.atError()
+                    .addKeyValue("namespace", userAction.namespace())
+                    .addKeyValue("node", userAction.node())
+                    .setCause(e)
+                    .log("The store did not confirm the action {} of user {}", userAction.name(), user);
             throw new ServiceUnavailableResponse(
                     "The gateway's store did not confirm the change, but it may have been applied anyway."
                             + " Check the current state, and see the gateway log for details.");

@@ -7,6 +7,7 @@ import io.javalin.http.HttpResponseException;
 import io.javalin.http.HttpStatus;
 import io.rollcall.https.Problem;
 import io.rollcall.https.limits.LimitExceededException;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +31,12 @@ public final class ErrorPages {
             respond(ctx, HttpStatus.forStatus(exception.getStatus()), userMessage(exception));
         });
         routes.exception(Exception.class, (failure, ctx) -> {
-            log.error("Console request {} {} failed", ctx.method(), ctx.path(), failure);
+            Map<String, String> path = ctx.path().contains("/namespaces/") ? ctx.pathParamMap() : Map.of();
+            log.atError()
+                    .addKeyValue("namespace", path.get("name"))
+                    .addKeyValue("node", path.get("id"))
+                    .setCause(failure)
+                    .log("Console request {} {} failed", ctx.method(), ctx.path());
             respond(ctx, HttpStatus.INTERNAL_SERVER_ERROR, "See the gateway log for details.");
         });
     }

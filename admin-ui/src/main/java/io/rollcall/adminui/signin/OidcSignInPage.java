@@ -121,12 +121,14 @@ public final class OidcSignInPage {
         String address = ctx.req().getRemoteAddr();
         Optional<Access> access = settings.roles().accessFor(user.groups().names());
         if (access.isEmpty()) {
-            log.warn(
-                    "Refused a console sign-in from {}, because {} (\"{}\") has no role: {}",
-                    address,
-                    name,
-                    user.displayName(),
-                    user.groups().diagnosis());
+            log.atWarn()
+                    .addKeyValue("reason", RefusalReason.NO_ROLE)
+                    .log(
+                            "Refused a console sign-in from {}, because {} (\"{}\") has no role: {}",
+                            address,
+                            name,
+                            user.displayName(),
+                            user.groups().diagnosis());
             audit.signInRefused(name, address, RefusalReason.NO_ROLE);
             refuse(
                     ctx,
@@ -173,11 +175,13 @@ public final class OidcSignInPage {
                         "Too many failed sign-ins. Try again in a few seconds.");
             }
         } catch (OidcSignInException e) {
-            log.warn(
-                    "Refused a sign-in through the OIDC provider {} for the client at {}: {}",
-                    settings.issuer(),
-                    address,
-                    e.getMessage());
+            log.atWarn()
+                    .addKeyValue("reason", RefusalReason.OIDC_REFUSED)
+                    .log(
+                            "Refused a sign-in through the OIDC provider {} for the client at {}: {}",
+                            settings.issuer(),
+                            address,
+                            e.getMessage());
             audit.signInRefused("", address, RefusalReason.OIDC_REFUSED);
             refuse(
                     ctx,

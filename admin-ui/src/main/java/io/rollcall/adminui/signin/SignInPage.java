@@ -103,7 +103,9 @@ public final class SignInPage {
         }
         Optional<String> cookie = account.flatMap(sessions::begin);
         if (account.isEmpty() || cookie.isEmpty()) {
-            log.warn("Refused a console sign-in from {}: wrong user name or password", address);
+            log.atWarn()
+                    .addKeyValue("reason", RefusalReason.WRONG_PASSWORD)
+                    .log("Refused a console sign-in from {}: wrong user name or password", address);
             audit.signInRefused(nameForAudit(user), address, RefusalReason.WRONG_PASSWORD);
             ctx.status(HttpStatus.UNAUTHORIZED);
             show(ctx, next, user, "User name or password is wrong.");

@@ -30,10 +30,12 @@ final class RefusalLog {
         if (!lines.tryConsume(1)) {
             return;
         }
-        log.warn(
-                "Refused an HTTPS request from {} because the user or the namespace exceeded a limit"
-                        + " ({} such requests refused since startup)",
-                caller.user(),
-                countSoFar);
+        log.atWarn()
+                .addKeyValue("namespace", caller.soleNamespace())
+                .log(
+                        "Refused an HTTPS request from {} because the user or the namespace exceeded a limit"
+                                + " ({} such requests refused since startup)",
+                        caller.user(),
+                        countSoFar);
     }
 }

@@ -37,6 +37,11 @@ public record MemberCertificate(String member, String serial) {
         return member.substring(0, member.indexOf('/'));
     }
 
+    /** Returns the node id, or an empty string for an operator's certificate. */
+    public String node() {
+        return member.contains("/node/") ? member.substring(member.lastIndexOf('/') + 1) : "";
+    }
+
     /** Returns a description such as {@code certificate 1f2e of alpha/node/7}. */
     public String description() {
         return "certificate " + serial + " of " + member;

@@ -55,7 +55,7 @@ public final class Connection {
         this.certificateOnly = new Authentication(this, null, identity);
     }
 
-    Caller caller() {
+    public Caller caller() {
         return caller;
     }
 

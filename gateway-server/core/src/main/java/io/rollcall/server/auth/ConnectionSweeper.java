@@ -81,10 +81,10 @@ public final class ConnectionSweeper {
 
     private void check(Connection connection) {
         // One failure must not prevent the remaining connections from being checked.
-        CatchAll.failureOf(() -> connections.sweep(connection))
-                .ifPresent(e -> log.error(
-                        "Failed to check a connection of {}; the next periodic check will retry",
-                        connection.caller(),
-                        e));
+        CatchAll.failureOf(() -> connections.sweep(connection)).ifPresent(e -> connection
+                .caller()
+                .addTo(log.atError())
+                .setCause(e)
+                .log("Failed to check a connection of {}; the next periodic check will retry", connection.caller()));
     }
 }

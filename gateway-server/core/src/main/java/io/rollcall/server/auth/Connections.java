@@ -194,11 +194,15 @@ public final class Connections {
                 connection.setValidation(trust.validate(
                         connection.chain(), connection.validation().path()));
             } catch (CertificateException e) {
-                log.info(
-                        "Disconnecting {} because its certificate is no longer valid: {}",
-                        connection.caller(),
-                        e.getMessage());
                 Reason cause = e instanceof CertificateRefusedException refused ? refused.reason() : Reason.OTHER;
+                connection
+                        .caller()
+                        .addTo(log.atInfo())
+                        .addKeyValue("reason", cause.label())
+                        .log(
+                                "Disconnecting {} because its certificate is no longer valid: {}",
+                                connection.caller(),
+                                e.getMessage());
                 throw close(connection, RefusedException.certificateRevoked().diagnosedAs(cause, e.getMessage()));
             }
         }

@@ -2,7 +2,7 @@ package io.rollcall.server.command;
 
 import io.rollcall.server.Gateway;
 import io.rollcall.server.audit.AuditSource;
-import io.rollcall.server.ops.logging.LogLayout;
+import io.rollcall.server.ops.logging.LogFormat;
 import io.rollcall.server.ops.system.UserPath;
 import io.rollcall.server.ops.watchdog.OutOfMemory;
 import io.rollcall.server.ops.watchdog.Program;
@@ -85,7 +85,7 @@ public final class Main {
             Collection<?> commands = arguments.length > 0 && arguments[0].equals(SERVE)
                     ? List.of(ServeCommand.prepare(starter))
                     : commandsFor(arguments);
-            LogLayout.applyToJavaLogging(java.util.logging.Logger.getLogger(""));
+            LogFormat.includeJavaLogging();
             configureJvm();
             exitCode = execute(commandLine(commands).setOut(out).setErr(err), arguments);
         } catch (RuntimeException | Error e) {

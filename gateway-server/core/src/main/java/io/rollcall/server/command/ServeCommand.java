@@ -6,6 +6,7 @@ import io.rollcall.server.config.ConfigSource;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.ops.health.StartupChecks;
+import io.rollcall.server.ops.logging.LogFormat;
 import io.rollcall.server.ops.logging.LogLevel;
 import io.rollcall.server.ops.reload.HangUpSignal;
 import io.rollcall.server.ops.watchdog.OutOfMemory;
@@ -88,11 +89,13 @@ final class ServeCommand extends Subcommand {
 
     @Override
     String failureMessage(String reason) {
-        return "The gateway cannot start:\n" + reason.indent(2).stripTrailing();
+        return "The gateway cannot start:"
+                + (LogFormat.isJson() ? " " + reason : "\n" + reason.indent(2).stripTrailing());
     }
 
     private void start(ConfigSource source, HangUpSignal hangUp) throws IOException {
         GatewayConfig config = source.read();
+        LogFormat.set(config.get(Setting.LOG_FORMAT));
         DataDirectory.requireNotRootForOtherUser(config.get(Setting.DATA_DIR));
         LogLevel.set(config.get(Setting.LOG_LEVEL));
         StartupChecks.applyLimits(config, hangUp.isIgnored()).forEach(log::warn);

@@ -1,12 +1,14 @@
 package io.rollcall.server.command;
 
 import io.rollcall.server.config.ConfigException;
+import io.rollcall.server.ops.logging.LogFormat;
 import io.rollcall.server.ops.watchdog.OutOfMemory;
 import io.rollcall.server.ops.watchdog.Program;
 import io.rollcall.text.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -92,8 +94,13 @@ abstract class Subcommand implements Callable<Integer> {
 
     private int fail(Throwable failure, String message, int exitCode) {
         // The logger is not a constant, because initializing the logging library would slow down --help.
-        LoggerFactory.getLogger(getClass()).debug("{} failed", spec.name(), failure);
-        err().println(Printable.lines(message));
+        Logger log = LoggerFactory.getLogger(getClass());
+        log.debug("{} failed", spec.name(), failure);
+        if (LogFormat.isJson()) {
+            log.error(message);
+        } else {
+            err().println(Printable.lines(message));
+        }
         return exitCode;
     }
 }

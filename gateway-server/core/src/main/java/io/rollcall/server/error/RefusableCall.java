@@ -4,8 +4,10 @@ import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.rollcall.server.ops.logging.LogSubject;
 import io.rollcall.server.ops.watchdog.OutOfMemory;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,7 +109,12 @@ final class RefusableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private RefusedException incident(Throwable cause) {
         String number = HexFormat.of().toHexDigits(shared.incidents().nextInt());
-        log.error("Incident {}: {} failed", number, getMethodDescriptor().getFullMethodName(), cause);
+        LogSubject caller =
+                Objects.requireNonNullElse(getAttributes().get(RefusalInterceptor.CALLER), LogSubject.UNKNOWN);
+        caller.addTo(log.atError())
+                .addKeyValue("reason", Refusal.INTERNAL)
+                .setCause(cause)
+                .log("Incident {}: {} failed", number, getMethodDescriptor().getFullMethodName());
         return Refusal.INTERNAL.because("internal error; see the gateway log for incident " + number);
     }
 }

@@ -1,9 +1,11 @@
 package io.rollcall.server.error;
 
+import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.rollcall.server.ops.logging.LogSubject;
 import java.util.random.RandomGenerator;
 
 /**
@@ -13,6 +15,9 @@ import java.util.random.RandomGenerator;
  * {@link Refusal#INTERNAL} with a random incident number, and the stack trace is logged with the same number.
  */
 public final class RefusalInterceptor implements ServerInterceptor {
+    /** The connection attribute that identifies an authenticated caller in the log entry of an incident. */
+    public static final Attributes.Key<LogSubject> CALLER = Attributes.Key.create("rollcall-logged-caller");
+
     private final RefusableCall.Shared shared;
 
     /**

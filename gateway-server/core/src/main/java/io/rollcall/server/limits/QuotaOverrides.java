@@ -64,12 +64,14 @@ public final class QuotaOverrides implements NamespaceQuotas.Overrides {
         try {
             return quotas.withText(quota, change.value());
         } catch (IllegalArgumentException e) {
-            log.error(
-                    "{}: the console override of {} to '{}' is no longer valid ({}); using the configured value",
-                    change.namespace(),
-                    quota,
-                    change.value(),
-                    e.getMessage());
+            log.atError()
+                    .addKeyValue("namespace", change.namespace())
+                    .log(
+                            "{}: the console override of {} to '{}' is no longer valid ({}); using the configured value",
+                            change.namespace(),
+                            quota,
+                            change.value(),
+                            e.getMessage());
             return quotas;
         }
     }

@@ -99,8 +99,10 @@ final class NamespaceSweep {
         if (!findings.isEmpty()) {
             pendingCommit = commitInBatches(findings).whenComplete((settled, failure) -> {
                 if (failure != null) {
-                    log.warn(
-                            "{}: failed to commit lease changes; the next sweep will retry", namespace.name(), failure);
+                    log.atWarn()
+                            .addKeyValue("namespace", namespace.name())
+                            .setCause(failure)
+                            .log("{}: failed to commit lease changes; the next sweep will retry", namespace.name());
                 }
             });
         }
@@ -191,20 +193,24 @@ final class NamespaceSweep {
             massFailure = current.updated(unresponsive, live, overdue);
         } else if (current != null) {
             massFailure = null;
-            log.info(
-                    "{}: the mass failure is over, with {} of {} nodes still unresponsive; normal expiry resumes",
-                    namespace.name(),
-                    unresponsive,
-                    live);
+            log.atInfo()
+                    .addKeyValue("namespace", namespace.name())
+                    .log(
+                            "{}: the mass failure is over, with {} of {} nodes still unresponsive; normal expiry resumes",
+                            namespace.name(),
+                            unresponsive,
+                            live);
         } else if (meetsThreshold && overdue > 0) {
             massFailure = new MassFailure(clock.instant(), unresponsive, live, overdue);
-            log.warn(
-                    "{}: {} of {} nodes stopped sending heartbeats at the same time; they are marked as suspected,"
-                            + " and at most {} will expire in each periodic lease check",
-                    namespace.name(),
-                    unresponsive,
-                    live,
-                    MassFailure.expiryLimit(live));
+            log.atWarn()
+                    .addKeyValue("namespace", namespace.name())
+                    .log(
+                            "{}: {} of {} nodes stopped sending heartbeats at the same time; they are marked as suspected,"
+                                    + " and at most {} will expire in each periodic lease check",
+                            namespace.name(),
+                            unresponsive,
+                            live,
+                            MassFailure.expiryLimit(live));
         }
     }
 }

@@ -126,7 +126,10 @@ final class Batch {
     private static void notifyListener(RegistryListener listener, Part part) {
         // Log a failure instead of rethrowing it: the commit has taken effect, so the callers must get their replies.
         CatchAll.failureOf(() -> listener.committed(part.namespace.name(), part.after, part.entries))
-                .ifPresent(e -> log.error("a registry listener failed for namespace {}", part.namespace.name(), e));
+                .ifPresent(e -> log.atError()
+                        .addKeyValue("namespace", part.namespace.name())
+                        .setCause(e)
+                        .log("a registry listener failed for namespace {}", part.namespace.name()));
     }
 
     /**

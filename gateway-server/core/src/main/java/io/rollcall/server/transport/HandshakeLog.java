@@ -6,13 +6,16 @@ import io.rollcall.https.limits.TokenBuckets;
 import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.auth.cert.PresentedCertificate;
+import io.rollcall.server.ops.logging.LogSubject;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Logs failed TLS handshakes. To keep clients from filling the disk, this class writes at most one line per second for
@@ -35,16 +38,25 @@ final class HandshakeLog {
     /** @param debugOnly whether to log the failure at debug level only */
     void record(HandshakeFailure failure, boolean debugOnly) {
         if (debugOnly) {
-            log.debug("TLS handshake failed: {}", format(failure, 0));
+            write(log.atDebug(), failure, 0);
             return;
         }
         Throttle throttle = throttles.computeIfAbsent(
                 failure.reason(), reason -> new Throttle(TokenBuckets.oncePer(INTERVAL, ticker), new AtomicLong()));
         if (throttle.lines.tryConsume(1)) {
-            log.info("TLS handshake failed: {}", format(failure, throttle.suppressed.getAndSet(0)));
+            write(log.atInfo(), failure, throttle.suppressed.getAndSet(0));
         } else {
             throttle.suppressed.incrementAndGet();
         }
+    }
+
+    private static void write(LoggingEventBuilder entry, HandshakeFailure failure, long suppressed) {
+        LogSubject claimed = Optional.ofNullable(failure.certificate())
+                .<LogSubject>map(PresentedCertificate::claimedCaller)
+                .orElse(LogSubject.UNKNOWN);
+        claimed.addTo(entry)
+                .addKeyValue("reason", failure.reason().label())
+                .log(() -> "TLS handshake failed: " + format(failure, suppressed));
     }
 
     private static String format(HandshakeFailure failure, long suppressed) {

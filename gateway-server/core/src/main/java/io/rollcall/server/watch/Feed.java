@@ -69,7 +69,14 @@ public final class Feed implements RegistryListener, AutoCloseable {
     public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> entries) {
         histories.put(
                 namespace,
-                new History(state, entries, maxEntries, maxBytes, () -> maxWatchers.applyAsInt(namespace), pool));
+                new History(
+                        namespace,
+                        state,
+                        entries,
+                        maxEntries,
+                        maxBytes,
+                        () -> maxWatchers.applyAsInt(namespace),
+                        pool));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.rollcall.server.watch;
 
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.watchdog.CatchAll;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
@@ -43,6 +44,7 @@ final class History {
     private static final int GROUP_SIZE = 32;
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
 
+    private final NamespaceName namespace;
     private final Executor pool;
     private final IntSupplier maxWatchers;
     private final @Nullable LogEntry[] ring;
@@ -61,12 +63,14 @@ final class History {
      * @param maxBytes the maximum total size of the retained changes
      */
     History(
+            NamespaceName namespace,
             NamespaceState state,
             List<LogEntry> entries,
             int capacity,
             long maxBytes,
             IntSupplier maxWatchers,
             Executor pool) {
+        this.namespace = namespace;
         this.state = state;
         this.compactedRevision = state.revision() - entries.size();
         this.ring = new LogEntry[capacity];
@@ -81,10 +85,12 @@ final class History {
             long last = state.revision();
             for (LogEntry entry : entries) {
                 if (entry.revision() != ++last) {
-                    log.error(
-                            "the watch history received revision {} but expected {}; all watchers must resync",
-                            entry.revision(),
-                            last);
+                    log.atError()
+                            .addKeyValue("namespace", namespace)
+                            .log(
+                                    "the watch history received revision {} but expected {}; all watchers must resync",
+                                    entry.revision(),
+                                    last);
                     break;
                 }
                 retain(entry);
@@ -105,6 +111,10 @@ final class History {
     }
 
     /** Returns the executor that sends messages. */
+    NamespaceName namespace() {
+        return namespace;
+    }
+
     Executor pool() {
         return pool;
     }
@@ -150,13 +160,16 @@ final class History {
 
     private void run(List<Watcher> group) {
         if (!group.isEmpty()) {
-            pool.execute(() -> group.forEach(History::runOne));
+            pool.execute(() -> group.forEach(this::runOne));
         }
     }
 
-    private static void runOne(Watcher watcher) {
+    private void runOne(Watcher watcher) {
         // Catch everything, so that the remaining watchers of the group still run.
-        CatchAll.failureOf(watcher::run).ifPresent(e -> log.error("failed to send to a watcher", e));
+        CatchAll.failureOf(watcher::run).ifPresent(e -> log.atError()
+                .addKeyValue("namespace", namespace)
+                .setCause(e)
+                .log("failed to send to a watcher"));
     }
 
     /** Returns the namespace's state as of the latest change in the history. */

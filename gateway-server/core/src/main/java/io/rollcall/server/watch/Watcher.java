@@ -111,7 +111,10 @@ public abstract class Watcher {
             try {
                 sendAll();
             } catch (RejectedExecutionException e) {
-                log.debug("the server shut down before a message could be sent to a watcher", e);
+                log.atDebug()
+                        .addKeyValue("namespace", history.namespace())
+                        .setCause(e)
+                        .log("the server shut down before a message could be sent to a watcher");
                 stop();
             } catch (RuntimeException | Error e) {
                 stop();
@@ -133,14 +136,17 @@ public abstract class Watcher {
         }
     }
 
-    private static RefusedException refusalFor(Throwable thrown) {
+    private RefusedException refusalFor(Throwable thrown) {
         if (thrown instanceof RefusedException refused) {
             return refused;
         }
         if (OutOfMemory.exitOrRefuse(thrown)) {
             return RefusedException.noMemory();
         }
-        log.error("closing a watch stream because of an unexpected error while sending", thrown);
+        log.atError()
+                .addKeyValue("namespace", history.namespace())
+                .setCause(thrown)
+                .log("closing a watch stream because of an unexpected error while sending");
         return Refusal.INTERNAL.because("internal error while sending on this stream; resume the watch");
     }
 }

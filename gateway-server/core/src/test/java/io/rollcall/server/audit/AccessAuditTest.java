@@ -8,9 +8,11 @@ import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.auth.cert.PresentedCertificate;
 import io.rollcall.server.auth.identity.CallIdentity;
+import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -84,7 +86,11 @@ class AccessAuditTest extends AuditTrailFixture {
 
     private static HandshakeFailure failure(Reason reason, String serial, String claimed, String detail) {
         PresentedCertificate presented = new PresentedCertificate(
-                claimed, claimed.isEmpty() ? null : new NamespaceName("alpha"), "CN=node-1", "CN=CA of alpha", serial);
+                claimed,
+                claimed.isEmpty() ? null : new Caller.NodeCaller(new NamespaceName("alpha"), NodeId.of(1)),
+                "CN=node-1",
+                "CN=CA of alpha",
+                serial);
         return new HandshakeFailure(reason, "127.0.0.1:4711", detail, presented);
     }
 

@@ -24,6 +24,7 @@ public enum Tool {
     OPENSSL("openssl", "openssl"),
     PRLIMIT("prlimit", "util-linux"),
     PROMETHEUS("prometheus", "prometheus"),
+    PROMTOOL("promtool", "prometheus"),
     SETPRIV("setpriv", "util-linux"),
     SSLSCAN("sslscan", "sslscan");
 

@@ -34,6 +34,12 @@ public record Caller(String user, Set<String> namespaces, boolean isReserved) {
         return new Caller(user, Set.of(namespace), false);
     }
 
+    /** Returns the caller's namespace, or an empty string if the caller has several or only a placeholder. */
+    public String soleNamespace() {
+        String first = namespaces.iterator().next();
+        return namespaces.size() == 1 && !first.startsWith("(") ? first : "";
+    }
+
     public boolean isAuthenticated() {
         return !equals(ANONYMOUS) && !equals(PROBE);
     }

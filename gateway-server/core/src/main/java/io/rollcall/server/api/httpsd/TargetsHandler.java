@@ -17,6 +17,7 @@ import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,19 +46,21 @@ final class TargetsHandler<C> extends Handler.Abstract {
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
         SecurityHeaders.forEach(Request.getServerName(request), response.getHeaders()::put);
-        ResponseWriter writer = new ResponseWriter(response, callback, onError);
+        C client = clients.of(request);
+        ResponseWriter writer =
+                new ResponseWriter(response, callback, onError, client == null ? null : backend.namespace(client));
         if (!PATH.equals(Request.getPathInContext(request))) {
             writer.refuse(HttpStatus.NOT_FOUND_404, "unknown path; targets are served at " + PATH, Duration.ZERO);
         } else if (!HttpMethod.GET.is(request.getMethod()) && !HttpMethod.HEAD.is(request.getMethod())) {
             response.getHeaders().put(HttpHeader.ALLOW, "GET, HEAD");
             writer.refuse(HttpStatus.METHOD_NOT_ALLOWED_405, "method not allowed; use GET or HEAD", Duration.ZERO);
         } else {
-            queryBackend(request, writer);
+            queryBackend(request, client, writer);
         }
         return true;
     }
 
-    private void queryBackend(Request request, ResponseWriter writer) {
+    private void queryBackend(Request request, @Nullable C client, ResponseWriter writer) {
         Map<String, List<String>> parameters = new HashMap<>();
         try {
             Request.extractQueryParameters(request)
@@ -74,15 +77,18 @@ final class TargetsHandler<C> extends Handler.Abstract {
                     request.getConnectionMetaData().getRemoteSocketAddress(),
                     request.getHeaders().getValuesList(HttpHeader.AUTHORIZATION),
                     parameters);
-            backend.targets(backendRequest, clients.of(request), writer);
+            backend.targets(backendRequest, client, writer);
         } catch (RuntimeException | Error e) {
             writer.failed(e);
         }
     }
 
     /** Writes the response to one request. */
-    private record ResponseWriter(Response response, Callback callback, Consumer<Error> onError)
-            implements HttpSdBackend.Reply {
+    private record ResponseWriter(
+            Response response,
+            Callback callback,
+            Consumer<Error> onError,
+            @Nullable String namespace) implements HttpSdBackend.Reply {
         @Override
         public void targets(ByteBuffer json, Duration age, Runnable onSent) {
             if (!age.isZero()) {
@@ -113,7 +119,7 @@ final class TargetsHandler<C> extends Handler.Abstract {
             if (thrown instanceof Error error) {
                 onError.accept(error);
             }
-            log.error("An http_sd request failed", thrown);
+            log.atError().addKeyValue("namespace", namespace).setCause(thrown).log("An http_sd request failed");
             refuse(
                     HttpStatus.INTERNAL_SERVER_ERROR_500,
                     "internal error; see the gateway's log for details",

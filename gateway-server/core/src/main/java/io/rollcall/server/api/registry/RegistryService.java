@@ -256,11 +256,12 @@ public final class RegistryService {
         String reason = NodeFields.reason(request.getReason());
         ResetBootstrap command = new ResetBootstrap(request.getForce(), epoch, reason, clock.instant());
         Replies.send(reply, registry.of(caller.namespace()).submit(CurrentCall.identity(), command), state -> {
-            log.warn(
-                    "{} reset the namespace's bootstrap state, which started epoch {} (reason given: {})",
-                    caller,
-                    state.bootstrap().epoch(),
-                    reason);
+            caller.addTo(log.atWarn())
+                    .log(
+                            "{} reset the namespace's bootstrap state, which started epoch {} (reason given: {})",
+                            caller,
+                            state.bootstrap().epoch(),
+                            reason);
             return envelope.stamp(ResetBootstrapResponse.newBuilder(), state).build();
         });
     }

@@ -1,6 +1,7 @@
 package io.rollcall.server.auth.cert;
 
 import io.rollcall.server.auth.identity.CallIdentity;
+import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.auth.identity.SpiffeId;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.text.Printable;
@@ -12,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  * invisible characters.
  *
  * @param claimedId the SPIFFE ID in the certificate, or empty if there is none
- * @param claimedNamespace the namespace in that ID, or null if this gateway does not serve the namespace
+ * @param claimedCaller the node or operator in that ID, or null if this gateway does not serve its namespace
  * @param serial the serial number in hex
  */
 public record PresentedCertificate(
-        String claimedId, @Nullable NamespaceName claimedNamespace, String subject, String issuer, String serial) {
+        String claimedId, @Nullable Caller claimedCaller, String subject, String issuer, String serial) {
     private static final int MAX_NAME_LENGTH = 200;
     private static final int MAX_SERIAL_LENGTH = 64; // RFC 5280 §4.1.2.2 allows 40 hex digits.
 
@@ -27,10 +28,15 @@ public record PresentedCertificate(
     public static PresentedCertificate of(X509Certificate certificate, @Nullable SpiffeId claimedId, boolean isServed) {
         return new PresentedCertificate(
                 claimedId == null ? "" : Printable.line(claimedId.toString(), MAX_NAME_LENGTH),
-                claimedId != null && isServed ? claimedId.caller().namespace() : null,
+                claimedId != null && isServed ? claimedId.caller() : null,
                 subject(certificate),
                 Printable.line(certificate.getIssuerX500Principal().getName(), MAX_NAME_LENGTH),
                 Printable.line(CallIdentity.serial(certificate), MAX_SERIAL_LENGTH));
+    }
+
+    /** Returns the namespace of {@link #claimedCaller}, or null if there is no such caller. */
+    public @Nullable NamespaceName claimedNamespace() {
+        return claimedCaller == null ? null : claimedCaller.namespace();
     }
 
     static String subject(X509Certificate certificate) {

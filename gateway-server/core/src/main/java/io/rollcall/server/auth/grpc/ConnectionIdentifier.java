@@ -7,6 +7,7 @@ import io.netty.handler.ssl.util.LazyX509Certificate;
 import io.rollcall.server.auth.Authenticator;
 import io.rollcall.server.auth.Connection;
 import io.rollcall.server.auth.identity.CallIdentity;
+import io.rollcall.server.error.RefusalInterceptor;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
@@ -74,7 +75,10 @@ public final class ConnectionIdentifier extends ServerTransportFilter {
             disconnect.run(); // No call can succeed on an unauthenticated connection.
             return transport;
         }
-        return transport.toBuilder().set(KEY, connection).build();
+        return transport.toBuilder()
+                .set(KEY, connection)
+                .set(RefusalInterceptor.CALLER, connection.caller())
+                .build();
     }
 
     /** @param transport the connection's attributes, or null if the connection closed before its handshake completed */

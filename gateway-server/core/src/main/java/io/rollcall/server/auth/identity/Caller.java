@@ -2,15 +2,23 @@ package io.rollcall.server.auth.identity;
 
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.ops.logging.LogSubject;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /** An authenticated node or operator of one namespace. Immutable. */
-public sealed interface Caller {
+public sealed interface Caller extends LogSubject {
 
     /**
      * Returns the caller's namespace. Requests cannot name a namespace, so this value determines which tenant's data a
      * call can access.
      */
     NamespaceName namespace();
+
+    @Override
+    default LoggingEventBuilder addTo(LoggingEventBuilder entry) {
+        return entry.addKeyValue("namespace", namespace())
+                .addKeyValue("node", this instanceof NodeCaller caller ? caller.node() : null);
+    }
 
     /** A node. Its string form is {@code alpha/node/3}. */
     record NodeCaller(NamespaceName namespace, NodeId node) implements Caller {

@@ -3,6 +3,7 @@ package io.rollcall.server.auth.token;
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.nimbusds.jose.util.ResourceRetriever;
 import io.rollcall.server.error.Refusal;
+import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.watchdog.OutOfMemory;
 import java.io.IOException;
 import java.net.MalformedURLException;
@@ -87,6 +88,7 @@ public final class RemoteJwks implements KeySource {
     public record Dependencies(
             ResourceRetriever retriever, ScheduledExecutorService scheduler, Executor fetchers, Ticker ticker) {}
 
+    private final NamespaceName namespace;
     private final Endpoint endpoint;
     private final URL address;
     private final KeySetReader reader;
@@ -106,7 +108,13 @@ public final class RemoteJwks implements KeySource {
     private @Nullable ScheduledFuture<?> schedule; // guarded by this
 
     /** @throws IllegalArgumentException if the address is not a valid URL */
-    public RemoteJwks(Endpoint endpoint, RefreshPolicy refreshPolicy, Dependencies dependencies, Listener listener) {
+    public RemoteJwks(
+            NamespaceName namespace,
+            Endpoint endpoint,
+            RefreshPolicy refreshPolicy,
+            Dependencies dependencies,
+            Listener listener) {
+        this.namespace = namespace;
         this.endpoint = endpoint;
         this.address = url(endpoint.address);
         this.reader = new KeySetReader(endpoint.defaultRsaAlgorithm);
@@ -241,7 +249,10 @@ public final class RemoteJwks implements KeySource {
      */
     private void failedUnexpectedly(Throwable error) {
         var unused = OutOfMemory.exitOrRefuse(error);
-        log.error("signing keys at {} could not be loaded", address, error);
+        log.atError()
+                .addKeyValue("namespace", namespace)
+                .setCause(error)
+                .log("signing keys at {} could not be loaded", address);
         failed("signing keys at " + address + " could not be loaded (" + error + ")");
     }
 

@@ -95,7 +95,10 @@ public final class ClientTrustManager extends ChainTrustManager {
             throw e.withCertificate(describe(chain[0]));
         } catch (CertificateException | RuntimeException e) {
             // The TLS layer does not parse certificates, so a malformed certificate is not detected until this point.
-            log.debug("Cannot parse a client certificate", e);
+            log.atDebug()
+                    .addKeyValue("reason", Reason.CERTIFICATE_UNREADABLE.label())
+                    .setCause(e)
+                    .log("Cannot parse a client certificate");
             throw new CertificateRefusedException(
                     Reason.CERTIFICATE_UNREADABLE,
                     "the certificate cannot be parsed: " + e.getClass().getSimpleName(),

@@ -35,19 +35,23 @@ final class KeySetReporter {
         boolean isNew = !ignored.equals(lastReported.put(namespace, ignored));
         if (isNew && ignored.count() > 0) {
             if (ignored.worst() == Cause.OTHER_USE) {
-                log.info(
-                        "The JWKS of namespace {} has {} usable key(s) and {} key(s) not meant for signing tokens [{}]",
-                        namespace,
-                        keys.count(),
-                        ignored.count(),
-                        ignored);
+                log.atInfo()
+                        .addKeyValue("namespace", namespace)
+                        .log(
+                                "The JWKS of namespace {} has {} usable key(s) and {} key(s) not meant for signing tokens [{}]",
+                                namespace,
+                                keys.count(),
+                                ignored.count(),
+                                ignored);
             } else {
-                log.warn(
-                        "The JWKS of namespace {} has {} usable key(s); the gateway ignores {} other key(s): [{}]",
-                        namespace,
-                        keys.count(),
-                        ignored.count(),
-                        ignored);
+                log.atWarn()
+                        .addKeyValue("namespace", namespace)
+                        .log(
+                                "The JWKS of namespace {} has {} usable key(s); the gateway ignores {} other key(s): [{}]",
+                                namespace,
+                                keys.count(),
+                                ignored.count(),
+                                ignored);
             }
             listener.keysIgnored(namespace, keys.count(), ignored.count(), ignored.describe());
         }

@@ -179,6 +179,7 @@ public final class TrustPolicyLoader {
                 fetchers,
                 Ticker.systemTicker());
         return new RemoteJwks(
+                namespace.name(),
                 endpoint(namespace, trust),
                 refreshPolicy(config),
                 dependencies,

@@ -99,7 +99,9 @@ public final class TrustPolicyReload implements Reloadable {
         if (!loader.apply(config, namespace)) {
             return Outcome.RETRY;
         }
-        log.info("{}: loaded the trust bundle, CRL and signing keys", namespace.name());
+        log.atInfo()
+                .addKeyValue("namespace", namespace.name())
+                .log("{}: loaded the trust bundle, CRL and signing keys", namespace.name());
         return Outcome.APPLIED;
     }
 
@@ -139,7 +141,7 @@ public final class TrustPolicyReload implements Reloadable {
         }
         loader.drop(name);
         new TrustAlarms(reports.alarms(), Optional.of(name)).clear();
-        log.info("{} is no longer served", name);
+        log.atInfo().addKeyValue("namespace", name).log("{} is no longer served", name);
     }
 
     private static Map<NamespaceName, NamespaceConfig> byName(IdentityConfig config) {

@@ -160,7 +160,9 @@ public final class PeerTls {
             try {
                 Optional.ofNullable(authenticatedPeer.get()).ifPresent(PeerTrust.Peer::requireValid);
             } catch (RefusedException e) {
-                log.warn("closing the connection to the gateway at {}: {}", channel.authority(), e.getMessage());
+                log.atWarn()
+                        .addKeyValue("reason", e.refusal())
+                        .log("closing the connection to the gateway at {}: {}", channel.authority(), e.getMessage());
                 channel.shutdownNow();
             }
         });

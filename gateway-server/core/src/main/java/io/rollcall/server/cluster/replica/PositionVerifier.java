@@ -30,7 +30,10 @@ record PositionVerifier(EtcdStore store, ScheduledExecutorService timer) {
             namespace.barrier().verifyPositions(() -> store.readRevision(namespace.name()));
         } catch (IOException e) {
             // The waiting reads are refused when they time out, and an alarm reports the outage.
-            log.debug("cannot read the revision of namespace {} from etcd", namespace.name(), e);
+            log.atDebug()
+                    .addKeyValue("namespace", namespace.name())
+                    .setCause(e)
+                    .log("cannot read the revision of namespace {} from etcd", namespace.name());
         }
     }
 }

@@ -82,7 +82,9 @@ public final class ReplicatedEvents implements RegistryListener {
                     history.isEmpty() ? entry -> false : new LoggedChanges(audit, namespace, history.size())::contains,
                     clock.instant());
         } catch (IOException e) {
-            log.warn("the console cannot list the earlier changes of namespace {}: {}", namespace, e.getMessage());
+            log.atWarn()
+                    .addKeyValue("namespace", namespace)
+                    .log("the console cannot list the earlier changes of namespace {}: {}", namespace, e.getMessage());
         }
     }
 

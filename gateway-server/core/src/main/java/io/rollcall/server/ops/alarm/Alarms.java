@@ -4,12 +4,14 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.text.Printable;
 import java.time.Clock;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * The set of active alarms. Logs each alarm when it is raised, updated or cleared. Thread-safe. The {@code onChange}
@@ -48,7 +50,8 @@ public final class Alarms {
             return false;
         }
         current.put(subject, updated);
-        log.warn("{}: {}; {}. Action needed: {}", name(subject), problem, consequence, remedy);
+        withFields(log.atWarn(), subject)
+                .log("{}: {}; {}. Action needed: {}", name(subject), problem, consequence, remedy);
         onChange.accept(subject.namespace());
         return true;
     }
@@ -63,7 +66,7 @@ public final class Alarms {
         if (cleared == null) {
             return false;
         }
-        log.info("{}: alarm cleared (was: {})", name(subject), cleared.problem());
+        withFields(log.atInfo(), subject).log("{}: alarm cleared (was: {})", name(subject), cleared.problem());
         onChange.accept(subject.namespace());
         return true;
     }
@@ -83,6 +86,11 @@ public final class Alarms {
     /** An alarm may quote untrusted text, such as the name of a CA or the message of an exception. */
     private static String printable(String text) {
         return Printable.line(text.replace('\n', ' '));
+    }
+
+    private static LoggingEventBuilder withFields(LoggingEventBuilder entry, Alarm.Subject subject) {
+        return entry.addKeyValue("alarm", subject.type().name().toLowerCase(Locale.ROOT))
+                .addKeyValue("namespace", subject.namespace().orElse(null));
     }
 
     private static String name(Alarm.Subject subject) {

@@ -3,14 +3,10 @@ package io.rollcall.server.ops.logging;
 import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.rollcall.text.Printable;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
 import java.util.regex.Pattern;
 
 /**
- * The layout of the gateway's log, configured in logback.xml. Any message or exception may quote untrusted text, so
+ * The layout of the log as text, configured in logback.xml. Any message or exception may quote untrusted text, so
  * this layout makes each entry {@link Printable} and indents all of its lines except the first. Quoted text therefore
  * cannot control a terminal or pass for another entry.
  */
@@ -20,25 +16,14 @@ public final class LogLayout extends PatternLayout {
 
     @Override
     public String doLayout(ILoggingEvent event) {
-        return sanitize(super.doLayout(event));
+        return sanitize(super.doLayout(event)) + System.lineSeparator();
     }
 
-    /** Applies the same rules to java.util.logging, which gRPC uses. */
-    public static void applyToJavaLogging(Logger root) {
-        for (Handler handler : root.getHandlers()) {
-            handler.setFormatter(new SimpleFormatter() {
-                @Override
-                public String format(LogRecord entry) {
-                    return sanitize(super.format(entry));
-                }
-            });
-        }
-    }
-
-    private static String sanitize(String entry) {
+    /** Returns the text without a final line break, and with all lines except the first indented. */
+    static String sanitize(String entry) {
         String indented = UNINDENTED_LINE
                 .matcher(entry.replace("\r\n", "\n").stripTrailing())
                 .replaceAll("\n  ");
-        return Printable.lines(indented) + System.lineSeparator();
+        return Printable.lines(indented);
     }
 }

@@ -128,7 +128,10 @@ public final class WatchedFiles {
                 refuse(String.valueOf(e.getMessage()));
             }
         } else {
-            log.error("unexpected error while reloading {}", subject, e);
+            log.atError()
+                    .addKeyValue("namespace", subject.namespace().orElse(null))
+                    .setCause(e)
+                    .log("unexpected error while reloading {}", subject);
             refuse("internal error (" + e.getClass().getSimpleName() + "); see the gateway log for details");
         }
     }

@@ -35,10 +35,9 @@ public final class OutOfMemory {
     public static final int EXIT_CODE = 3;
 
     private static final Logger log = LoggerFactory.getLogger(OutOfMemory.class);
-    private static final byte[] EXIT_MESSAGE = ("The gateway is out of memory and is exiting with code " + EXIT_CODE
-                    + ". If the store is durable, no acknowledged change was lost. Restart the gateway with more"
-                    + " memory (-Xmx) or with lower quotas.\n")
-            .getBytes(StandardCharsets.US_ASCII);
+    private static final String EXIT_MESSAGE = "The gateway is out of memory and is exiting with code " + EXIT_CODE
+            + ". If the store is durable, no acknowledged change was lost. Restart the gateway with more"
+            + " memory (-Xmx) or with lower quotas.";
 
     /**
      * Message prefixes that identify an OutOfMemoryError as unrelated to the heap. Such errors are thrown when off-heap
@@ -53,6 +52,7 @@ public final class OutOfMemory {
 
     private final OutputStream err;
     private final IntConsumer halt;
+    private volatile byte[] exitLine = line(EXIT_MESSAGE);
     private volatile boolean isExiting;
 
     /**
@@ -79,6 +79,22 @@ public final class OutOfMemory {
     static void arm(@Nullable OutOfMemory handler) {
         armed = handler;
         var unused = find(new OutOfMemoryError("not a real error: created only to preload the out-of-memory handler"));
+    }
+
+    /**
+     * Makes the exit message an entry of the JSON log. The entry has no time, because it is encoded in advance. Must be
+     * called after {@link #arm}.
+     */
+    public static void reportAsJson() {
+        OutOfMemory handler = armed;
+        if (handler != null) {
+            handler.exitLine = line(
+                    "{\"level\":\"ERROR\",\"logger\":\"" + log.getName() + "\",\"message\":\"" + EXIT_MESSAGE + "\"}");
+        }
+    }
+
+    private static byte[] line(String text) {
+        return (text + "\n").getBytes(StandardCharsets.US_ASCII);
     }
 
     /**
@@ -129,7 +145,7 @@ public final class OutOfMemory {
         // Set the flag before writing the message, so that the watchdog can halt the process if the write blocks.
         isExiting = true;
         try {
-            err.write(EXIT_MESSAGE);
+            err.write(exitLine);
         } catch (IOException | RuntimeException | Error e) {
             halt.accept(EXIT_CODE);
         }

@@ -8,6 +8,7 @@ import com.nimbusds.jose.util.ResourceRetriever;
 import io.rollcall.https.TestTicker;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.namespace.NamespaceName;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URL;
@@ -30,6 +31,7 @@ class RemoteJwksTest {
 
     RemoteJwksTest() throws Exception {
         keys = new RemoteJwks(
+                new NamespaceName("alpha"),
                 new RemoteJwks.Endpoint(URI.create("https://keys.example/jwks"), List.of(), "RS256"),
                 new RemoteJwks.RefreshPolicy(Duration.ofMinutes(1), TOLERANCE),
                 new RemoteJwks.Dependencies(server, background, this::fetch, ticker),

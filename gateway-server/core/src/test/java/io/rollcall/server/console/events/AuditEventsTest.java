@@ -16,7 +16,9 @@ import io.rollcall.server.audit.AuditTrailFixture;
 import io.rollcall.server.audit.TestLog;
 import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.auth.cert.PresentedCertificate;
+import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
@@ -130,8 +132,8 @@ class AuditEventsTest extends AuditTrailFixture {
     }
 
     private void refuseCertificate(HandshakeFailure.Reason reason) throws IOException {
-        PresentedCertificate certificate =
-                new PresentedCertificate("spiffe://x/ns/alpha/node/7", ALPHA, "CN=x", "CN=y", "ab");
+        PresentedCertificate certificate = new PresentedCertificate(
+                "spiffe://x/ns/alpha/node/7", new Caller.NodeCaller(ALPHA, NodeId.of(7)), "CN=x", "CN=y", "ab");
         log.audit.access().handshakeFailed(new HandshakeFailure(reason, "203.0.113.7:4000", "refused", certificate));
         log.flush();
     }

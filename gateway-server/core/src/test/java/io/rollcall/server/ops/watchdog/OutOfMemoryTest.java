@@ -2,6 +2,7 @@ package io.rollcall.server.ops.watchdog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.management.ThreadMXBean;
 import java.io.ByteArrayOutputStream;
 import java.io.FileOutputStream;
@@ -42,6 +43,16 @@ class OutOfMemoryTest {
     @AfterEach
     void disarm() {
         OutOfMemory.arm(null);
+    }
+
+    @Test
+    void withAJsonLog_theExitMessageIsJson() throws IOException {
+        OutOfMemory.reportAsJson();
+
+        OutOfMemory.exitIfOutOfMemory(new OutOfMemoryError("Java heap space"));
+
+        assertThat(new ObjectMapper().readTree(err.toByteArray()).get("message").asText())
+                .startsWith("The gateway is out of memory");
     }
 
     @ParameterizedTest
