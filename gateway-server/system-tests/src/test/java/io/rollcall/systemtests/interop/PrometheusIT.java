@@ -4,25 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.rollcall.server.testing.Checkout;
-import io.rollcall.server.testing.Tool;
-import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.systemtests.harness.Prometheus;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RemoveNodeRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.URI;
-import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,11 +49,8 @@ class PrometheusIT {
     private Path dir;
 
     private final AtomicInteger scrapes = new AtomicInteger();
-    private final HttpClient http = HttpClient.newHttpClient();
     /** The metrics server of each node, by node id. */
     private final Map<Integer, HttpServer> metrics = new TreeMap<>();
-
-    private int port;
 
     @BeforeEach
     void serveMetrics() throws IOException {
@@ -124,7 +114,7 @@ class PrometheusIT {
      * Starts Prometheus with the documented configuration and an operator's credentials. The test changes only the
      * gateway address and the scrape and refresh intervals.
      */
-    private ChildProcess startPrometheus(InProcessGateway gateway) throws IOException {
+    private Prometheus startPrometheus(InProcessGateway gateway) throws IOException {
         Path home = Files.createDirectories(dir.resolve("prometheus"));
         Path credentials = Files.createDirectories(home.resolve("rollcall"));
         Path operator = gateway.certs().namespace("alpha").operatorDirectory();
@@ -136,48 +126,30 @@ class PrometheusIT {
         assertThat(documented.find()).isTrue();
         String configuration = documented.group(1);
         assertThat(configuration).contains("https://gateway.example:8444/", "refresh_interval: 30s");
-        Files.writeString(
-                home.resolve("prometheus.yml"),
-                "global:\n  scrape_interval: 1s\n"
-                        + configuration
-                                .replace("https://gateway.example:8444", gateway.httpSdUrl())
-                                .replace("refresh_interval: 30s", "refresh_interval: 1s"));
-        port = freePort();
-        return ChildProcess.command(
-                List.of(
-                        Tool.PROMETHEUS.path(),
-                        "--config.file=" + home.resolve("prometheus.yml"),
-                        "--storage.tsdb.path=" + home.resolve("data"),
-                        "--web.listen-address=127.0.0.1:" + port),
-                Map.of());
-    }
-
-    private JsonNode query(String expression, Instant time) throws IOException, InterruptedException {
-        URI uri = URI.create("http://127.0.0.1:" + port + "/api/v1/query?time=" + time + "&query="
-                + URLEncoder.encode(expression, StandardCharsets.UTF_8));
-        HttpResponse<String> response =
-                http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
-        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        return new ObjectMapper().readTree(response.body()).at("/data/result");
+        return new Prometheus(
+                home,
+                configuration
+                        .replace("https://gateway.example:8444", gateway.httpSdUrl())
+                        .replace("refresh_interval: 30s", "refresh_interval: 1s"));
     }
 
     /**
      * Returns the value of Prometheus's {@code up} metric for each scraped node, by node id. The value is 1 if the last
      * scrape succeeded.
      */
-    private Map<String, String> up() throws IOException, InterruptedException {
+    private static Map<String, String> up(Prometheus prometheus) throws IOException, InterruptedException {
         Map<String, String> up = new TreeMap<>();
-        for (JsonNode series : query("up{namespace=\"alpha\"}", Instant.now())) {
+        for (JsonNode series : prometheus.query("up{namespace=\"alpha\"}", Instant.now())) {
             up.put(series.at("/metric/node").asText(), series.at("/value/1").asText());
         }
         return up;
     }
 
-    private void awaitUp(Map<String, String> nodes) {
+    private static void awaitUp(Prometheus prometheus, Map<String, String> nodes) {
         await("Prometheus scrapes " + nodes)
                 .pollInterval(Duration.ofMillis(250))
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .untilAsserted(() -> assertThat(up()).isEqualTo(nodes));
+                .untilAsserted(() -> assertThat(up(prometheus)).isEqualTo(nodes));
     }
 
     @Test
@@ -186,11 +158,11 @@ class PrometheusIT {
         try (InProcessGateway gateway = startGateway(discoveryPort)) {
             join(gateway, 1, 1);
             join(gateway, 2, 2);
-            try (ChildProcess prometheus = startPrometheus(gateway)) {
-                awaitUp(Map.of("1", "1", "2", "1"));
+            try (Prometheus prometheus = startPrometheus(gateway)) {
+                awaitUp(prometheus, Map.of("1", "1", "2", "1"));
                 join(gateway, 3, 3);
                 leave(gateway, 1);
-                awaitUp(Map.of("2", "1", "3", "1"));
+                awaitUp(prometheus, Map.of("2", "1", "3", "1"));
 
                 Instant outageStart = Instant.now();
                 gateway.close();
@@ -198,12 +170,12 @@ class PrometheusIT {
                 await().until(() -> scrapes.get() > before + 4);
                 try (InProcessGateway restarted = startGateway(discoveryPort)) {
                     join(restarted, 1, 11);
-                    awaitUp(ALL_ARE_UP);
+                    awaitUp(prometheus, ALL_ARE_UP);
                 }
                 Instant now = Instant.now();
                 long seconds = Duration.between(outageStart, now).toSeconds();
-                JsonNode minTargets =
-                        query("min_over_time((count(up{namespace=\"alpha\"}) or vector(0))[" + seconds + "s:1s])", now);
+                JsonNode minTargets = prometheus.query(
+                        "min_over_time((count(up{namespace=\"alpha\"}) or vector(0))[" + seconds + "s:1s])", now);
                 assertThat(minTargets.at("/0/value/1").asInt())
                         .as("minimum number of targets since the outage began")
                         .isEqualTo(2);

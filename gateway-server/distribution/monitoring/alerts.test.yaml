@@ -1,0 +1,386 @@
+# Run with: promtool test rules alerts.test.yaml
+#
+# Each case lists all alerts that are firing at a given time, so every other alert must stay quiet. The gateways are
+# named a and b, and each series has one sample per minute.
+rule_files:
+  - alerts.yaml
+evaluation_interval: 1m
+
+tests:
+  - name: the only gateway restarts, and later stays down
+    interval: 1m
+    input_series:
+      - series: 'up{job="rollcall", instance="a"}'
+        values: 1 0 1x7 0x20
+    promql_expr_test:
+      - expr: &firing sum without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - labels: '{alertname="RollcallUnavailable", severity="critical"}'
+            value: 1
+
+  - name: the job has no targets
+    interval: 1m
+    input_series:
+      - series: 'up{job="other", instance="a"}'
+        values: 1x10
+    promql_expr_test:
+      - {expr: *firing, eval_time: 1m, exp_samples: []}
+      - expr: *firing
+        eval_time: 3m
+        exp_samples:
+          - labels: '{alertname="RollcallUnavailable", severity="critical"}'
+            value: 1
+
+  - name: one of two gateways cannot be scraped, and its slots are unknown
+    interval: 1m
+    input_series:
+      - &a-is-up {series: 'up{job="rollcall", instance="a"}', values: 1x90}
+      - series: 'up{job="rollcall", instance="b"}'
+        values: 0x20
+      - series: 'rollcall_cluster_slots_owned{job="rollcall", instance="a"}'
+        values: 32x20
+    promql_expr_test:
+      - {expr: *firing, eval_time: 4m, exp_samples: []}
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - labels: '{alertname="RollcallGatewayDown", severity="warning", instance="b"}'
+            value: 1
+
+  - name: the store fails briefly, and later for longer
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_store_writable{job="rollcall", instance="a"}'
+        values: 1 0 1x3 0x10
+      - series: 'rollcall_store_writable{job="rollcall", instance="b"}'
+        values: 1 0 1x3 0x10
+    promql_expr_test:
+      - {expr: *firing, eval_time: 2m, exp_samples: []}
+      - expr: *firing
+        eval_time: 9m
+        exp_samples:
+          - labels: '{alertname="RollcallStoreUnwritable", severity="critical"}'
+            value: 1
+
+  - name: one method is slow on a, while b only delays refusals
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_call_duration_seconds_count{job="rollcall", instance="a", method="RegisterNode"}'
+        values: 0+100x30
+      - series: 'rollcall_call_duration_seconds_bucket{job="rollcall", instance="a", method="RegisterNode", le="0.5"}'
+        values: 0+80x30
+      - series: 'rollcall_calls_total{job="rollcall", instance="a", method="RegisterNode", code="UNAUTHENTICATED"}'
+        values: 0+0x30
+      - series: 'rollcall_call_duration_seconds_count{job="rollcall", instance="a", method="Heartbeat"}'
+        values: 0+9000x30
+      - series: 'rollcall_call_duration_seconds_bucket{job="rollcall", instance="a", method="Heartbeat", le="0.5"}'
+        values: 0+9000x30
+      - series: 'rollcall_calls_total{job="rollcall", instance="a", method="Heartbeat", code="UNAUTHENTICATED"}'
+        values: 0+0x30
+      - series: 'rollcall_call_duration_seconds_count{job="rollcall", instance="b", method="RegisterNode"}'
+        values: 0+100x30
+      - series: 'rollcall_call_duration_seconds_bucket{job="rollcall", instance="b", method="RegisterNode", le="0.5"}'
+        values: 0+45x30
+      - series: 'rollcall_calls_total{job="rollcall", instance="b", method="RegisterNode", code="UNAUTHENTICATED"}'
+        values: 0+50x30
+    promql_expr_test:
+      - {expr: *firing, eval_time: 10m, exp_samples: []}
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - labels: '{alertname="RollcallSlowCalls", severity="warning", instance="a"}'
+            value: 1
+
+  - name: a is short of heap and file descriptors, while b and another job are not reported
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'jvm_gc_live_data_size_bytes{job="rollcall", instance="a"}'
+        values: 90x30
+      - series: 'jvm_gc_live_data_size_bytes{job="rollcall", instance="b"}'
+        values: 80x30
+      - series: 'jvm_gc_max_data_size_bytes{job="rollcall", instance="a"}'
+        values: 100x30
+      - series: 'jvm_gc_max_data_size_bytes{job="rollcall", instance="b"}'
+        values: 100x30
+      - series: 'process_files_open_files{job="rollcall", instance="a"}'
+        values: 900x30
+      - series: 'process_files_open_files{job="rollcall", instance="b"}'
+        values: 700x30
+      - series: 'process_files_open_files{job="other", instance="c"}'
+        values: 900x30
+      - series: 'process_files_max_files{job="rollcall", instance="a"}'
+        values: 1000x30
+      - series: 'process_files_max_files{job="rollcall", instance="b"}'
+        values: 1000x30
+      - series: 'process_files_max_files{job="other", instance="c"}'
+        values: 1000x30
+    promql_expr_test:
+      - {expr: *firing, eval_time: 5m, exp_samples: []}
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - labels: '{alertname="RollcallHeapAlmostFull", severity="warning", instance="a"}'
+            value: 1
+          - labels: '{alertname="RollcallFileDescriptorsLow", severity="warning", instance="a"}'
+            value: 1
+
+  - name: each active alarm causes one alert, however many gateways raise it
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_alarm{job="rollcall", instance="a", namespace="gateway", type="etcd_space"}'
+        values: 1x10
+      - series: 'rollcall_alarm{job="rollcall", instance="b", namespace="gateway", type="etcd_space"}'
+        values: 1x10
+      - series: 'rollcall_alarm{job="rollcall", instance="a", namespace="alpha", type="trust_policy"}'
+        values: 1x10
+      - series: 'rollcall_alarm{job="rollcall", instance="b", namespace="alpha", type="trust_policy"}'
+        values: 1x10
+      - series: 'rollcall_alarm{job="rollcall", instance="a", namespace="gateway", type="expires_soon"}'
+        values: 1x10
+      - series: 'rollcall_alarm{job="rollcall", instance="a", namespace="alpha", type="node_credentials"}'
+        values: 1x10
+      - series: 'rollcall_alarm{job="rollcall", instance="a", namespace="gateway", type="audit_log"}'
+        values: 0x10
+      - series: 'rollcall_alarm{job="rollcall", instance="a", namespace="gateway", type="configuration"}'
+        values: 0x10
+      - series: 'rollcall_alarm{job="rollcall", instance="a", namespace="gateway", type="node_credentials"}'
+        values: 0x10
+      - series: 'rollcall_alarm{job="other", instance="c", namespace="gateway", type="audit_log"}'
+        values: 1x10
+    promql_expr_test:
+      - {expr: *firing, eval_time: 0m, exp_samples: []}
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - labels: '{alertname="RollcallCriticalAlarm", severity="critical", namespace="gateway", type="etcd_space"}'
+            value: 1
+          - labels: '{alertname="RollcallAlarm", severity="warning", namespace="alpha", type="trust_policy"}'
+            value: 1
+          - labels: '{alertname="RollcallCredentialsExpiring", severity="warning", namespace="gateway", type="expires_soon"}'
+            value: 1
+          - labels: '{alertname="RollcallCredentialsExpiring", severity="warning", namespace="alpha", type="node_credentials"}'
+            value: 1
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: RollcallCriticalAlarm
+        exp_alerts:
+          - exp_labels: {job: rollcall, severity: critical, namespace: gateway, type: etcd_space}
+            exp_annotations:
+              summary: The alarm etcd_space (gateway) is active on 2 gateway(s).
+              runbook: docs/guides/runbook.md#rollcallcriticalalarm
+
+  - name: the old CAs expire, and gateway b lacks beta's new CA
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_ca_expiry_seconds{job="rollcall", instance="a", namespace="alpha", setting="trust-bundle", ca="old"}'
+        values: 120-60x10
+      - series: 'rollcall_ca_expiry_seconds{job="rollcall", instance="a", namespace="alpha", setting="trust-bundle", ca="new"}'
+        values: 9000-60x10
+      - series: 'rollcall_ca_expiry_seconds{job="rollcall", instance="a", namespace="beta", setting="trust-bundle", ca="new"}'
+        values: 9000-60x10
+      - series: 'rollcall_ca_expiry_seconds{job="rollcall", instance="b", namespace="beta", setting="trust-bundle", ca="old"}'
+        values: 120-60x10
+    promql_expr_test:
+      - {expr: *firing, eval_time: 1m, exp_samples: []}
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - labels: '{alertname="RollcallAllCasExpired", severity="critical", namespace="beta", setting="trust-bundle"}'
+            value: 1
+
+  - name: a fifth of the nodes become suspected and then fail
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="alpha", status="active"}'
+        values: 30x4 24x20
+      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="alpha", status="suspected"}'
+        values: 0x4 6x3 0x16
+      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="alpha", status="failed"}'
+        values: 0x8 6x16
+      - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="alpha", status="active"}'
+        values: 30x4 24x20
+      - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="alpha", status="suspected"}'
+        values: 0x4 6x3 0x16
+      - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="alpha", status="failed"}'
+        values: 0x8 6x16
+    promql_expr_test:
+      - {expr: *firing, eval_time: 4m, exp_samples: []}
+      - expr: *firing
+        eval_time: 8m
+        exp_samples:
+          - labels: '{alertname="RollcallMassFailure", severity="warning", namespace="alpha"}'
+            value: 1
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - labels: '{alertname="RollcallMassFailure", severity="warning", namespace="alpha"}'
+            value: 1
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: RollcallMassFailure
+        exp_alerts:
+          - exp_labels: {job: rollcall, severity: warning, namespace: alpha}
+            exp_annotations:
+              summary: 6 nodes of alpha have stopped sending heartbeats.
+              runbook: docs/guides/runbook.md#rollcallmassfailure
+
+  - name: too few nodes, a small share, old failures and a stale gateway are no mass failure
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="few", status="active"}'
+        values: 1x10
+      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="few", status="suspected"}'
+        values: 4x10
+      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="few", status="failed"}'
+        values: 0x10
+      - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="few", status="active"}'
+        values: 1x10
+      - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="few", status="suspected"}'
+        values: 4x10
+      - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="few", status="failed"}'
+        values: 0x10
+      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="large", status="active"}'
+        values: 100x10
+      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="large", status="suspected"}'
+        values: 10x10
+      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="large", status="failed"}'
+        values: 50x10
+      - series: 'rollcall_nodes{job="rollcall", instance="c", namespace="large", status="active"}'
+        values: 10x10
+      - series: 'rollcall_nodes{job="rollcall", instance="c", namespace="large", status="suspected"}'
+        values: 100x10
+      - series: 'rollcall_nodes{job="rollcall", instance="c", namespace="large", status="failed"}'
+        values: 50x10
+      - series: 'rollcall_cluster_replica_lag_seconds{job="rollcall", instance="c"}'
+        values: 60+60x10
+    promql_expr_test:
+      - {expr: *firing, eval_time: 10m, exp_samples: []}
+
+  - name: a Raft cluster loses its leader
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_leader_id{job="rollcall", instance="a", namespace="raft"}'
+        values: 1 0 2x7 0x80
+      - series: 'rollcall_term{job="rollcall", instance="a", namespace="raft"}'
+        values: 3x90
+      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="raft", status="active"}'
+        values: 2x90
+      - series: 'rollcall_leader_id{job="rollcall", instance="b", namespace="raft"}'
+        values: 1 0 2x7 0x80
+      - series: 'rollcall_term{job="rollcall", instance="b", namespace="raft"}'
+        values: 3x90
+      - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="raft", status="active"}'
+        values: 2x90
+    promql_expr_test:
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - expr: *firing
+        eval_time: 85m
+        exp_samples:
+          - labels: '{alertname="RollcallNoLeader", severity="warning", namespace="raft"}'
+            value: 1
+
+  - name: a gossip cluster, a stopped cluster and a stale gateway need no leader
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_leader_id{job="rollcall", instance="a", namespace="gossip"}'
+        values: 1 0x10
+      - series: 'rollcall_term{job="rollcall", instance="a", namespace="gossip"}'
+        values: 0x10
+      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="gossip", status="active"}'
+        values: 5x10
+      - series: 'rollcall_leader_id{job="rollcall", instance="a", namespace="stopped"}'
+        values: 1 0x10
+      - series: 'rollcall_term{job="rollcall", instance="a", namespace="stopped"}'
+        values: 3x10
+      - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="stopped", status="active"}'
+        values: 3 0x10
+      - series: 'rollcall_leader_id{job="rollcall", instance="b", namespace="raft"}'
+        values: 0x10
+      - series: 'rollcall_term{job="rollcall", instance="b", namespace="raft"}'
+        values: 3x10
+      - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="raft", status="active"}'
+        values: 3x10
+      - series: 'rollcall_cluster_replica_lag_seconds{job="rollcall", instance="b"}'
+        values: 60+60x10
+    promql_expr_test:
+      - {expr: *firing, eval_time: 10m, exp_samples: []}
+
+  - name: persistent refusals are reported, unlike rare ones, bursts and port scans
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_refusals_total{job="rollcall", instance="a", reason="TOKEN_EXPIRED"}'
+        values: 0+4x30
+      - series: 'rollcall_refusals_total{job="rollcall", instance="b", reason="TOKEN_EXPIRED"}'
+        values: 0+4x30
+      - series: 'rollcall_refusals_total{job="rollcall", instance="a", reason="TOKEN_INVALID"}'
+        values: 0+1x30
+      - series: 'rollcall_refusals_total{job="rollcall", instance="a", reason="TOO_MANY_NODES"}'
+        values: 0+1x30
+      - series: 'rollcall_refusals_total{job="rollcall", instance="a", reason="RATE_EXCEEDED"}'
+        values: 0x10 500x20
+      - series: 'rollcall_refusals_total{job="rollcall", instance="a", reason="BAD_FIELD"}'
+        values: 0+60x30
+      - series: 'rollcall_handshake_failures_total{job="rollcall", instance="a", reason="certificate_expired"}'
+        values: 0+60x30
+      - series: 'rollcall_handshake_failures_total{job="rollcall", instance="a", reason="certificate_missing"}'
+        values: 0+60x30
+      - series: 'rollcall_handshake_failures_total{job="rollcall", instance="a", reason="plaintext"}'
+        values: 0+60x30
+    promql_expr_test:
+      - {expr: *firing, eval_time: 12m, exp_samples: []}
+      - expr: *firing
+        eval_time: 25m
+        exp_samples:
+          - labels: '{alertname="RollcallCredentialsRefused", severity="warning", reason="TOKEN_EXPIRED"}'
+            value: 1
+          - labels: '{alertname="RollcallCredentialsRefused", severity="warning", reason="certificate_expired"}'
+            value: 1
+          - labels: '{alertname="RollcallQuotaReached", severity="warning", reason="TOO_MANY_NODES"}'
+            value: 1
+
+  - name: slots lose their owner during a takeover, and later for longer
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_cluster_slots_owned{job="rollcall", instance="a"}'
+        values: 32x20
+      - series: 'rollcall_cluster_slots_owned{job="rollcall", instance="b"}'
+        values: 32 0 32x7 0x10
+    promql_expr_test:
+      - {expr: *firing, eval_time: 2m, exp_samples: []}
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - expr: *firing
+        eval_time: 13m
+        exp_samples:
+          - labels: '{alertname="RollcallSlotsWithoutOwner", severity="critical"}'
+            value: 1
+
+  - name: one failover and many handovers are normal, but three failovers are not
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_cluster_slot_takeovers_total{job="rollcall", instance="a", cause="failover"}'
+        values: 0 32x20 64x5 96x10
+      - series: 'rollcall_cluster_slot_takeovers_total{job="rollcall", instance="a", cause="handover"}'
+        values: 0+32x40
+    promql_expr_test:
+      - {expr: *firing, eval_time: 20m, exp_samples: []}
+      - expr: *firing
+        eval_time: 35m
+        exp_samples:
+          - labels: '{alertname="RollcallFrequentFailovers", severity="warning"}'
+            value: 1

@@ -1,0 +1,210 @@
+# Prometheus alert rules for one Rollcall gateway or one gateway cluster, scraped as the job "rollcall".
+# A critical alert needs a response now, and a warning within a working day.
+#
+# Every gateway of a gateway cluster reports every namespace. Rules about a namespace therefore aggregate the gateways
+# without adding their values, and ignore gateways whose copy of the state is stale.
+groups:
+  - name: rollcall-gateways
+    rules:
+      - alert: RollcallUnavailable
+        expr: sum by (job) (up{job="rollcall"}) == 0 or absent(up{job="rollcall"})
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Prometheus cannot scrape any Rollcall gateway.
+          runbook: docs/guides/runbook.md#rollcallunavailable
+
+      - alert: RollcallGatewayDown
+        expr: up{job="rollcall"} == 0 and on (job) up{job="rollcall"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Prometheus cannot scrape the gateway {{ $labels.instance }}, but other gateways are running.
+          runbook: docs/guides/runbook.md#rollcallgatewaydown
+
+      - alert: RollcallStoreUnwritable
+        expr: count by (job) (rollcall_store_writable{job="rollcall"} == 0)
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $value }} gateway(s) cannot store changes and refuse writes.'
+          runbook: docs/guides/runbook.md#rollcallstoreunwritable
+
+      # Failed calls are subtracted from the slow calls, because the gateway delays some refusals on purpose.
+      - alert: RollcallSlowCalls
+        expr: |
+          max by (job, instance) (
+            (
+                rate(rollcall_call_duration_seconds_count{job="rollcall"}[5m])
+              - ignoring (le) rate(rollcall_call_duration_seconds_bucket{job="rollcall", le="0.5"}[5m])
+              - sum without (code) (rate(rollcall_calls_total{job="rollcall", code!="OK"}[5m]))
+            )
+            / (rate(rollcall_call_duration_seconds_count{job="rollcall"}[5m]) > 0)
+          ) > 0.1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of the calls to a method of {{ $labels.instance }} take over 0.5 s.'
+          runbook: docs/guides/runbook.md#rollcallslowcalls
+
+      - alert: RollcallHeapAlmostFull
+        expr: jvm_gc_live_data_size_bytes{job="rollcall"} / (jvm_gc_max_data_size_bytes{job="rollcall"} > 0) > 0.85
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The heap of {{ $labels.instance }} is {{ $value | humanizePercentage }} full after garbage collection.
+          runbook: docs/guides/runbook.md#rollcallheapalmostfull
+
+      - alert: RollcallFileDescriptorsLow
+        expr: process_files_open_files{job="rollcall"} / process_files_max_files{job="rollcall"} > 0.8
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.'
+          runbook: docs/guides/runbook.md#rollcallfiledescriptorslow
+
+  # RollcallAlarm covers every type that the other two alarm rules do not name, including types of later versions.
+  - name: rollcall-alarms
+    rules:
+      - alert: RollcallCriticalAlarm
+        expr: |
+          count by (job, namespace, type) (rollcall_alarm{
+            job="rollcall",
+            type=~"audit_log|certificate_expired|direct_memory|no_namespace_served|open_files|shared_thread|etcd_rolled_back|etcd_space|unfit_owner"
+          } == 1)
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The alarm {{ $labels.type }} ({{ $labels.namespace }}) is active on {{ $value }} gateway(s).
+          runbook: docs/guides/runbook.md#rollcallcriticalalarm
+
+      - alert: RollcallAlarm
+        expr: |
+          count by (job, namespace, type) (rollcall_alarm{
+            job="rollcall",
+            type!~"audit_log|certificate_expired|direct_memory|no_namespace_served|open_files|shared_thread|etcd_rolled_back|etcd_space|unfit_owner",
+            type!~"expires_soon|node_credentials"
+          } == 1)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The alarm {{ $labels.type }} ({{ $labels.namespace }}) is active on {{ $value }} gateway(s).
+          runbook: docs/guides/runbook.md#rollcallalarm
+
+      # The gateway raises these alarms relative to each credential's lifetime. A fixed threshold on the expiry metrics
+      # would always fire for short-lived credentials.
+      - alert: RollcallCredentialsExpiring
+        expr: count by (job, namespace, type) (rollcall_alarm{job="rollcall", type=~"expires_soon|node_credentials"} == 1)
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Credentials of {{ $labels.namespace }} are overdue for renewal (alarm {{ $labels.type }}).
+          runbook: docs/guides/runbook.md#rollcallcredentialsexpiring
+
+      # After a rotation, the old CA expires harmlessly. Only the CA that expires last matters.
+      - alert: RollcallAllCasExpired
+        expr: min by (job, namespace, setting) (max without (ca) (rollcall_ca_expiry_seconds{job="rollcall"})) <= 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Every CA in {{ $labels.setting }} ({{ $labels.namespace }}) has expired.
+          runbook: docs/guides/runbook.md#rollcallallcasexpired
+
+  - name: rollcall-tenants
+    rules:
+      # The gateway's own threshold: at least five nodes and a fifth of all nodes, which is a quarter of the active
+      # ones. Recently failed nodes count too, because nodes may be suspected for less than a scrape interval.
+      - alert: RollcallMassFailure
+        expr: |
+          max by (job, namespace) (
+            (
+                rollcall_nodes{job="rollcall", status="failed"}
+              - min_over_time(rollcall_nodes{job="rollcall", status="failed"}[30m])
+              + ignoring (status) rollcall_nodes{job="rollcall", status="suspected"}
+            )
+            >= ignoring (status) clamp_min(rollcall_nodes{job="rollcall", status="active"} / 4, 5)
+            unless on (instance) rollcall_cluster_replica_lag_seconds{job="rollcall"} > 0
+          )
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value }} nodes of {{ $labels.namespace }} have stopped sending heartbeats.'
+          runbook: docs/guides/runbook.md#rollcallmassfailure
+
+      # A term shows that the nodes have elected a leader before. Gossip clusters never report one.
+      - alert: RollcallNoLeader
+        expr: |
+          max by (job, namespace) (
+            rollcall_leader_id{job="rollcall"} == 0
+            and rollcall_term{job="rollcall"} > 0
+            and ignoring (status) rollcall_nodes{job="rollcall", status="active"} > 0
+            unless on (instance) rollcall_cluster_replica_lag_seconds{job="rollcall"} > 0
+          )
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.namespace }} has active nodes, but has lost its leader.'
+          runbook: docs/guides/runbook.md#rollcallnoleader
+
+      # Handshake failures that a port scanner causes, such as certificate_missing, are not counted.
+      - alert: RollcallCredentialsRefused
+        expr: |
+          sum by (job, reason) (
+            rate(rollcall_refusals_total{
+              job="rollcall", reason=~"TOKEN_.*|CERTIFICATE_REQUIRED|CREDENTIAL_REVOKED|KEYS_UNAVAILABLE"
+            }[5m])
+            or
+            rate(rollcall_handshake_failures_total{
+              job="rollcall", reason=~"certificate_.*|namespace_unknown|gateway_untrusted", reason!="certificate_missing"
+            }[5m])
+          ) > 0.1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Callers are refused {{ $value | printf "%.1f" }} times per second with the reason {{ $labels.reason }}.
+          runbook: docs/guides/runbook.md#rollcallcredentialsrefused
+
+      - alert: RollcallQuotaReached
+        expr: |
+          sum by (job, reason) (
+            rate(rollcall_refusals_total{job="rollcall", reason=~"TOO_MANY_.*|TOO_MUCH_.*|.*_BUFFER_FULL|RATE_EXCEEDED"}[5m])
+          ) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Calls have been refused with the reason {{ $labels.reason }} for 15 minutes.
+          runbook: docs/guides/runbook.md#rollcallquotareached
+
+  - name: rollcall-gateway-cluster
+    rules:
+      # A gateway that cannot be scraped may still own slots, so the sum is meaningful only while all targets are up.
+      - alert: RollcallSlotsWithoutOwner
+        expr: 64 - sum by (job) (rollcall_cluster_slots_owned{job="rollcall"}) > 0 unless on (job) up{job="rollcall"} == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $value }} of 64 slots have no owner, so their namespaces cannot write or renew leases.'
+          runbook: docs/guides/runbook.md#rollcallslotswithoutowner
+
+      - alert: RollcallFrequentFailovers
+        expr: max by (job) (changes(rollcall_cluster_slot_takeovers_total{job="rollcall", cause="failover"}[1h])) >= 3
+        labels:
+          severity: warning
+        annotations:
+          summary: A gateway has taken over from a failed gateway {{ $value }} times within an hour.
+          runbook: docs/guides/runbook.md#rollcallfrequentfailovers

@@ -1,0 +1,68 @@
+package io.rollcall.systemtests.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.server.testing.Tool;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/** A real Prometheus server that scrapes its targets and evaluates its rules every second. */
+public final class Prometheus implements AutoCloseable {
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final String address;
+    private final ChildProcess process;
+
+    /**
+     * Starts the server, and returns without waiting for it to be ready.
+     *
+     * @param home the directory against which paths in the configuration are resolved
+     * @param configuration the content of prometheus.yml, without the {@code global} section
+     */
+    public Prometheus(Path home, String configuration) throws IOException {
+        Path file = home.resolve("prometheus.yml");
+        Files.writeString(file, "global: {scrape_interval: 1s, evaluation_interval: 1s}\n" + configuration);
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            address = "127.0.0.1:" + free.getLocalPort();
+        }
+        process = ChildProcess.command(
+                List.of(
+                        Tool.PROMETHEUS.path(),
+                        "--config.file=" + file,
+                        "--storage.tsdb.path=" + home.resolve("data"),
+                        "--web.listen-address=" + address),
+                Map.of());
+    }
+
+    /** Returns the series that the expression yields at the given time. */
+    public JsonNode query(String expression, Instant time) throws IOException, InterruptedException {
+        URI uri = URI.create("http://" + address + "/api/v1/query?time=" + time + "&query="
+                + URLEncoder.encode(expression, StandardCharsets.UTF_8));
+        HttpResponse<String> response =
+                http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return new ObjectMapper().readTree(response.body()).at("/data/result");
+    }
+
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
+    @Override
+    public void close() {
+        process.close();
+    }
+}
