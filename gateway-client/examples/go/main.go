@@ -18,7 +18,7 @@ import (
 func main() {
 	if len(os.Args) != 4 {
 		log.Fatal("Usage: join GATEWAY CREDENTIALS ADDRESS\n" +
-			"Example: join localhost:8090 dev-certs/alpha/node-1 10.0.0.7:5000")
+			"Example: join localhost:8090 alpha/node-1 10.0.0.7:5000")
 	}
 	host, port, err := net.SplitHostPort(os.Args[3])
 	if err != nil {

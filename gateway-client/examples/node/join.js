@@ -5,7 +5,7 @@ import {GatewayClient} from './rollcall.js';
 const [target, credentials, address] = process.argv.slice(2);
 if (!address) {
   console.error('Usage: node join.js GATEWAY CREDENTIALS ADDRESS');
-  console.error('Example: node join.js localhost:8090 dev-certs/alpha/node-1 10.0.0.7:5000');
+  console.error('Example: node join.js localhost:8090 alpha/node-1 10.0.0.7:5000');
   process.exit(2);
 }
 const [, ipAddress, port] = /^(.*):(\d+)$/.exec(address);

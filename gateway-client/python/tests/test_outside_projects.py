@@ -35,10 +35,9 @@ class OutsideProjectTest(GatewayCase):
         self.directory = Path(tempfile.mkdtemp(dir=self.files.directory))
         for name in ("gateway-client", "proto"):
             (self.directory / name).symlink_to(ROOT / name)
-        # The README examples read credentials from dev-certs/alpha, so link that path to this test's credentials.
-        (self.directory / "dev-certs").mkdir()
-        (self.directory / "dev-certs" / "gateway").symlink_to(self.files.certs / "gateway")
-        (self.directory / "dev-certs" / "alpha").symlink_to(self.files.certs / self.namespace)
+        # The README examples read credentials from alpha/, so link that path to this test's credentials.
+        (self.directory / "gateway").symlink_to(self.files.certs / "gateway")
+        (self.directory / "alpha").symlink_to(self.files.certs / self.namespace)
         # Node 3 stops sending heartbeats now, so that its lease expires while the example is built and first run.
         self.client(3, self.shared(SHORT_LEASES).target).register("10.0.0.3", 5000).close(remove=False)
 
@@ -98,7 +97,7 @@ class OutsideProjectTest(GatewayCase):
         """Runs the README's example. There is no build step, because scripts/test has installed the client."""
         (program,) = code_blocks(CLIENTS / "python" / "README.md", "Use")
         (self.directory / "join.py").write_text(program)
-        run = f"{sys.executable} join.py localhost:8090 dev-certs/alpha/node-1"
+        run = f"{sys.executable} join.py localhost:8090 alpha/node-1"
         self.assert_joins_watches_and_leaves(run)
         self.assert_omits_failed_nodes(run)
 

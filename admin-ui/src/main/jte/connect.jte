@@ -21,8 +21,9 @@
             <noscript><button class="button" type="submit">Show</button></noscript>
         </form>
         <h2>1. Certificate and token</h2>
-        <p class="muted">The node needs <code>cert.pem</code>, <code>key.pem</code>, <code>token.jwt</code> and the gateway's <code>ca.pem</code> in one directory. For development:</p>
-        <div class="program"><pre tabindex="0">${model.certificatesCommand()}</pre><button class="button copy" type="button" data-copy="${model.certificatesCommand()}">Copy</button></div>
+        <p class="muted">The node needs <code>cert.pem</code>, <code>key.pem</code>, <code>token.jwt</code> and the gateway's <code>ca.pem</code> in one directory. The examples on this page call that directory <code>${model.credentialsDirectory()}</code>.</p>
+        <p class="muted">Issue the certificate from the namespace's CA, and sign the token with one of the namespace's keys. Both must carry this SPIFFE ID, with the gateway's <code>trust-domain</code>:</p>
+        <div class="program"><pre tabindex="0" data-testid="identity">spiffe://TRUST-DOMAIN/ns/${model.namespace()}/node/${model.node()}</pre></div>
         <h2>2. Register the node</h2>
         <p class="languages">@for(var language : Language.values())<a class="button" id="in-${Parameters.enumValue(language)}" href="${model.urlFor(language)}" aria-current="${String.valueOf(language == model.language())}">${language.title()}</a> @endfor</p>
         <div class="program"><pre tabindex="0" data-testid="program">${model.sampleCode()}</pre><button class="button copy" type="button" data-copy="${model.sampleCode()}">Copy</button></div>
@@ -39,7 +40,7 @@
         @elseif(model.progress().hasFailed())
             <p class="small">This list updates automatically.</p>
         @else
-            <p class="small">This list updates automatically. If no step completes, the node cannot reach <code>${model.gateway().address()}</code>, or the node and the gateway do not trust each other's certificates. To find out which, run <code>scripts/rollcall doctor</code> (the API menu on this page has the full command). If the gateway refuses a connection before it can identify the node, the refusal appears on the <a href="/security">Security</a> page for users with access to all namespaces.</p>
+            <p class="small">This list updates automatically. If no step completes, the node cannot reach <code>${model.gateway().address()}</code>, or the node and the gateway do not trust each other's certificates. To find out which, run <code>rollcall doctor</code> (the API menu on this page has the full command). If the gateway refuses a connection before it can identify the node, the refusal appears on the <a href="/security">Security</a> page for users with access to all namespaces.</p>
         @endif
     </section>
 </div>

@@ -52,8 +52,8 @@
     @if(model.hasClusterEvents())<p class="small">Only this gateway lists the events that are marked <span class="tag">local</span>. Every gateway lists a namespace's recent changes, but only the gateway that made a change records its caller.</p>@endif
     @if(model.page().since().isPresent())<p class="small">This list goes back to ${Formats.timestamp(model.page().since().get())}. To search the whole audit log, use <code>rollcall-gateway audit export</code>.</p>@endif
     @if(model.auditHead().isPresent())
-    !{String verify = "rollcall-gateway audit verify data --head " + model.auditHead().get();}
-    <p class="small" data-testid="chain">To check the audit log for edits, copy and run the <code>rollcall-gateway audit verify</code> command. The command includes the hash of the log's latest checkpoint, which is written every five minutes. Save the command on another machine, and you can run it later to check that the log has not been truncated. <button class="button copy" type="button" data-copy="${verify}">Copy command</button></p>
+    !{String verify = "rollcall-gateway audit verify /var/lib/rollcall --head " + model.auditHead().get();}
+    <p class="small" data-testid="chain">To check the audit log for edits, copy and run the <code>rollcall-gateway audit verify</code> command, with this gateway's data directory. The command includes the hash of the log's latest checkpoint, which is written every five minutes. Save the command on another machine, and you can run it later to check that the log has not been truncated. <button class="button copy" type="button" data-copy="${verify}">Copy command</button></p>
     @endif
 </section>
 </div>

@@ -68,7 +68,7 @@ class Credentials:
         """Returns credentials that use ``cert.pem``, ``key.pem``, ``token.jwt`` and ``ca.pem`` in the directory.
 
         If a PEM file is missing, its name in a Kubernetes TLS secret is tried: ``tls.crt``, ``tls.key`` or ``ca.crt``.
-        If there is no CA file, falls back to ``../../gateway/ca.pem``, which ``scripts/dev-certs`` writes.
+        If there is no CA file, falls back to ``../../gateway/ca.pem``, where the development credentials keep it.
         """
         base = Path(directory).absolute()
         if ca_certificates is None:

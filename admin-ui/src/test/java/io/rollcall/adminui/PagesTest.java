@@ -178,8 +178,7 @@ class PagesTest extends ConsoleTest {
                     .hasValueSatisfying(type -> assertThat(type).startsWith("application/json"));
             assertThat(found.group(2))
                     .as(path)
-                    .containsPattern(
-                            "^scripts/rollcall [a-z]+ --target localhost:8090 |https://localhost:8443/api/v1/");
+                    .containsPattern("^rollcall [a-z]+ --target localhost:8090 |https://localhost:8443/api/v1/");
         }
     }
 

@@ -27,12 +27,7 @@ public record ConnectModel(
     }
 
     public String credentialsDirectory() {
-        return "dev-certs/" + namespace() + "/node-" + node();
-    }
-
-    /** Returns the command that creates development certificates for this node. */
-    public String certificatesCommand() {
-        return "scripts/dev-certs dev-certs --namespace " + namespace() + ":" + node() + "-" + node();
+        return namespace() + "/node-" + node();
     }
 
     public String sampleCode() {

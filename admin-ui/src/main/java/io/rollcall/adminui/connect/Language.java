@@ -6,7 +6,7 @@ public enum Language {
         @Override
         String sampleCode(String gateway, String credentials) {
             return """
-                    scripts/rollcall join --target %s \\
+                    rollcall join --target %s \\
                       --credentials %s \\
                       --ip 127.0.0.1 --port 5000 --capability raft
                     """.formatted(gateway, credentials);

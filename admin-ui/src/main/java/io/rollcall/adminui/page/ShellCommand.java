@@ -3,8 +3,8 @@ package io.rollcall.adminui.page;
 import io.rollcall.adminui.ConsoleBackend.GatewayView;
 
 /**
- * Formats the shell commands that the "API" menu shows as alternatives to a page. The commands use the credential paths
- * that {@code scripts/dev-certs} creates.
+ * Formats the shell commands that the "API" menu shows as alternatives to a page. The commands use the relative
+ * credential paths of the identity guide, such as {@code alpha/node-1}.
  */
 public final class ShellCommand {
     private ShellCommand() {}
@@ -19,7 +19,7 @@ public final class ShellCommand {
         return format(subcommand, gateway, namespace + "/operator-admin");
     }
 
-    /** Returns a {@code scripts/rollcall} command line that authenticates with the credentials of node {@code id}. */
+    /** Returns a {@code rollcall} command line that authenticates with the credentials of node {@code id}. */
     public static String ofNode(String subcommand, String gateway, String namespace, int id) {
         return format(subcommand, gateway, namespace + "/node-" + id);
     }
@@ -30,11 +30,11 @@ public final class ShellCommand {
      * @param path the API path, including its query string
      */
     public static String curl(String path, GatewayView gateway) {
-        return "curl --cacert dev-certs/gateway/ca.pem -H \"Authorization: Bearer $TOKEN\" 'https://"
-                + gateway.consoleAddress() + path + "'";
+        return "curl --cacert gateway/ca.pem -H \"Authorization: Bearer $TOKEN\" 'https://" + gateway.consoleAddress()
+                + path + "'";
     }
 
     private static String format(String subcommand, String gateway, String member) {
-        return "scripts/rollcall " + subcommand + " --target " + gateway + " --credentials dev-certs/" + member;
+        return "rollcall " + subcommand + " --target " + gateway + " --credentials " + member;
     }
 }

@@ -9,9 +9,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "completion",
         mixinStandardHelpOptions = true,
-        description = {
-            "Prints a completion script for bash or zsh. To load it, run:",
-            "  source <(scripts/rollcall completion)"
+        description = {"Prints a completion script for bash or zsh. To load it, run:", "  source <(rollcall completion)"
         })
 final class CompletionCommand implements Callable<Integer> {
     @Spec

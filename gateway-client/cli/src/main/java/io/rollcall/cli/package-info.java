@@ -1,5 +1,5 @@
 /**
- * The command-line client, {@code scripts/rollcall}. Each subcommand is implemented by a class with a matching name.
+ * The command-line client, {@code rollcall}. Each subcommand is implemented by a class with a matching name.
  */
 @NullMarked
 package io.rollcall.cli;

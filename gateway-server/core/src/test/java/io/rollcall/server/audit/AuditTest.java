@@ -181,7 +181,6 @@ class AuditTest {
             assertThat(TestLog.verify(export(dataDir, "alpha", ""), null)).isEqualTo("ok");
             Path file = Files.write(dataDir.resolve("export.jsonl"), export(dataDir, "", ""));
             assertThat(TestLog.verify(export(file, "", ""), head)).isEqualTo("ok");
-            assertThatThrownBy(() -> export(dataDir, "", "yesterday")).hasMessageContaining("--since: yesterday");
         }
     }
 

@@ -24,7 +24,7 @@ final class SourceFiles {
                     + "|data|dev-certs|V");
 
     private static final Pattern TEXT_FILE =
-            Pattern.compile("scripts/.*|.*\\.(java|jte|proto|py|go|js|css|sh|md|xml|toml|yml|options)");
+            Pattern.compile("scripts/.*|.*\\.(java|jte|proto|py|go|js|css|sh|md|xml|toml|ya?ml|options)");
 
     private SourceFiles() {}
 

@@ -56,9 +56,8 @@ class NodePagesIT extends ChromiumIT {
         fixture.backend.join("vision-train", FakeBackend.node(18));
         assertThat(page.locator("#node-18")).isVisible();
         assertThat(link).isVisible();
-        page.locator("#api [data-copy^=scripts]").click();
-        String command =
-                "scripts/rollcall nodes --target localhost:8090 --credentials dev-certs/vision-train/operator-admin";
+        page.locator("#api [data-copy^=rollcall]").click();
+        String command = "rollcall nodes --target localhost:8090 --credentials vision-train/operator-admin";
         await().pollInSameThread().until(() -> command.equals(page.evaluate("navigator.clipboard.readText()")));
         PageChecks.check(page, "api-menu");
 

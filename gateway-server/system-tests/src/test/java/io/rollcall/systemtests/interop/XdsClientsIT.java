@@ -80,12 +80,13 @@ class XdsClientsIT {
     void start() throws Exception {
         files = new TenantFiles(dir);
         gateway = files.gateway(dir).options(OPTIONS).start();
-        // The documented commands read credentials from dev-certs/, so link that path to this test's credentials.
-        Files.createSymbolicLink(dir.resolve("dev-certs"), files.certs.dir());
+        // The documented commands read credentials from alpha/, so link that path to this test's credentials.
+        Files.createSymbolicLink(dir.resolve("alpha"), files.certs.dir().resolve("alpha"));
+        Files.createSymbolicLink(dir.resolve("gateway"), files.certs.dir().resolve("gateway"));
         Files.createSymbolicLink(dir.resolve("gateway-client"), Checkout.path("gateway-client"));
         Path cli = Checkout.path("gateway-client/cli/target");
         Path script = Files.writeString(
-                Files.createDirectory(dir.resolve("scripts")).resolve("rollcall"),
+                Files.createDirectory(dir.resolve("bin")).resolve("rollcall"),
                 "#!/bin/sh\nexec java -Xmx64m -cp '" + cli + "/rollcall-cli.jar:" + cli
                         + "/lib/*' io.rollcall.cli.Main \"$@\"\n");
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
@@ -120,7 +121,8 @@ class XdsClientsIT {
                 .replace("xds:///raft", "xds:///raft xds:///leader");
         assertThat(commands).as("commands '%s'", tag).isNotEmpty();
         int last = commands.lastIndexOf('\n') + 1;
-        return bash("cd " + dir + "\n" + commands.substring(0, last) + "exec env " + commands.substring(last));
+        return bash("cd " + dir + "\nPATH=$PWD/bin:$PATH\n" + commands.substring(0, last) + "exec env "
+                + commands.substring(last));
     }
 
     private static ChildProcess bash(String script) throws IOException {

@@ -27,7 +27,7 @@ public record NativeLibrary(String name, List<String> properties) {
                         + "). The library is extracted into the JVM's temporary directory, "
                         + System.getProperty(DIRECTORY)
                         + ", which must exist, be writable and not be mounted with noexec. To use another directory,"
-                        + " pass -D" + DIRECTORY + "=DIR to the JVM (with scripts/run, add it to JAVA_OPTS)"
+                        + " pass -D" + DIRECTORY + "=DIR to the JVM in JAVA_OPTS"
                         + propertyHint(),
                 thrown);
     }

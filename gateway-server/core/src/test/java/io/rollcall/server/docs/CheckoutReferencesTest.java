@@ -1,0 +1,43 @@
+package io.rollcall.server.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.server.docs.SourceFiles.SourceFile;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** An installed Rollcall has neither the checkout's scripts nor its development certificates. */
+class CheckoutReferencesTest {
+    private static final Pattern CHECKOUT_ONLY = Pattern.compile("\\bscripts/|dev-certs");
+
+    /** The files that are not installed, and the pages that are about the checkout. */
+    private static final Pattern FOR_DEVELOPERS = Pattern.compile(String.join(
+            "|",
+            "(scripts|findings|certs-dev|\\.ci|\\.github|gateway-server/benchmarks|gateway-client/examples/demo)/.*",
+            ".*/(src/test|tests)/.*",
+            "(.*/)?pom\\.xml",
+            "(CHANGELOG|CONTRIBUTING|SECURITY)\\.md",
+            "docs/(getting-started|architecture|guarantees|packaging|performance|threat-model)\\.md"));
+
+    private static final Set<String> EXEMPT = Set.of("README.md", "docs/guides/deployment.md");
+
+    @Test
+    void messagesConsolePagesAndGuides_doNotReferToTheCheckout() throws IOException {
+        List<SourceFile> forOperators = SourceFiles.all().stream()
+                .filter(file -> !FOR_DEVELOPERS.matcher(file.name()).matches() && !EXEMPT.contains(file.name()))
+                .toList();
+
+        assertThat(forOperators)
+                .extracting(SourceFile::name)
+                .contains("docs/guides/console.md", "admin-ui/src/main/jte/connect.jte");
+        assertThat(forOperators.stream().flatMap(file -> file.text()
+                        .lines()
+                        .filter(CHECKOUT_ONLY.asPredicate())
+                        .map(line -> file.name() + ": " + line.strip())))
+                .as("lines that should name an installed program, such as 'rollcall-gateway backup'")
+                .isEmpty();
+    }
+}
