@@ -1,7 +1,10 @@
 """Tests sessions against a running gateway: registration, termination, leader reports and unary heartbeats."""
 
+import base64
+import json
 import os
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
@@ -127,6 +130,30 @@ class SessionTest(GatewayCase):
         with _Proxy(self.shared(), self.files, self.node(1), responses_per_stream=1) as proxy:
             self._assert_stays_registered(proxy)
             self.assertLessEqual(proxy.streams, 4)
+
+    def test_streaming_session_presents_a_token_that_has_changed_or_expires_soon(self):
+        directory = self.files.copy_of_node(1, "expiring", self.namespace)
+        listener = RecordingListener()
+
+        def replace_token(age, remaining):
+            claims = json.dumps({"iat": time.time() - age, "exp": time.time() + remaining}).encode()
+            (directory / "new.jwt").write_text(f"e30.{base64.urlsafe_b64encode(claims).decode().rstrip('=')}.e30")
+            os.replace(directory / "new.jwt", directory / "token.jwt")
+
+        # The proxy replaces the token with a valid one.
+        with _Proxy(self.shared(), self.files, self.node(1), responses_per_stream=10**6) as proxy:
+            session = self.client_of(directory, proxy.target).register("10.0.0.1", 5000, listener=listener)
+            session.heartbeat_interval = 0.02
+            eventually(lambda: proxy.streams == 1, "the stream is open")
+            replace_token(age=3000, remaining=600)
+            eventually(lambda: "Heartbeat" in proxy.calls, "the new token is presented")
+            await_heartbeats(session, 3)
+            self.assertEqual((1, ["registered"]), (proxy.calls.count("Heartbeat"), listener.events))
+
+            replace_token(age=3300, remaining=300)
+            eventually(lambda: proxy.calls.count("Heartbeat") > 4, "the expiring token is presented repeatedly")
+            self.assertEqual(["registered", f"expires soon: {directory / 'token.jwt'}"], listener.events)
+            session.close()
 
     def test_forked_process_can_neither_use_nor_close_the_client(self):
         client = self.client(1, self.shared().target)

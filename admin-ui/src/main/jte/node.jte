@@ -9,7 +9,7 @@
 <div>
     <p class="small"><a href="/namespaces/${model.namespace()}">${model.namespace()}</a></p>
     <h1 class="title">Node ${model.id()}@if(report.isPresent()) @template.part.state(state = report.get().node().state())@if(report.get().node().leader()) <span class="leader"><span aria-hidden="true">★</span> leader</span>@endif@if(report.get().node().bootstrapNode()) <span class="tag">bootstrap node</span>@endif@endif</h1>
-    <p class="muted reason" data-testid="reason">${model.stateExplanation()}</p>
+    <p class="muted reason" data-testid="reason">${model.stateExplanation()}@if(model.likelyCause().isPresent()) <strong>Likely cause: ${model.likelyCause().get()}.</strong>@endif</p>
 </div>
 @if(report.isPresent())@template.part.action(href = "/namespaces/" + model.namespace() + "/nodes/" + model.id() + "/remove", name = "Remove node…", isAllowed = model.mayRemove(), namespace = model.namespace())@endif
 </div>

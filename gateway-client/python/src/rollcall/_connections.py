@@ -5,12 +5,11 @@ import logging
 import os
 import random
 import threading
-from datetime import datetime
 from typing import Callable, Dict, List, Optional, Set, Tuple
 
 import grpc
 
-from ._credentials import Credentials, Identity, TlsMaterial, Token
+from ._credentials import Credentials, Identity, TlsMaterial, Token, Validity
 from ._errors import CredentialsError, GatewayError
 from ._hosts import Endpoint, HostAddresses
 
@@ -178,8 +177,8 @@ class Connections:
         return self._token
 
     @property
-    def certificate_expires_at(self) -> datetime:
-        return self._material.not_after
+    def certificate_validity(self) -> Validity:
+        return self._material.validity
 
     @property
     def is_inherited(self) -> bool:

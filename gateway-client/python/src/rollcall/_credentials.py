@@ -26,6 +26,7 @@ _MAX_FILE_BYTES = 1 << 20
 _MAX_TOKEN_LENGTH = 4096
 # The client keeps sending a token for this long after it expires, because the gateway tolerates that much clock skew.
 _CLOCK_SKEW = timedelta(seconds=30)
+_MAX_WARNING_PERIOD = timedelta(days=1)
 
 
 @dataclass(frozen=True)
@@ -38,6 +39,20 @@ class Identity:
 
 
 @dataclass(frozen=True)
+class Validity:
+    """The validity period of the certificate or token in a file."""
+
+    path: Path
+    not_before: datetime
+    expires_at: datetime
+
+    def expires_soon(self) -> bool:
+        """Returns whether less than a tenth of the lifetime is left, and less than a day."""
+        warning_period = min((self.expires_at - self.not_before) / 10, _MAX_WARNING_PERIOD)
+        return self.expires_at - datetime.now(timezone.utc) < warning_period
+
+
+@dataclass(frozen=True)
 class TlsMaterial:
     """The contents of the certificate, key and CA files, read together and validated."""
 
@@ -45,7 +60,7 @@ class TlsMaterial:
     certificate: bytes
     key: bytes
     ca_certificates: bytes
-    not_after: datetime
+    validity: Validity
 
 
 @dataclass(frozen=True)
@@ -95,7 +110,8 @@ class Credentials:
             raise CredentialsError(
                 f"{self.key} does not match {self.certificate} (expected: the certificate's key, as unencrypted PEM)"
             ) from e
-        return TlsMaterial(_identity(self.certificate, leaf), certificate, key, ca_certificates, leaf.not_after)
+        validity = Validity(self.certificate, leaf.not_before, leaf.not_after)
+        return TlsMaterial(_identity(self.certificate, leaf), certificate, key, ca_certificates, validity)
 
     @staticmethod
     def _certificates(path: Path, pem: bytes) -> List[Certificate]:
@@ -124,7 +140,7 @@ class Token:
         self._lock = threading.Lock()
         self._stamp: Optional[Tuple[int, int, int, int]] = None
         self._text = ""
-        self._expires_at: Optional[datetime] = None
+        self._validity: Optional[Validity] = None
 
     @property
     def path(self) -> Path:
@@ -133,15 +149,25 @@ class Token:
     def header(self) -> Tuple[str, str]:
         """Returns the authorization header. Raises CredentialsError if the token is missing or has expired."""
         with self._lock:
-            stamp = _stamp(self._path)
-            if stamp != self._stamp or not self._text:
-                self._stamp = stamp
-                self._read()
-            if self._expires_at is not None and datetime.now(timezone.utc) > self._expires_at + _CLOCK_SKEW:
+            self._reload_if_changed()
+            expires_at = self._validity.expires_at if self._validity else None
+            if expires_at is not None and datetime.now(timezone.utc) - expires_at > _CLOCK_SKEW:
                 raise CredentialsError(
-                    f"{self._path} expired at {self._expires_at:%Y-%m-%d %H:%M:%S} UTC; replace it with a new one"
+                    f"{self._path} expired at {expires_at:%Y-%m-%d %H:%M:%S} UTC; replace it with a new one"
                 )
             return "authorization", "Bearer " + self._text
+
+    def validity(self) -> Optional[Validity]:
+        """Returns the current token's validity, or None if it has no valid ``exp`` claim. Raises CredentialsError."""
+        with self._lock:
+            self._reload_if_changed()
+            return self._validity
+
+    def _reload_if_changed(self) -> None:
+        stamp = _stamp(self._path)
+        if stamp != self._stamp or not self._text:
+            self._stamp = stamp
+            self._read()
 
     def _read(self) -> None:
         try:
@@ -154,12 +180,9 @@ class Token:
             _log.warning("Cannot use the new token; keeping the previous one: %s", e)
             return
         self._text = text
-        self._expires_at = _expiry(text)
-
-    @property
-    def expires_at(self) -> Optional[datetime]:
-        """The expiry time of the most recently used token, or None if the token has no valid ``exp`` claim."""
-        return self._expires_at
+        expires_at = _time(text, "exp")
+        issued_at = _time(text, "iat") or datetime.now(timezone.utc)
+        self._validity = None if expires_at is None else Validity(self._path, issued_at, expires_at)
 
 
 def _first_existing(*paths: Path) -> Path:
@@ -167,12 +190,12 @@ def _first_existing(*paths: Path) -> Path:
     return next((path for path in paths if os.path.exists(path)), paths[0])
 
 
-def _expiry(jwt: str) -> Optional[datetime]:
-    exp: Any = _claims(jwt).get("exp")
+def _time(jwt: str, claim: str) -> Optional[datetime]:
+    seconds: Any = _claims(jwt).get(claim)
     try:
-        return datetime.fromtimestamp(float(exp), timezone.utc)
+        return datetime.fromtimestamp(float(seconds), timezone.utc)
     except (TypeError, ValueError, OverflowError, OSError):
-        return None  # The expiry is unreadable. Send the token anyway; the gateway's error will explain the problem.
+        return None  # The claim is unreadable. Send the token anyway; the gateway's error will explain the problem.
 
 
 def _jwt(path: Path, content: bytes) -> str:

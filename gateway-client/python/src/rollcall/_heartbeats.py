@@ -9,7 +9,8 @@ import grpc
 
 from ._calls import HEARTBEAT, Calls
 from ._connections import Connection
-from ._errors import GatewayError
+from ._credentials import Validity
+from ._errors import CredentialsError, GatewayError
 from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
@@ -117,12 +118,14 @@ class HeartbeatSender:
         self._stream: Optional[HeartbeatStream] = None
         self._failed_streams = 0
         self._unary_calls_left = 0
+        self._previous_token: Optional[Validity] = None
 
     def send(self, request: pb.HeartbeatRequest, timeout: float) -> pb.HeartbeatResponse:
         """Sends a heartbeat and returns the response. Raises GatewayError if the heartbeat is refused or times out."""
         if self._unary_calls_left > 0:
             self._unary_calls_left -= 1
             return self._call(request, timeout)
+        self._present_token_if_needed(request, timeout)
         try:
             return self._send_on_stream(request, timeout)
         except GatewayError as e:
@@ -134,6 +137,25 @@ class HeartbeatSender:
         reply = self._call(request, timeout)
         self._record_failed_stream(is_unsupported=failure.code == "UNIMPLEMENTED")
         return reply
+
+    def _present_token_if_needed(self, request: pb.HeartbeatRequest, timeout: float) -> None:
+        """Sends an additional unary heartbeat if the token has changed or expires soon.
+
+        An open stream carries no tokens, so the gateway could not otherwise distinguish a renewed token from one that
+        is about to expire.
+        """
+        token = self._calls.connections.token.validity()
+        has_changed = token != self._previous_token
+        self._previous_token = token
+        if self._stream is not None and (has_changed or (token is not None and token.expires_soon())):
+            try:
+                self._call(request, timeout)
+            except (GatewayError, CredentialsError) as e:
+                # The stream remains usable for as long as its own token is valid.
+                if isinstance(e, GatewayError) and e.code != "UNAUTHENTICATED":
+                    raise
+                if has_changed:
+                    _log.warning("The new token cannot be used: %s", e)
 
     def _call(self, request: pb.HeartbeatRequest, timeout: float) -> pb.HeartbeatResponse:
         reply: pb.HeartbeatResponse = self._calls.call(HEARTBEAT, request, timeout)

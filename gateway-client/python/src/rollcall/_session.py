@@ -8,11 +8,11 @@ import secrets
 import threading
 import time
 from datetime import datetime, timezone
-from pathlib import Path
 from typing import Callable, List, Mapping, Optional, Sequence, Set, Tuple
 
 from ._backoff import INITIAL_BACKOFF, Failure, needs_intervention, retry_delay
 from ._calls import HEARTBEAT, REGISTER_NODE, REMOVE_NODE, UPDATE_LEADER, Calls
+from ._credentials import Validity
 from ._description import NodeDescription
 from ._errors import CredentialsError, GatewayError
 from ._heartbeats import HeartbeatSender
@@ -26,7 +26,6 @@ _MIN_CALL_TIMEOUT = 1.0
 _MIN_HEARTBEAT_INTERVAL = 0.02
 # The interval in seconds at which the credential files are checked for changes during a long backoff.
 _FILE_POLL_INTERVAL = 1.0
-_CERTIFICATE_WARNING_SECONDS = 86_400.0
 
 
 class SessionState(enum.Enum):
@@ -68,7 +67,7 @@ class SessionListener:
     def credentials_expire_soon(self, path: str, expires_at: datetime) -> None:
         """Called when the client certificate or the token is about to expire.
 
-        The warning comes one day before the certificate expires, or three heartbeat intervals before the token does.
+        The warning comes when less than a tenth of the lifetime is left, and less than a day.
         """
 
     def replaced(self) -> None:
@@ -112,7 +111,7 @@ class NodeSession:
         # The backoff ends early if the files no longer match this value.
         self._stamp_at_fault: Optional[object] = None
         self._disconnected_since: Optional[datetime] = None
-        self._warned: Set[Tuple[Path, datetime]] = set()
+        self._warned: List[Validity] = []
         self._interval_override = float("inf")
         self._wake = threading.Condition()
         self._next_step_at = 0.0
@@ -515,20 +514,14 @@ class NodeSession:
 
     def _warn_about_expiry(self) -> None:
         connections = self._calls.connections
-        expiries: List[Tuple[Path, Optional[datetime], float]] = [
-            (connections.credentials.certificate, connections.certificate_expires_at, _CERTIFICATE_WARNING_SECONDS),
-            # Tokens are short-lived, so warning a day ahead would be noise. Warn three heartbeat intervals ahead.
-            (connections.token.path, connections.token.expires_at, 3 * self.heartbeat_interval),
-        ]
-        for path, expires_at, margin in expiries:
-            if (
-                expires_at is not None
-                and (path, expires_at) not in self._warned
-                and time.time() > expires_at.timestamp() - margin
-            ):
-                self._warned.add((path, expires_at))
+        current = (connections.certificate_validity, connections.token.validity())
+        expiring = [validity for validity in current if validity is not None and validity.expires_soon()]
+        for validity in expiring:
+            if validity not in self._warned:
+                path, expires_at = str(validity.path), validity.expires_at
                 _log.warning("%s expires at %s and has not been renewed yet", path, expires_at.isoformat())
-                self._notify(functools.partial(self._listener.credentials_expire_soon, str(path), expires_at))
+                self._notify(functools.partial(self._listener.credentials_expire_soon, path, expires_at))
+        self._warned = expiring
 
     def _notify(self, callback: Callable[[], None]) -> None:
         try:

@@ -174,6 +174,7 @@ public interface ConsoleBackend extends StateFreshness {
      * @param revision the revision of the node's last change
      * @param claim the node's last report of which node is the leader, or empty if the node has sent no report since
      *     the gateway started
+     * @param likelyCause the problem with the node's credentials that explains why the node is not active, if any
      */
     record NodeView(
             int id,
@@ -188,7 +189,8 @@ public interface ConsoleBackend extends StateFreshness {
             Instant lastSeen,
             Duration heartbeatAge,
             long revision,
-            Optional<LeaderClaim> claim) {
+            Optional<LeaderClaim> claim,
+            Optional<CauseView> likelyCause) {
         public NodeView {
             capabilities = List.copyOf(capabilities);
             metadata = Map.copyOf(metadata);
@@ -212,6 +214,14 @@ public interface ConsoleBackend extends StateFreshness {
             return joinedAt.isAfter(time) || lastSeen.isAfter(time.plusSeconds(1));
         }
     }
+
+    /**
+     * The likely cause of a node's missing heartbeats.
+     *
+     * @param code an error reason, such as {@code TOKEN_EXPIRED}
+     * @param label the same reason as a phrase, such as "token expired"
+     */
+    record CauseView(String code, String label, String remedy) {}
 
     /**
      * A node's report of which node is the leader.

@@ -219,7 +219,8 @@ public final class FakeBackend implements ConsoleBackend {
                 node.lastSeen(),
                 node.heartbeatAge(),
                 node.revision(),
-                claim);
+                claim,
+                node.likelyCause());
     }
 
     public static NodeView node(int id, NodeState state, Duration heartbeatAge, Map<String, String> metadata) {
@@ -236,6 +237,7 @@ public final class FakeBackend implements ConsoleBackend {
                 Instant.now().minus(heartbeatAge),
                 heartbeatAge,
                 id,
+                Optional.empty(),
                 Optional.empty());
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.adminui.api;
 
+import io.rollcall.adminui.ConsoleBackend.CauseView;
 import io.rollcall.adminui.ConsoleBackend.LeaderClaim;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
 import io.rollcall.adminui.page.Parameters;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param heartbeatAge the time since the last heartbeat, in seconds
  * @param leaderClaim the node's last report of which node is the leader, or null if the node has sent no report since
  *     the gateway started
+ * @param likelyCause an error reason such as {@code TOKEN_EXPIRED} if the node's credentials explain why it is not
+ *     active, and null otherwise
  */
 record NodeJson(
         int nodeId,
@@ -29,7 +32,8 @@ record NodeJson(
         boolean bootstrapNode,
         double heartbeatAge,
         long revision,
-        @Nullable Claim leaderClaim) {
+        @Nullable Claim leaderClaim,
+        @Nullable String likelyCause) {
 
     static NodeJson of(NodeView node) {
         return new NodeJson(
@@ -45,7 +49,8 @@ record NodeJson(
                 node.bootstrapNode(),
                 node.heartbeatAge().toMillis() / 1_000.0,
                 node.revision(),
-                node.claim().map(Claim::of).orElse(null));
+                node.claim().map(Claim::of).orElse(null),
+                node.likelyCause().map(CauseView::code).orElse(null));
     }
 
     /**

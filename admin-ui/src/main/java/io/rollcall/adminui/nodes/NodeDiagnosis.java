@@ -2,6 +2,7 @@ package io.rollcall.adminui.nodes;
 
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
+import io.rollcall.adminui.ConsoleBackend.NodeView;
 import io.rollcall.adminui.ConsoleReports.ConnectionView;
 import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
@@ -59,6 +60,7 @@ public final class NodeDiagnosis {
     public Optional<NodeProblem> problem() {
         return blockedCertificate()
                 .or(this::refusedCredentials)
+                .or(this::likelyCause)
                 .or(this::untrustedCertificate)
                 .or(this::refusedRegistration)
                 .or(this::removal)
@@ -103,6 +105,18 @@ public final class NodeDiagnosis {
                 && unresolved()
                         .anyMatch(event ->
                                 event.kind() == EventKind.ACCESS && event.id().compareTo(refusal.id()) > 0);
+    }
+
+    /** Covers the nodes without a logged refusal. For example, Rollcall's clients do not send an expired token. */
+    private Optional<NodeProblem> likelyCause() {
+        return report.node()
+                .flatMap(NodeView::likelyCause)
+                .filter(cause -> !cause.code().equals("CERTIFICATE_BLOCKED")) // The block may have been lifted.
+                .map(cause -> new NodeProblem(
+                        cause.code().startsWith("CERTIFICATE_") ? Stage.CERTIFICATE : Stage.TOKEN,
+                        "the node has stopped sending heartbeats; likely cause: " + cause.label(),
+                        cause.remedy(),
+                        Optional.empty()));
     }
 
     private Optional<NodeProblem> untrustedCertificate() {

@@ -1,5 +1,6 @@
 package io.rollcall.adminui.nodes;
 
+import io.rollcall.adminui.ConsoleBackend.CauseView;
 import io.rollcall.adminui.ConsoleBackend.GatewayView;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
@@ -87,6 +88,11 @@ public record NodeModel(
                 "This node sent no heartbeat for " + timeout + ", so its lease expired. Other nodes no longer see it."
                         + " Unless it registers again, it will be removed automatically.";
         };
+    }
+
+    /** Returns a phrase such as "token expired" if the node's credentials explain why it is not active. */
+    public Optional<String> likelyCause() {
+        return report.flatMap(details -> details.node().likelyCause()).map(CauseView::label);
     }
 
     public HeartbeatStrip strip() {

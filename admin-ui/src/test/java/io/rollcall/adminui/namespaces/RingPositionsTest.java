@@ -59,6 +59,7 @@ class RingPositionsTest {
                 Instant.EPOCH,
                 Duration.ZERO,
                 id,
+                Optional.empty(),
                 Optional.empty());
     }
 }

@@ -136,6 +136,7 @@ class NodeSelectionTest {
                 NOW,
                 Duration.ofSeconds(heartbeatAgeSeconds),
                 id,
+                Optional.empty(),
                 Optional.empty());
     }
 }

@@ -6,6 +6,8 @@ import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
@@ -50,6 +52,9 @@ final class HeartbeatSender {
     private final AtomicInteger unaryCallsLeft = new AtomicInteger();
     private volatile @Nullable HeartbeatStream stream;
 
+    /** The validity of the token at the previous heartbeat, or empty if it is unknown. */
+    private Optional<Validity> previousToken = Optional.empty();
+
     /**
      * @param onBroken called when the stream breaks between heartbeats. The callback receives the cause and a delay.
      *     After that delay, the session should send the next heartbeat, which opens a new stream.
@@ -72,6 +77,7 @@ final class HeartbeatSender {
             unaryCallsLeft.decrementAndGet();
             return sendUnary(request, timeout);
         }
+        presentTokenIfNeeded(request, timeout);
         GatewayException failure;
         try {
             return sendOnStream(request, timeout);
@@ -87,6 +93,33 @@ final class HeartbeatSender {
         log.debug("A heartbeat succeeded as a unary call after its stream failed: {}", failure.getMessage());
         recordFailedStream(failure.hasCode(Status.Code.UNIMPLEMENTED));
         return reply;
+    }
+
+    /**
+     * Sends an additional unary heartbeat if the token has changed or expires soon. An open stream carries no tokens,
+     * so the gateway could not otherwise distinguish a renewed token from one that is about to expire.
+     */
+    private void presentTokenIfNeeded(HeartbeatRequest request, Duration timeout) {
+        Optional<Validity> token =
+                calls.preferred().token() instanceof BearerToken bearer ? bearer.validity() : Optional.empty();
+        boolean hasChanged = !token.equals(previousToken);
+        previousToken = token;
+        if (stream != null
+                && (hasChanged
+                        || token.filter(validity -> validity.expiresSoon(Instant.now()))
+                                .isPresent())) {
+            try {
+                var unused = sendUnary(request, timeout);
+            } catch (GatewayException e) {
+                // The stream remains usable for as long as its own token is valid.
+                if (!e.hasCode(Status.Code.UNAUTHENTICATED)) {
+                    throw e;
+                }
+                if (hasChanged) {
+                    log.warn("The new token cannot be used: {}", e.getMessage());
+                }
+            }
+        }
     }
 
     private HeartbeatResponse sendUnary(HeartbeatRequest request, Duration timeout) {

@@ -9,6 +9,8 @@ import io.rollcall.server.api.xds.XdsApi;
 import io.rollcall.server.api.xds.XdsContext;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.auth.Auth;
+import io.rollcall.server.auth.expiry.FileExpiry;
+import io.rollcall.server.auth.expiry.NodeCredentialMonitor;
 import io.rollcall.server.auth.trust.CertificateBlocklist;
 import io.rollcall.server.auth.trust.TrustPolicies;
 import io.rollcall.server.cluster.Cluster;
@@ -100,6 +102,7 @@ public final class Gateway implements AutoCloseable {
     private final NamespaceQuotas quotas;
     private final CertificateBlocklist blocklist;
     private final Auth auth;
+    private final NodeCredentialMonitor nodeCredentials;
     private final Leases leases;
     private final Feed feed;
     private final LastHour lastHour;
@@ -246,8 +249,18 @@ public final class Gateway implements AutoCloseable {
         replicatedEvents = new ReplicatedEvents(audit, cluster::status, consoleChanges::reported, clock);
         DuplicateNodeDetector duplicates =
                 new DuplicateNodeDetector(alarms, config.get(Setting.HEARTBEAT_INTERVAL), ticker);
+        nodeCredentials = new NodeCredentialMonitor(
+                auth.connections(), config.settings().leases(), alarms, audit::recordLockout, clock, ticker);
         List<RegistryListener> listeners = new ArrayList<>(List.of(
-                leases, claims, feed, lastHour, replicatedEvents, consoleChanges, audit.namespaces(), duplicates));
+                leases,
+                nodeCredentials,
+                claims,
+                feed,
+                lastHour,
+                replicatedEvents,
+                consoleChanges,
+                audit.namespaces(),
+                duplicates));
         listeners.addAll(dependencies.extraListeners());
         registry = lifecycle.register(
                 Registry.open(store, cluster.auditSink(), policies.served(), listeners, clock, ticker));
@@ -297,6 +310,9 @@ public final class Gateway implements AutoCloseable {
                 threads,
                 clock,
                 ticker));
+        FileExpiry fileExpiry = new FileExpiry(
+                config, policies, nodePort.endpoint()::certificates, forwarding::expiringFiles, alarms, clock);
+        metrics.addExpiryMetrics(fileExpiry, nodeCredentials, clock);
         actions = new RegistryActions(registry, forwarding, forwarding.noOwnerRetry(), cluster::dismiss, clock);
         console = lifecycle.register(new ConsoleServer(config, reports, clock));
         console.start(cluster, consoleBackend(), audit, readiness, metrics);
@@ -312,7 +328,7 @@ public final class Gateway implements AutoCloseable {
                 console.threads()::requestFailed,
                 ticker));
 
-        reloader = new Reloader(config, reports, reloadables(certificateFiles, reports));
+        reloader = new Reloader(config, reports, reloadables(certificateFiles, fileExpiry, reports));
     }
 
     /**
@@ -358,6 +374,7 @@ public final class Gateway implements AutoCloseable {
     private void schedulePeriodicTasks() {
         OpenFilesAlarm openFiles = new OpenFilesAlarm(alarms, OpenFiles::count, OpenFiles.limit());
         threads.repeat(openFiles::check, Duration.ofSeconds(1));
+        threads.repeat(nodeCredentials::report, Duration.ofSeconds(1));
         threads.repeat(feed::notifyProgress, Duration.ofSeconds(5));
         threads.repeat(new StateAgeNotifier(feed, registry.freshness())::check, StateAgeNotifier.CHECK_INTERVAL);
         threads.repeat(readiness::updateGrpcHealth, Duration.ofMillis(200));
@@ -390,8 +407,8 @@ public final class Gateway implements AutoCloseable {
         replicatedEvents.checkOwners();
         threads.repeat(replicatedEvents::checkOwners, ReplicatedEvents.OWNER_CHECK_INTERVAL);
         threads.repeat(heartbeats::poll, HeartbeatRecorder.PERIOD);
-        NodeViews views =
-                new NodeViews(leases, config.settings().leases(), claims, heartbeats, auth.connections(), clock);
+        NodeViews views = new NodeViews(
+                leases, config.settings().leases(), claims, heartbeats, auth.connections(), nodeCredentials, clock);
         GrpcEndpoint endpoint = nodePort.endpoint();
         GatewayReports reports = new GatewayReports(
                 registry,
@@ -417,7 +434,7 @@ public final class Gateway implements AutoCloseable {
     }
 
     /** Returns the features that apply a changed configuration or credential file, in the order in which they do so. */
-    private List<Reloadable> reloadables(FileWatch certificateFiles, ReloadReports reports) {
+    private List<Reloadable> reloadables(FileWatch certificateFiles, FileExpiry fileExpiry, ReloadReports reports) {
         List<Reloadable> features = new ArrayList<>(List.of(
                 // This check comes first, so that a refusal changes nothing.
                 new RestartCheck(config, changed -> {
@@ -427,15 +444,10 @@ public final class Gateway implements AutoCloseable {
                 }),
                 changed -> LogLevel.set(changed.get(Setting.LOG_LEVEL)),
                 changed -> quotas.replace(changed.quotas()),
-                new CertificateReloader(
-                        config,
-                        certificateFiles,
-                        this::installCertificate,
-                        nodePort.endpoint()::certificateExpiry,
-                        reports,
-                        clock),
+                new CertificateReloader(config, certificateFiles, this::installCertificate, reports),
                 auth.reloader(),
                 console,
+                fileExpiry,
                 cluster));
         features.addAll(forwarding.reloadables());
         return features;

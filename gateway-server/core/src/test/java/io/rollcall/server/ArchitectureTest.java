@@ -64,6 +64,7 @@ class ArchitectureTest {
             "auth.token",
             "auth.trust",
             "auth",
+            "auth.expiry",
             "auth.grpc",
             "auth.access",
             "limits.admission",

@@ -5,11 +5,13 @@ import io.rollcall.server.api.xds.NackListener;
 import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.auth.IdentityListener;
 import io.rollcall.server.auth.cert.HandshakeFailure;
+import io.rollcall.server.auth.expiry.Lockout;
 import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusalListener;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.reload.ReloadListener;
 import io.rollcall.server.ops.watchdog.SharedTimer;
@@ -25,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -288,6 +291,17 @@ public final class Audit implements AutoCloseable {
     /** Returns the listener that records reloads of configuration files. */
     public ReloadListener reloads() {
         return new ReloadAudit(trail, clock);
+    }
+
+    /** Records the likely cause for nodes that were suspected or have failed. Never blocks. */
+    public void recordLockout(Lockout lockout) {
+        List<Integer> nodes = lockout.nodes().stream().map(NodeId::value).toList();
+        trail.enqueue(AuditEvent.of(clock.instant(), AuditEvent.Kind.LIKELY_CAUSE)
+                .in(lockout.namespace())
+                .with("nodes", nodes)
+                .with("status", lockout.status().name().toLowerCase(Locale.ROOT))
+                .with("cause", lockout.cause().code())
+                .with("message", lockout.describe()));
     }
 
     /** Returns the listener that records each NACK, which an xDS client sends when it rejects an update. */

@@ -78,6 +78,8 @@ public final class AuditEvent {
          * which a crash can lose. Written only if the registry is shared.
          */
         SUMMARIZING,
+        /** Nodes were suspected or have failed, probably because their credentials had expired or were refused. */
+        LIKELY_CAUSE,
         REFUSAL,
         /** A summary of events that were not logged individually because they exceeded a rate limit. */
         SUMMARY,
@@ -202,7 +204,7 @@ public final class AuditEvent {
     Optional<Category> category() {
         return Optional.ofNullable(
                 switch (kind) {
-                    case CHANGE, NOT_COMMITTED, SUMMARIZING -> Category.CHANGE;
+                    case CHANGE, NOT_COMMITTED, SUMMARIZING, LIKELY_CAUSE -> Category.CHANGE;
                     case CONNECTION, TOKEN -> fields.containsKey("reason") ? Category.REFUSAL : Category.ACCESS;
                     case REFUSAL, CERTIFICATE_REFUSED, DISCONNECTED, NACK -> Category.REFUSAL;
                     case SUMMARY ->

@@ -145,14 +145,17 @@ public final class Authenticator {
             VerifiedToken verified =
                     tokens.verify(connection.presenter(), policy, singleValue(authorization), lastToken, now);
             if (last != null && verified.equals(lastToken)) {
+                connection.recordTokenPresented(now);
                 return last;
             }
             Authentication accepted = connection.accept(verified);
+            connection.recordTokenPresented(now);
             if (lastToken == null || !lastToken.header().equals(verified.header())) {
                 listener.tokenAccepted(accepted.identity());
             }
             return accepted;
         } catch (RefusedException e) {
+            connection.recordRefusal(e, now);
             connections.closeIfRevoked(connection, e);
             throw e;
         }

@@ -8,6 +8,8 @@ import io.rollcall.server.auth.trust.ClientTrustManager.Validation;
 import io.rollcall.server.error.RefusedException;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -30,6 +32,9 @@ public final class Connection {
     private final Authentication certificateOnly;
     private volatile @Nullable Authentication last;
     private volatile boolean skipNextSweep;
+    private volatile long presentedAtMillis;
+    private volatile long streamOpenAtMillis;
+    private volatile CredentialUse.@Nullable Refused firstRefusal;
     private final AtomicReference<@Nullable RefusedException> refusal = new AtomicReference<>();
 
     /**
@@ -104,6 +109,38 @@ public final class Connection {
     public CallIdentity identity() {
         Authentication accepted = last;
         return accepted == null ? identity : accepted.identity();
+    }
+
+    void recordTokenPresented(long now) {
+        presentedAtMillis = now;
+    }
+
+    void recordStreamOpen(long now) {
+        streamOpenAtMillis = now;
+    }
+
+    private Instant activeAt() {
+        return Instant.ofEpochMilli(Math.max(presentedAtMillis, streamOpenAtMillis));
+    }
+
+    /** Records a refusal of the credentials, unless they have not been accepted since the previous refusal. */
+    void recordRefusal(RefusedException refused, long now) {
+        CredentialUse.Refused previous = firstRefusal;
+        if (previous == null || previous.at().isBefore(activeAt())) {
+            CredentialUse.Refused.of(refused, Instant.ofEpochMilli(now)).ifPresent(first -> firstRefusal = first);
+        }
+    }
+
+    /** Returns empty if no token has been accepted on this connection. */
+    Optional<CredentialUse> credentialUse() {
+        return Optional.ofNullable(last)
+                .map(Authentication::token)
+                .map(token -> new CredentialUse(
+                        validation.path().lifetime(),
+                        token.lifetime(),
+                        Instant.ofEpochMilli(presentedAtMillis),
+                        activeAt(),
+                        firstRefusal));
     }
 
     Set<OpenStream> streams() {

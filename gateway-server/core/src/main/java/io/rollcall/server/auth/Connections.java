@@ -16,12 +16,14 @@ import io.rollcall.server.registry.Freshness;
 import java.security.cert.CertificateException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +66,8 @@ public final class Connections {
     private final Map<NamespaceName, Set<Connection>> open = new ConcurrentHashMap<>();
     /** The open connections of each caller, oldest first. Most callers have a single connection. */
     private final Map<Caller, List<Connection>> byCaller = new ConcurrentHashMap<>();
+
+    private volatile BiConsumer<Caller, CredentialUse> onClosed = (caller, use) -> {};
 
     /**
      * @param maxConnections provides the connection limit of each namespace
@@ -118,7 +122,16 @@ public final class Connections {
         return count.get();
     }
 
+    /**
+     * @param listener receives the credentials of each connection that closes, if a token was accepted on that
+     *     connection. The listener runs on an event loop, so it must not block.
+     */
+    public void onClosed(BiConsumer<Caller, CredentialUse> listener) {
+        onClosed = listener;
+    }
+
     void closed(Connection connection) {
+        connection.credentialUse().ifPresent(use -> onClosed.accept(connection.caller(), use));
         NamespaceName namespace = connection.caller().namespace();
         Set<Connection> sameNamespace = open.get(namespace);
         if (sameNamespace != null && sameNamespace.remove(connection)) {
@@ -143,6 +156,14 @@ public final class Connections {
                 .filter(connection -> connection.refusal() == null)
                 .map(ConnectionInfo::of)
                 .toList();
+    }
+
+    /** Returns the credentials of each of the caller's open connections on which a token has been accepted. */
+    public List<CredentialUse> credentialsOf(Caller caller) {
+        List<CredentialUse> uses = new ArrayList<>(1);
+        byCaller.getOrDefault(caller, List.of())
+                .forEach(connection -> connection.credentialUse().ifPresent(uses::add));
+        return uses;
     }
 
     /** Returns the number of open connections in a namespace, including those that are about to be closed. */
@@ -257,6 +278,11 @@ public final class Connections {
             return;
         }
         long now = now();
+        for (OpenStream stream : connection.streams()) {
+            if (!stream.isAborted() && stream.required() == RequiredCredentials.CERTIFICATE_AND_TOKEN) {
+                connection.recordStreamOpen(now);
+            }
+        }
         try {
             TrustPolicy policy = requireValid(connection, now);
             connection.streams().forEach(stream -> sweep(connection, policy, stream, now));
@@ -272,6 +298,10 @@ public final class Connections {
             stream.requireValid(tokens, policy, now);
             requireNotBehind(connection, stream.required());
         } catch (RefusedException e) {
+            // A stream keeps the token with which it was opened, which expires even if the client has a newer token.
+            if (e.refusal() != Refusal.TOKEN_EXPIRED) {
+                connection.recordRefusal(e, now);
+            }
             stream.abort(e);
             closeIfRevoked(connection, e);
         }
@@ -285,6 +315,7 @@ public final class Connections {
     }
 
     private RefusedException close(Connection connection, RefusedException reason) {
+        connection.recordRefusal(reason, now());
         if (connection.close(reason)) {
             listener.disconnected(connection.identity(), reason);
         }

@@ -2,13 +2,13 @@ package io.rollcall.server.console;
 
 import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.Severity;
-import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.server.leader.LeaderConflict;
 import io.rollcall.server.leader.LeaderRegister;
 import io.rollcall.server.liveness.MassFailure;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
 import io.rollcall.server.ops.alarm.Alarm;
+import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.StoreHealth;
@@ -19,10 +19,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Finds the conditions in a namespace that need an administrator's attention, most severe first. */
 final class AttentionRules {
     private AttentionRules() {}
+
+    /**
+     * A problem with the credentials of a node that sends no heartbeats.
+     *
+     * @param likelyCause the cause as a phrase, or empty if the only evidence is a refusal in the audit log
+     */
+    record Refused(int node, String cause, String remedy, Optional<String> likelyCause) {}
 
     /** @param lockouts the refusals that keep nodes from sending heartbeats, by node ID */
     static List<Issue> of(
@@ -30,7 +39,7 @@ final class AttentionRules {
             Optional<MassFailure> massFailure,
             Optional<StoreHealth.Failure> storeFailure,
             List<Alarm> alarms,
-            Map<Integer, GatewayEvent> lockouts) {
+            Map<Integer, Refused> lockouts) {
         List<Issue> found = new ArrayList<>();
         alarms.forEach(alarm -> found.add(of(alarm, "")));
         storeFailure.map(AttentionRules::unwritable).ifPresent(found::add);
@@ -64,14 +73,32 @@ final class AttentionRules {
         }
         massFailure.map(failure -> ofMassFailure(failure, lockouts.values())).ifPresent(found::add);
         if (state.failed() > 0) {
+            List<Refused> refusals = lockouts.values().stream()
+                    .filter(refused -> state.live(NodeId.of(refused.node())).isEmpty())
+                    .toList();
             found.add(new Issue(
                     Severity.WARNING,
-                    state.failed() == 1 ? "1 node failed" : state.failed() + " nodes failed",
+                    (state.failed() == 1 ? "1 node failed" : state.failed() + " nodes failed")
+                            + likelyCause(refusals, state.failed()),
                     firstFailure(state),
                     "failed nodes are omitted from the node list that other nodes receive, and are eventually removed",
-                    failedNodesRemedy(state, lockouts)));
+                    failedNodesRemedy(state, refusals)));
         }
+        found.sort(Comparator.comparing(Issue::severity));
         return found;
+    }
+
+    /** Returns a suffix for a summary that names the most frequent likely cause, or an empty string. */
+    private static String likelyCause(Collection<Refused> refusals, int nodes) {
+        return refusals.stream()
+                .flatMap(refused -> refused.likelyCause().stream())
+                .collect(Collectors.groupingBy(label -> label, TreeMap::new, Collectors.counting()))
+                .entrySet()
+                .stream()
+                .max(Map.Entry.comparingByValue())
+                .map(top -> "; likely cause" + (top.getValue() < nodes ? " for " + top.getValue() + " of them" : "")
+                        + ": " + top.getKey())
+                .orElse("");
     }
 
     /**
@@ -81,8 +108,14 @@ final class AttentionRules {
      *     {@code "gateway: "}. It may be empty.
      */
     static Issue of(Alarm alarm, String prefix) {
+        AlarmType type = alarm.subject().type();
+        boolean isWarning = type == AlarmType.EXPIRES_SOON || type == AlarmType.NODE_CREDENTIALS;
         return new Issue(
-                Severity.PROBLEM, prefix + alarm.problem(), alarm.since(), alarm.consequence(), alarm.remedy());
+                isWarning ? Severity.WARNING : Severity.PROBLEM,
+                prefix + alarm.problem(),
+                alarm.since(),
+                alarm.consequence(),
+                alarm.remedy());
     }
 
     private static Issue unwritable(StoreHealth.Failure failure) {
@@ -95,11 +128,7 @@ final class AttentionRules {
                 failure.reason());
     }
 
-    private static String failedNodesRemedy(NamespaceState state, Map<Integer, GatewayEvent> lockouts) {
-        List<GatewayEvent> refusals = lockouts.entrySet().stream()
-                .filter(lockout -> state.live(NodeId.of(lockout.getKey())).isEmpty())
-                .map(Map.Entry::getValue)
-                .toList();
+    private static String failedNodesRemedy(NamespaceState state, List<Refused> refusals) {
         if (refusals.isEmpty()) {
             return "restart the failed nodes, or remove them if they are permanently gone";
         }
@@ -109,9 +138,9 @@ final class AttentionRules {
                 : lockoutRemedy(refusals);
     }
 
-    private static String lockoutRemedy(Collection<GatewayEvent> refusals) {
-        GatewayEvent first = refusals.iterator().next();
-        String node = "node " + first.node().orElseThrow();
+    private static String lockoutRemedy(Collection<Refused> refusals) {
+        Refused first = refusals.iterator().next();
+        String node = "node " + first.node();
         return refusals.size() == 1
                 ? "the gateway refused the credentials of " + node + " (" + first.cause() + "): " + first.remedy()
                 : "the gateway refused the credentials of " + refusals.size()
@@ -120,11 +149,11 @@ final class AttentionRules {
     }
 
     /** Refused credentials count as the cause only if they explain at least half of the unresponsive nodes. */
-    private static Issue ofMassFailure(MassFailure failure, Collection<GatewayEvent> lockouts) {
+    private static Issue ofMassFailure(MassFailure failure, Collection<Refused> lockouts) {
         return new Issue(
                 Severity.PROBLEM,
-                failure.unresponsive() + " of " + failure.total()
-                        + " nodes stopped sending heartbeats at the same time",
+                failure.unresponsive() + " of " + failure.total() + " nodes stopped sending heartbeats at the same time"
+                        + likelyCause(lockouts, failure.unresponsive()),
                 failure.since(),
                 "these nodes are marked as suspected, and "
                         + failure.overdue()

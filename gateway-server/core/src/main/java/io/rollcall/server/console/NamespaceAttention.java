@@ -7,12 +7,14 @@ import io.rollcall.adminui.ConsoleReports;
 import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.EventQuery;
+import io.rollcall.server.console.AttentionRules.Refused;
 import io.rollcall.server.liveness.MassFailure;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.alarm.Alarm;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.StoreHealth;
 import java.time.Clock;
 import java.time.Duration;
@@ -97,10 +99,10 @@ public final class NamespaceAttention {
     }
 
     /**
-     * Finds the nodes that have sent no heartbeat since the gateway refused their certificate or token. Returns the
-     * latest such refusal of each node, ordered by node ID.
+     * Finds the nodes that have a likely cause, or that have sent no heartbeat since the gateway refused their
+     * certificate or token. The result is ordered by node ID.
      */
-    private Map<Integer, GatewayEvent> lockouts(NamespaceName namespace, NamespaceState state) {
+    private Map<Integer, Refused> lockouts(NamespaceName namespace, NamespaceState state) {
         EventQuery query = EventQuery.newest(
                         MIN_SCANNED_REFUSALS + 2 * state.nodes().size())
                 .inNamespace(namespace.value())
@@ -115,6 +117,15 @@ public final class NamespaceAttention {
                 .map(node -> views.of(namespace, state, node)
                         .wasActiveAfter(refusal.getValue().time()))
                 .orElse(true));
-        return latest;
+        Map<Integer, Refused> lockouts = new TreeMap<>();
+        latest.forEach(
+                (id, event) -> lockouts.put(id, new Refused(id, event.cause(), event.remedy(), Optional.empty())));
+        for (Node node : state.nodes().values()) {
+            int id = node.id().value();
+            views.likelyCause(namespace, node)
+                    .ifPresent(cause -> lockouts.put(
+                            id, new Refused(id, cause.code(), cause.remedy(), Optional.of(cause.label()))));
+        }
+        return lockouts;
     }
 }

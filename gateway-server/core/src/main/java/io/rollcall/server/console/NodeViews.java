@@ -1,5 +1,6 @@
 package io.rollcall.server.console;
 
+import io.rollcall.adminui.ConsoleBackend.CauseView;
 import io.rollcall.adminui.ConsoleBackend.LeaderClaim;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
@@ -11,7 +12,9 @@ import io.rollcall.adminui.ConsoleReports.TokenView;
 import io.rollcall.server.auth.ConnectionInfo;
 import io.rollcall.server.auth.Connections;
 import io.rollcall.server.auth.cert.CertificateInfo;
+import io.rollcall.server.auth.expiry.NodeCredentialMonitor;
 import io.rollcall.server.auth.identity.Caller.NodeCaller;
+import io.rollcall.server.console.events.Remedies;
 import io.rollcall.server.liveness.LeaseSettings;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.Incarnation;
@@ -20,6 +23,7 @@ import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.LeaderClaims;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeStatus;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +37,7 @@ public record NodeViews(
         LeaderClaims claims,
         HeartbeatRecorder heartbeats,
         Connections connections,
+        NodeCredentialMonitor credentials,
         Clock clock) {
     /**
      * A lease renewal within this time after a node's registration is not counted as a heartbeat. Registering a node
@@ -57,7 +62,16 @@ public record NodeViews(
                 lastSeen,
                 Duration.between(lastSeen, now),
                 node.revision(),
-                claims.of(namespace, node.session()).map(claim -> view(claim, state)));
+                claims.of(namespace, node.session()).map(claim -> view(claim, state)),
+                likelyCause(namespace, node));
+    }
+
+    Optional<CauseView> likelyCause(NamespaceName namespace, Node node) {
+        return node.status() == NodeStatus.ACTIVE
+                ? Optional.empty()
+                : credentials
+                        .likelyCause(namespace, node.id())
+                        .map(cause -> new CauseView(cause.code(), cause.label(), Remedies.of(cause.code())));
     }
 
     NodeReport report(NamespaceName namespace, NamespaceState state, Node node) {

@@ -11,16 +11,13 @@ import io.rollcall.server.ops.reload.WatchedFiles.Outcome;
 import io.rollcall.server.ops.system.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
-import java.time.Instant;
 import java.util.List;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reloads the gateway's server certificate so that new connections use it, and raises an alarm when the active
- * certificate has expired. This class must be used by one thread at a time.
+ * Reloads the gateway's server certificate so that new connections use it. This class
+ * must be used by one thread at a time.
  */
 public final class CertificateReloader implements Reloadable {
     private static final Logger log = LoggerFactory.getLogger(CertificateReloader.class);
@@ -29,8 +26,6 @@ public final class CertificateReloader implements Reloadable {
 
     private final ReloadReports reports;
     private final CertificateInstaller installer;
-    private final Supplier<Instant> expiry;
-    private final Clock clock;
     private List<Path> paths;
     private WatchedFiles files;
 
@@ -50,19 +45,11 @@ public final class CertificateReloader implements Reloadable {
      * @param config the configuration at startup
      * @param watch detects changes to the certificate and key files (see {@link #files(GatewayConfig)}). The watch must
      *     have been created before the files were first read, so that no change is missed.
-     * @param expiry supplies the expiry time of the active certificate
      */
     public CertificateReloader(
-            GatewayConfig config,
-            FileWatch watch,
-            CertificateInstaller installer,
-            Supplier<Instant> expiry,
-            ReloadReports reports,
-            Clock clock) {
+            GatewayConfig config, FileWatch watch, CertificateInstaller installer, ReloadReports reports) {
         this.reports = reports;
         this.installer = installer;
-        this.expiry = expiry;
-        this.clock = clock;
         this.paths = files(config);
         this.files = watchFiles(config, watch);
     }
@@ -94,17 +81,5 @@ public final class CertificateReloader implements Reloadable {
     @Override
     public List<WatchedFiles> files() {
         return List.of(files);
-    }
-
-    @Override
-    public void checkExpiry() {
-        Instant notAfter = expiry.get();
-        reports.alarms()
-                .raiseIf(
-                        clock.instant().isAfter(notAfter),
-                        AlarmType.CERTIFICATE_EXPIRED,
-                        "the server certificate expired on " + notAfter,
-                        "nodes cannot open new connections",
-                        "replace the files that tls-certificate and tls-key point to");
     }
 }

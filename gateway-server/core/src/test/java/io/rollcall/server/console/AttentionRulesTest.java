@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.Severity;
-import io.rollcall.adminui.ConsoleReports.EventKind;
-import io.rollcall.adminui.ConsoleReports.EventOrigin;
-import io.rollcall.adminui.ConsoleReports.GatewayEvent;
-import io.rollcall.adminui.EventId;
+import io.rollcall.server.console.AttentionRules.Refused;
 import io.rollcall.server.liveness.MassFailure;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.StoreHealth;
@@ -16,8 +13,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -86,32 +81,15 @@ class AttentionRulesTest {
 
     /** Returns the remedy for the namespace's only issue, after the gateway has refused the given nodes' tokens. */
     private static String remedy(SynchronousNamespace namespace, Optional<MassFailure> failure, int... lockedOut) {
-        Map<Integer, GatewayEvent> lockouts = new TreeMap<>();
+        Map<Integer, Refused> lockouts = new TreeMap<>();
         IntStream.of(lockedOut).forEach(node -> lockouts.put(node, expiredToken(node)));
         List<Issue> issues = AttentionRules.of(namespace.state(), failure, Optional.empty(), List.of(), lockouts);
         assertThat(issues).hasSize(1);
         return issues.get(0).remedy();
     }
 
-    private static GatewayEvent expiredToken(int node) {
-        return new GatewayEvent(
-                new EventId("alpha", node),
-                OptionalLong.empty(),
-                NOW,
-                EventKind.REFUSAL,
-                "alpha",
-                "",
-                List.of(),
-                "",
-                "",
-                "",
-                "",
-                "TOKEN_EXPIRED",
-                "TOKEN_EXPIRED",
-                "",
-                "renew the token",
-                OptionalInt.of(node),
-                EventOrigin.AUDIT_LOG);
+    private static Refused expiredToken(int node) {
+        return new Refused(node, "TOKEN_EXPIRED", "renew the token", Optional.of("token expired"));
     }
 
     @Test

@@ -16,7 +16,6 @@ import io.rollcall.server.ops.reload.TestReloader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +41,7 @@ class CertificateReloaderTest {
     private final Alarms alarms = new Alarms(clock, namespace -> {});
     private final List<String> installed = new ArrayList<>();
     private boolean isInvalid;
-    private Instant expiry = Instant.MAX;
+
     private TestReloader reloader;
 
     @BeforeEach
@@ -63,12 +62,7 @@ class CertificateReloaderTest {
                 source,
                 reports,
                 new CertificateReloader(
-                        config,
-                        FileWatch.loaded(CertificateReloader.files(config)),
-                        this::install,
-                        () -> expiry,
-                        reports,
-                        clock));
+                        config, FileWatch.loaded(CertificateReloader.files(config)), this::install, reports));
         reloader.check();
         assertThat(installed).as("unchanged files are not reloaded").isEmpty();
     }
@@ -117,18 +111,5 @@ class CertificateReloaderTest {
         Files.writeString(dir.resolve("next.pem"), "other");
         reloader.check();
         assertThat(installed).hasSize(2);
-    }
-
-    @Test
-    void anExpiredCertificate_raisesAnAlarm_untilItIsReplaced() {
-        expiry = NOW.plusSeconds(60);
-        reloader.check();
-        assertThat(alarms.all()).isEmpty();
-        clock.advance(Duration.ofSeconds(61));
-        reloader.check();
-        assertThat(alarms.all()).extracting(Alarm::subject).containsExactly(Subject.of(AlarmType.CERTIFICATE_EXPIRED));
-        expiry = Instant.MAX;
-        reloader.check();
-        assertThat(alarms.all()).isEmpty();
     }
 }

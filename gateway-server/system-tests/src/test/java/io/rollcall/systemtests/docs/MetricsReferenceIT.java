@@ -9,9 +9,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.server.testing.GeneratedDocs;
 import io.rollcall.systemtests.harness.ConsoleHttp;
-import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
-import java.nio.file.Files;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.systemtests.harness.TenantFiles;
 import java.nio.file.Path;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -26,14 +27,16 @@ class MetricsReferenceIT {
 
     @Test
     void reference_describesEveryMetric(@TempDir Path dir) throws Exception {
-        try (InProcessGateway gateway =
-                GatewayBuilder.in(dir).onEtcd().options("--peer-port=0").start()) {
-            // The rollcall_alarm metric is exported only while an alarm is active, so raise an alarm by loading an
-            // invalid configuration.
-            Files.writeString(gateway.certs().configuration(), "unknown: key");
-            gateway.sendSighup();
-            await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
-                    .contains("rollcall_alarm{", "rollcall_etcd_request_duration"));
+        try (InProcessGateway gateway = new TenantFiles(dir)
+                        .gateway(dir)
+                        .onEtcd()
+                        .options("--peer-port=0")
+                        .start();
+                MemberChannel node = NodeCalls.node(gateway, 1)) {
+            // Some metrics are exported only if there is a CRL or a node.
+            NodeCalls.register(node, 1, 11);
+            await().untilAsserted(
+                            () -> assertThat(ConsoleHttp.scrape(gateway)).contains("rollcall_etcd_request_duration"));
 
             Matcher metrics = METRIC.matcher(ConsoleHttp.scrape(gateway));
             String rows = metrics.results()

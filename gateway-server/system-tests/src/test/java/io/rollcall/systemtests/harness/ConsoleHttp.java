@@ -33,6 +33,9 @@ public final class ConsoleHttp {
     /** The password that {@link #signIn} chooses when it has to replace a one-time password. */
     public static final String PASSWORD = "the administrator's own";
 
+    /** Matches a series of an active alarm in the result of {@link #scrape}. */
+    public static final Pattern ACTIVE_ALARM = Pattern.compile("rollcall_alarm\\{.*} 1");
+
     private final HttpClient http;
     private final String consoleUrl;
     private String cookie = "";

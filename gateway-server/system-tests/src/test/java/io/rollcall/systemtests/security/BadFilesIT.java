@@ -185,7 +185,8 @@ class BadFilesIT {
                 await(bad.name()).until(() -> refusal(gateway, bad.namespace()).isEmpty());
                 assertServedWithItsNode(gateway, bad.namespace());
             }
-            await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).doesNotContain("rollcall_alarm{"));
+            await().untilAsserted(() ->
+                    assertThat(ConsoleHttp.scrape(gateway)).doesNotContainPattern(ConsoleHttp.ACTIVE_ALARM));
             beta.assertStillConnected();
         }
     }
@@ -243,7 +244,8 @@ class BadFilesIT {
 
             restoreValidFiles();
             gateway.sendSighup();
-            await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).doesNotContain("rollcall_alarm{"));
+            await().untilAsserted(() ->
+                    assertThat(ConsoleHttp.scrape(gateway)).doesNotContainPattern(ConsoleHttp.ACTIVE_ALARM));
             assertThat(register(gateway, BETA)).isEqualTo("registered");
             TargetsClient prometheus =
                     new TargetsClient(gateway, certs.namespace(BETA).node(1));

@@ -154,7 +154,7 @@ class IssuersIT {
                                 "namespace keycloak has 1 usable key(s) and 1 key(s) not meant for signing tokens [",
                                 "key 'k-enc': the key is not for verifying tokens: its 'use' parameter is 'enc'"))
                 .anySatisfy(line -> assertThat(line).contains(" WARN ", "crv 'P-1024'", "kty 'AKP'"));
-        assertThat(scraped).doesNotContain("rollcall_alarm{");
+        assertThat(scraped).doesNotContainPattern(ConsoleHttp.ACTIVE_ALARM);
     }
 
     @Test

@@ -61,7 +61,7 @@ class LargeTrustBundleIT {
                 MemberNode beta = new MemberNode(List.of(gateway.target()), files.beta.nodeDirectory(1))) {
             ConsoleHttp console = new ConsoleHttp(gateway);
             assertThat(console.signIn("admin", gateway.consolePassword())).isEqualTo(303);
-            assertThat(ConsoleHttp.scrape(gateway)).doesNotContain("rollcall_alarm{");
+            assertThat(ConsoleHttp.scrape(gateway)).doesNotContainPattern(ConsoleHttp.ACTIVE_ALARM);
             long heapBefore = ProcessMemory.of(gateway).heap();
             long revision = betaRevision(gateway);
 

@@ -99,7 +99,8 @@ class ReloadIT {
         sighupAndAwaitReload();
         // sighupAndAwaitReload() can return too early, because it may see audit events from a periodic reload that
         // began before the SIGHUP. Wait until the alarms have actually cleared.
-        await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).doesNotContain("rollcall_alarm{"));
+        await().untilAsserted(
+                        () -> assertThat(ConsoleHttp.scrape(gateway)).doesNotContainPattern(ConsoleHttp.ACTIVE_ALARM));
         assertUndisturbed();
     }
 

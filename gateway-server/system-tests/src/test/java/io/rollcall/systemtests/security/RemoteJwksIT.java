@@ -181,7 +181,7 @@ class RemoteJwksIT {
             sibling.assertStillConnected();
             await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
                     .contains("rollcall_token_keys_ignored{namespace=\"alpha\"} 3.0")
-                    .doesNotContain("rollcall_alarm{"));
+                    .doesNotContainPattern(ConsoleHttp.ACTIVE_ALARM));
         }
     }
 
@@ -192,7 +192,7 @@ class RemoteJwksIT {
 
             var unused = awaitStreamsClosed(victim, REVOKED);
             assertThat(refusal(files.alpha.node(1))).isEqualTo("UNAUTHENTICATED TOKEN_INVALID");
-            assertThat(ConsoleHttp.scrape(gateway)).doesNotContain("rollcall_alarm{");
+            assertThat(ConsoleHttp.scrape(gateway)).doesNotContainPattern(ConsoleHttp.ACTIVE_ALARM);
         }
     }
 
@@ -368,7 +368,8 @@ class RemoteJwksIT {
 
             TenantFiles.write(ca, privateCa.credential().certificatePem());
             await().until(() -> refusal(node(2, secondIssuer)).isEmpty());
-            await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).doesNotContain("rollcall_alarm{"));
+            await().untilAsserted(() ->
+                    assertThat(ConsoleHttp.scrape(gateway)).doesNotContainPattern(ConsoleHttp.ACTIVE_ALARM));
             node.assertStillConnected();
 
             TenantFiles.write(ca, unrelatedCa.credential().certificatePem());

@@ -30,6 +30,10 @@ public record CertificateInfo(
                 certificate.getNotAfter().toInstant());
     }
 
+    public Lifetime lifetime() {
+        return new Lifetime(notBefore, notAfter);
+    }
+
     private static String fingerprint(X509Certificate certificate) {
         try {
             return Hashing.sha256().hashBytes(certificate.getEncoded()).toString();

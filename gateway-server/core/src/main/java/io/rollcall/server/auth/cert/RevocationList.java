@@ -36,7 +36,7 @@ import javax.security.auth.x500.X500Principal;
  * @param unverified the issuers of the other CRLs in the file
  * @param serials the serial numbers of revoked certificates, by issuer
  * @param namesakeSerials like {@code serials}, but from unverified CRLs whose issuer has the name of a CA in the bundle
- * @param nextUpdate the earliest {@code nextUpdate} time of the verified CRLs
+ * @param lifetime the period from {@code thisUpdate} to {@code nextUpdate} of the verified CRL that is due first
  */
 public record RevocationList(
         String source,
@@ -44,7 +44,7 @@ public record RevocationList(
         List<X500Principal> unverified,
         Map<X500Principal, Set<BigInteger>> serials,
         Map<X500Principal, Set<BigInteger>> namesakeSerials,
-        Optional<Instant> nextUpdate) {
+        Optional<Lifetime> lifetime) {
     static final RevocationList NONE =
             new RevocationList("", List.of(), List.of(), Map.of(), Map.of(), Optional.empty());
 
@@ -77,14 +77,16 @@ public record RevocationList(
         List<X500Principal> unverified = new ArrayList<>();
         Map<X500Principal, Set<BigInteger>> serials = new HashMap<>();
         Map<X500Principal, Set<BigInteger>> namesakeSerials = new HashMap<>();
-        Stream.Builder<Instant> nextUpdates = Stream.builder();
+        Stream.Builder<Lifetime> lifetimes = Stream.builder();
         for (X509CRL crl : all) {
             X500Principal issuer = crl.getIssuerX500Principal();
             Optional<X509Certificate> signer = signer(crl, bundle, name(source, issuer));
             if (signer.isPresent()) {
                 check(crl, name(source, issuer), now);
                 crls.add(CrlVersion.of(crl, signer.get()));
-                Optional.ofNullable(crl.getNextUpdate()).ifPresent(date -> nextUpdates.add(date.toInstant()));
+                Optional.ofNullable(crl.getNextUpdate())
+                        .ifPresent(date ->
+                                lifetimes.add(new Lifetime(crl.getThisUpdate().toInstant(), date.toInstant())));
             } else {
                 unverified.add(issuer);
             }
@@ -100,7 +102,12 @@ public record RevocationList(
                 unverified,
                 serials,
                 namesakeSerials,
-                nextUpdates.build().min(Comparator.naturalOrder()));
+                lifetimes.build().min(Comparator.comparing(Lifetime::end)));
+    }
+
+    /** Returns the earliest {@code nextUpdate} time of the verified CRLs. */
+    public Optional<Instant> nextUpdate() {
+        return lifetime.map(Lifetime::end);
     }
 
     private static String name(String source, X500Principal issuer) {

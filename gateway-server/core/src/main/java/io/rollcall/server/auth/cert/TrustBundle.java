@@ -26,12 +26,14 @@ public final class TrustBundle {
 
     private final String source;
     private final Set<X509Certificate> authorities;
+    private final List<CertificateInfo> summaries;
     /** Each list starts with the CA that expires last, which is the most likely issuer. */
     private final Map<X500Principal, List<TrustedCa>> bySubject;
 
     private TrustBundle(String source, List<TrustedCa> authorities) {
         this.source = source;
         this.authorities = authorities.stream().map(TrustedCa::certificate).collect(Collectors.toUnmodifiableSet());
+        this.summaries = this.authorities.stream().map(CertificateInfo::of).toList();
         this.bySubject = authorities.stream()
                 .sorted(Comparator.comparing((TrustedCa ca) -> ca.certificate().getNotAfter())
                         .reversed())
@@ -125,6 +127,11 @@ public final class TrustBundle {
     /** Returns the trust anchors, including any that have expired. */
     public Set<X509Certificate> authorities() {
         return authorities;
+    }
+
+    /** Returns a summary of each trust anchor, in no particular order. */
+    public List<CertificateInfo> summaries() {
+        return summaries;
     }
 
     /** Describes each CA that has expired by {@code now}, including its expiry time. The descriptions are sorted. */

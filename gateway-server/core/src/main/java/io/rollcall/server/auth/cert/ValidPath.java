@@ -2,6 +2,8 @@ package io.rollcall.server.auth.cert;
 
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -12,10 +14,11 @@ import java.util.stream.Stream;
  *
  * @param positions the indexes of the path's certificates in the chain that the client sent. Keeping the parsed
  *     certificates instead would cost about 5 kB per connection.
+ * @param validFromMillis the start of the validity period of the certificate that expires first
  * @param validUntilMillis the earliest expiry time of any certificate on the path, including the trust anchor, in
  *     milliseconds since the epoch
  */
-public record ValidPath(X509Certificate anchor, List<Integer> positions, long validUntilMillis) {
+public record ValidPath(X509Certificate anchor, List<Integer> positions, long validFromMillis, long validUntilMillis) {
     public ValidPath {
         positions = List.copyOf(positions);
     }
@@ -23,14 +26,17 @@ public record ValidPath(X509Certificate anchor, List<Integer> positions, long va
     /** @param path the validated path, from the leaf to the trust anchor */
     static ValidPath of(List<X509Certificate> path, X509Certificate[] sent) {
         int anchor = path.size() - 1;
+        X509Certificate firstToExpire = Collections.min(path, Comparator.comparing(X509Certificate::getNotAfter));
         return new ValidPath(
                 path.get(anchor),
                 path.subList(0, anchor).stream().map(List.of(sent)::indexOf).toList(),
-                path.stream()
-                        .mapToLong(certificate ->
-                                certificate.getNotAfter().toInstant().toEpochMilli())
-                        .min()
-                        .orElseThrow());
+                firstToExpire.getNotBefore().toInstant().toEpochMilli(),
+                firstToExpire.getNotAfter().toInstant().toEpochMilli());
+    }
+
+    /** Returns the lifetime of the certificate on the path that expires first. */
+    public Lifetime lifetime() {
+        return new Lifetime(Instant.ofEpochMilli(validFromMillis), Instant.ofEpochMilli(validUntilMillis));
     }
 
     /** @param sent the chain in which this path was found */

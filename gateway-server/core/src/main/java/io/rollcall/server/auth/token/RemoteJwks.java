@@ -2,6 +2,7 @@ package io.rollcall.server.auth.token;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.nimbusds.jose.util.ResourceRetriever;
+import io.rollcall.server.auth.cert.CertificateInfo;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.watchdog.OutOfMemory;
@@ -90,6 +91,7 @@ public final class RemoteJwks implements KeySource {
 
     private final NamespaceName namespace;
     private final Endpoint endpoint;
+    private final List<CertificateInfo> authorities;
     private final URL address;
     private final KeySetReader reader;
     private final RefreshPolicy refreshPolicy;
@@ -116,6 +118,8 @@ public final class RemoteJwks implements KeySource {
             Listener listener) {
         this.namespace = namespace;
         this.endpoint = endpoint;
+        this.authorities =
+                endpoint.authorities.stream().map(CertificateInfo::of).toList();
         this.address = url(endpoint.address);
         this.reader = new KeySetReader(endpoint.defaultRsaAlgorithm);
         this.refreshPolicy = refreshPolicy;
@@ -149,6 +153,11 @@ public final class RemoteJwks implements KeySource {
     /** Returns whether this source has the given configuration, so that a reload can keep using it. */
     public boolean matches(Endpoint other, RefreshPolicy otherPolicy) {
         return endpoint.equals(other) && refreshPolicy.equals(otherPolicy);
+    }
+
+    /** Returns the CAs in {@code jwks-ca}, or an empty list if that setting is not used. */
+    public List<CertificateInfo> authorities() {
+        return authorities;
     }
 
     private static URL url(URI address) {

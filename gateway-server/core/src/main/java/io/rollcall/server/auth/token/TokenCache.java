@@ -104,8 +104,13 @@ public final class TokenCache {
         }
         verifications.increment();
         TokenVerifier.Result result = policy.tokens().verify(token, presenter, knownSigner, Instant.ofEpochMilli(now));
-        VerifiedToken verified =
-                new VerifiedToken(header, result.id(), result.signer(), policy.generation(), result.validUntilMillis());
+        VerifiedToken verified = new VerifiedToken(
+                header,
+                result.id(),
+                result.signer(),
+                result.lifetime(),
+                policy.generation(),
+                result.validUntilMillis());
         cache.put(key, verified);
         return verified;
     }

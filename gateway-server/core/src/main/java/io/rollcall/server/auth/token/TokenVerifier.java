@@ -4,6 +4,7 @@ import com.google.common.hash.Hashing;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.SignedJWT;
 import io.rollcall.server.auth.cert.CertificateLimits;
+import io.rollcall.server.auth.cert.Lifetime;
 import io.rollcall.server.config.NamespaceConfig;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
@@ -80,7 +81,7 @@ public final class TokenVerifier {
      * @param validUntilMillis the token's expiry plus the allowed clock skew, or the expiry of the cached keys if that
      *     is earlier, in milliseconds since the epoch
      */
-    record Result(String id, TokenKey signer, long validUntilMillis) {}
+    record Result(String id, TokenKey signer, Lifetime lifetime, long validUntilMillis) {}
 
     /**
      * @param knownSigner the key that an earlier verification found to have signed this same token, or null. While that
@@ -100,10 +101,11 @@ public final class TokenVerifier {
         checkIssuerSubjectAndAudience(claims, presenter);
         checkBinding(claims.object("cnf"), presenter);
         String id = id(claims, jwt);
+        Lifetime lifetime = checkTimes(claims, now);
         long validForMillis = Math.min(
                 current.validForMillis(),
-                Duration.between(now, checkTimes(claims, now)).toMillis());
-        return new Result(id, signer, now.toEpochMilli() + validForMillis);
+                Duration.between(now, lifetime.end().plus(MAX_SKEW)).toMillis());
+        return new Result(id, signer, lifetime, now.toEpochMilli() + validForMillis);
     }
 
     private static SignedJWT parse(String jwt) {
@@ -170,7 +172,7 @@ public final class TokenVerifier {
         return Base64URL.encode(Arrays.copyOf(hash, DIGEST_BYTES)).toString();
     }
 
-    private Instant checkTimes(TokenClaims claims, Instant now) {
+    private Lifetime checkTimes(TokenClaims claims, Instant now) {
         Instant expiry = claims.requiredTime("exp");
         Instant issued = requireBinding ? claims.requiredTime("iat") : claims.time("iat");
         Instant latest = now.plus(MAX_SKEW);
@@ -187,12 +189,11 @@ public final class TokenVerifier {
                     + (issued == null ? "remaining" : "from iat to exp") + " (expected: at most "
                     + maxLifetime.toSeconds() + "s)");
         }
-        Instant validUntil = expiry.plus(MAX_SKEW);
-        if (!now.isBefore(validUntil)) {
+        if (!now.isBefore(expiry.plus(MAX_SKEW))) {
             throw Refusal.TOKEN_EXPIRED.because(
                     "token: expired at " + expiry + " (current time: " + now + "); get a new token");
         }
-        return validUntil;
+        return new Lifetime(issued == null ? now : issued, expiry);
     }
 
     private static void refuseFuture(String name, @Nullable Instant time, Instant latest) {

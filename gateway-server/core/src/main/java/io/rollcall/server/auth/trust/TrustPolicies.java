@@ -117,11 +117,7 @@ public final class TrustPolicies {
      */
     public List<CertificateInfo> authorities(NamespaceName namespace) {
         TrustPolicy policy = active.get(namespace);
-        return policy == null
-                ? List.of()
-                : policy.material().bundle().authorities().stream()
-                        .map(CertificateInfo::of)
-                        .toList();
+        return policy == null ? List.of() : policy.material().bundle().summaries();
     }
 
     /** Returns the number of usable signing keys of a namespace, or 0 if its keys are unavailable. */

@@ -5,6 +5,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
+import io.rollcall.server.auth.expiry.ExpiringFile;
 import io.rollcall.server.error.NoOwnerRetry;
 import io.rollcall.server.liveness.LeaseRenewer;
 import io.rollcall.server.liveness.RemoteLeases;
@@ -107,6 +108,11 @@ public interface Forwarding extends ActionHandler, AutoCloseable {
 
     /** Returns the components that reload the peer credentials. */
     default List<Reloadable> reloadables() {
+        return List.of();
+    }
+
+    /** Returns the certificate, CAs and CRLs of the peer port. */
+    default List<ExpiringFile> expiringFiles() {
         return List.of();
     }
 

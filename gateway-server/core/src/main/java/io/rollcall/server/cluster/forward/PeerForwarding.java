@@ -6,6 +6,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
+import io.rollcall.server.auth.expiry.ExpiringFile;
 import io.rollcall.server.cluster.peer.PeerDirectory;
 import io.rollcall.server.cluster.peer.PeerLink;
 import io.rollcall.server.cluster.peer.PeerNetwork;
@@ -164,6 +165,11 @@ public final class PeerForwarding implements Forwarding {
     @Override
     public List<Reloadable> reloadables() {
         return List.of(network);
+    }
+
+    @Override
+    public List<ExpiringFile> expiringFiles() {
+        return network.expiringFiles();
     }
 
     @Override

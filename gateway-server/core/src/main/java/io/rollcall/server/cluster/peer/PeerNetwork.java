@@ -5,6 +5,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.rollcall.server.auth.IdentityListener;
 import io.rollcall.server.auth.cert.TrustMaterial;
+import io.rollcall.server.auth.expiry.ExpiringFile;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.error.RefusalListener;
@@ -21,6 +22,7 @@ import io.rollcall.server.transport.SocketTracker;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -104,6 +106,14 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
     /** Returns the peer CAs and CRLs that are in effect. */
     public TrustMaterial trustMaterial() {
         return trust.material();
+    }
+
+    /** Returns the peer certificate, CAs and CRLs that are in effect. */
+    public List<ExpiringFile> expiringFiles() {
+        return Stream.concat(
+                        ExpiringFile.ofChain(Setting.PEER_CERTIFICATE, tls.chain()),
+                        ExpiringFile.ofTrust(Optional.empty(), trust.material()))
+                .toList();
     }
 
     public EventLoops eventLoops() {

@@ -7,6 +7,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.rollcall.net.HostPort;
+import io.rollcall.server.auth.cert.CertificateInfo;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
@@ -17,6 +18,7 @@ import io.rollcall.server.transport.ServerCertificate;
 import io.rollcall.server.transport.ServerTls;
 import io.rollcall.server.transport.TransportSettings;
 import java.time.Clock;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -105,6 +107,10 @@ public final class PeerTls {
         trust.reload(config); // No later step can fail, so the reload is all or nothing.
         serverContext.replace(context, renewed.chainInfo());
         certificate = renewed;
+    }
+
+    List<CertificateInfo> chain() {
+        return certificate.chainInfo();
     }
 
     SslContext serverContext() {

@@ -157,7 +157,9 @@ public final class AuditEvents {
     private static boolean mayMatch(EventQuery query, String text) {
         return text.contains(query.reason())
                 && query.node().stream()
-                        .allMatch(node -> text.contains("\"node\":" + node + ",") || text.contains("/" + node + "\""));
+                        .allMatch(node -> text.contains("\"node\":" + node + ",")
+                                || text.contains("\"nodes\":[" + node + "]")
+                                || text.contains("/" + node + "\""));
     }
 
     /** Returns the number of refusals per reason since startup, most frequent first. */

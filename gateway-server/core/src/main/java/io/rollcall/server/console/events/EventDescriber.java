@@ -73,7 +73,7 @@ final class EventDescriber {
                 describer.text("method"),
                 reason,
                 cause,
-                describer.textOr("detail", "message"),
+                describer.kind == Kind.LIKELY_CAUSE ? "" : describer.textOr("detail", "message"),
                 Remedies.of(cause),
                 describer.node(),
                 isInCluster && changes.isEmpty() ? EventOrigin.LOCAL : EventOrigin.AUDIT_LOG);
@@ -135,6 +135,7 @@ final class EventDescriber {
             case RESUMED -> "the audit log is writable again; writes had been failing since " + text("failed_since");
             case DROPPED -> text("events") + " audit events were dropped because the queue was full";
             case CHANGE -> "the registry changed";
+            case LIKELY_CAUSE -> text("message");
             case NOT_COMMITTED -> "changes were written to the audit log, but were not committed";
             case REFUSAL -> "a " + text("method") + " request from " + callerName("a caller") + " was refused";
             case SUMMARY ->
@@ -192,6 +193,9 @@ final class EventDescriber {
                     .distinct()
                     .toList();
             return nodes.size() == 1 ? OptionalInt.of(nodes.get(0)) : OptionalInt.empty();
+        }
+        if (fields.get("nodes") instanceof List<?> nodes && nodes.size() == 1 && nodes.get(0) instanceof Integer only) {
+            return OptionalInt.of(only);
         }
         Matcher node = NODE.matcher(caller());
         return node.matches() && !namespace.isEmpty() ? parseNodeId(node.group(1)) : OptionalInt.empty();

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** The advice that the console displays for each refusal reason. */
-final class Remedies {
+public final class Remedies {
     private static final Map<String, String> BY_REASON = new HashMap<>();
 
     static {
@@ -29,7 +29,7 @@ final class Remedies {
     private Remedies() {}
 
     /** Returns the remedy for a reason code from the audit log, or an empty string if the code is unknown. */
-    static String of(String reason) {
+    public static String of(String reason) {
         return BY_REASON.getOrDefault(reason, "");
     }
 
@@ -39,7 +39,8 @@ final class Remedies {
             case TOKEN_MISSING -> "configure the client to send its token in the header 'authorization: Bearer …'";
             case TOKEN_MALFORMED ->
                 "check that the client sends the token exactly as it was issued, with no line breaks";
-            case TOKEN_EXPIRED -> "issue a new token; if new tokens are also refused, check the issuer's clock";
+            case TOKEN_EXPIRED ->
+                "issue a new token, and check the job that renews it; if new tokens are also refused, check the issuer's clock";
             case TOKEN_INVALID ->
                 "get a new token from the namespace's issuer, signed with a key in the current JWKS;"
                         + " if the token's key is missing from the JWKS by mistake, add the key";

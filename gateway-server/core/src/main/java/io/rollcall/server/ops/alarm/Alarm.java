@@ -37,10 +37,20 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         CONFIGURATION,
         /** The new server certificate or key is invalid or unreadable. The previous certificate remains active. */
         CERTIFICATE,
-        /** The gateway's active server certificate has expired. Renew the certificate. */
+        /** The active certificate in tls-certificate, peer-certificate or etcd-certificate has expired. Renew it. */
         CERTIFICATE_EXPIRED,
         /** The changed file of the metrics-token setting cannot be used. The previous token remains valid. */
         METRICS_TOKEN,
+        /**
+         * One of the gateway's certificates, a CRL, or the last valid CA in a file has less than a tenth of its
+         * lifetime left, and less than 30 days. Renew the file that the alarm names.
+         */
+        EXPIRES_SOON,
+        /**
+         * Nodes still use a certificate or token that has less than a tenth of its lifetime left, and less than 30
+         * days, or have stopped responding because it expired. Renew their credentials.
+         */
+        NODE_CREDENTIALS,
         /**
          * The new certificate, key, CA bundle or revocation list for connections between gateways is invalid or
          * unreadable. The previous files remain active.

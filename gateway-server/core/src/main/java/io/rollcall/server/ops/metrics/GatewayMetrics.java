@@ -19,29 +19,37 @@ import io.rollcall.server.api.xds.XdsApi;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.auth.Connections;
 import io.rollcall.server.auth.cert.HandshakeFailure;
+import io.rollcall.server.auth.expiry.FileExpiry;
+import io.rollcall.server.auth.expiry.NodeCredentialMonitor;
 import io.rollcall.server.auth.token.TokenCache;
 import io.rollcall.server.auth.trust.TrustPolicies;
 import io.rollcall.server.cluster.Cluster;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.ops.alarm.Alarm;
+import io.rollcall.server.ops.alarm.Alarm.AlarmType;
+import io.rollcall.server.ops.alarm.Alarm.Subject;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.system.Version;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.transport.DirectMemory;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The gateway's Prometheus metrics. Namespace gauges are read from the registry on each scrape, so they add no cost to
@@ -64,13 +72,14 @@ public final class GatewayMetrics implements AutoCloseable {
     private final Map<NamespaceName, FunctionCounter> nackCounters = new HashMap<>();
 
     private final HandlingTimes handlingTimes = new HandlingTimes();
+    private volatile @Nullable ExpiryMetrics expiry;
 
     /**
      * @param policies the source of the signing key counts
      * @param tokens the source of the signature verification count
      * @param xds the source of the xDS client statistics
      * @param audit the source of the refusal and handshake failure counts
-     * @param alarms the active alarms, each of which is exported as one Prometheus time series
+     * @param alarms the active alarms
      */
     public GatewayMetrics(
             Registry registry,
@@ -85,8 +94,9 @@ public final class GatewayMetrics implements AutoCloseable {
         this.xds = xds;
         this.alarmGauge = MultiGauge.builder("rollcall.alarm")
                 .description(
-                        "Set to 1 for each active alarm, by type and namespace. Gateway-wide alarms have the namespace"
-                                + " 'gateway'. See the log or the console for details.")
+                        "Whether an alarm is active (1) or not (0). Every type always has a series with the namespace"
+                                + " 'gateway'. An alarm of a namespace has its own series while it is active. See the log or the"
+                                + " console for details.")
                 .register(meters);
         this.nodeGauge = MultiGauge.builder("rollcall.nodes")
                 .description(
@@ -190,6 +200,11 @@ public final class GatewayMetrics implements AutoCloseable {
         forwarding.statistics().ifPresent(statistics -> ClusterMetrics.register(meters, statistics));
     }
 
+    /** Adds the metrics for the expiry of the gateway's files and of the nodes' credentials. */
+    public void addExpiryMetrics(FileExpiry files, NodeCredentialMonitor nodes, Clock clock) {
+        expiry = new ExpiryMetrics(meters, files, nodes, clock);
+    }
+
     /** Creates the call metrics for an endpoint that serves the given services. */
     public CallMetrics newCallMetrics(Collection<ServerServiceDefinition> services, Ticker ticker) {
         return new CallMetrics(meters, services, handlingTimes, ticker);
@@ -206,7 +221,8 @@ public final class GatewayMetrics implements AutoCloseable {
         nodeGauge.register(
                 registry.all().stream().flatMap(GatewayMetrics::nodeRows).toList(), true);
         refreshNackCounters();
-        alarmGauge.register(alarms.all().stream().map(GatewayMetrics::row).toList(), true);
+        alarmGauge.register(alarmRows(), true);
+        Optional.ofNullable(expiry).ifPresent(ExpiryMetrics::refresh);
         return meters.scrape();
     }
 
@@ -244,14 +260,24 @@ public final class GatewayMetrics implements AutoCloseable {
         return new NamespaceGauge(name, description, namespace -> value.applyAsDouble(namespace.state()));
     }
 
-    private static Row<?> row(Alarm alarm) {
-        return Row.of(
+    private List<Row<?>> alarmRows() {
+        Map<Subject, Integer> values = new HashMap<>();
+        Arrays.stream(AlarmType.values()).forEach(type -> values.put(Subject.of(type), 0));
+        alarms.all().forEach(alarm -> values.put(alarm.subject(), 1));
+        List<Row<?>> rows = new ArrayList<>();
+        values.forEach((subject, value) -> rows.add(Row.of(
                 Tags.of(
                         "type",
-                        alarm.subject().type().name().toLowerCase(Locale.ROOT),
+                        subject.type().name().toLowerCase(Locale.ROOT),
                         "namespace",
-                        alarm.subject().namespace().map(NamespaceName::value).orElse("gateway")),
-                1);
+                        label(subject.namespace())),
+                value)));
+        return rows;
+    }
+
+    /** Returns the value of the label {@code namespace}. */
+    static String label(Optional<NamespaceName> namespace) {
+        return namespace.map(NamespaceName::value).orElse("gateway");
     }
 
     private static double leader(NamespaceState state) {

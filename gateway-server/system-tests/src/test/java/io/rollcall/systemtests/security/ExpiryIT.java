@@ -1,0 +1,117 @@
+package io.rollcall.systemtests.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.devcerts.Credential;
+import io.rollcall.devcerts.TokenIssuer;
+import io.rollcall.server.auth.cert.CertificateInfo;
+import io.rollcall.systemtests.harness.AuditLines;
+import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.LongLivedClient;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.systemtests.harness.TenantFiles;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks the expiry metrics, and each place in which a real gateway shows the likely cause of a failure. */
+class ExpiryIT {
+    private static final String CRL = "rollcall_crl_expiry_seconds{namespace=\"alpha\",setting=\"crl\"}";
+    private static final String TOKEN = "{credential=\"token\",namespace=\"alpha\"}";
+
+    @Test
+    @SuppressWarnings("try") // The clients only have to stay connected.
+    void expiringCredentials_areReported(@TempDir Path dir) throws Exception {
+        TenantFiles files = new TenantFiles(dir);
+        try (InProcessGateway gateway = files.gateway(dir)
+                        .options("--suspect-after=10s", "--node-timeout=60s")
+                        .start();
+                MemberChannel crashed = NodeCalls.node(gateway, 3)) {
+            ConsoleHttp admin = new ConsoleHttp(gateway);
+            admin.signIn("admin", gateway.consolePassword());
+            gateway.clock().freeze();
+            Instant now = gateway.clock().instant();
+            Credential credential = files.alpha.node(1).credential();
+            TokenIssuer issuer = files.alpha.tokens();
+            String expiredButTolerated = issuer.token(issuer.specFor(credential.certificate())
+                    .issuedAt(now.minusSeconds(600))
+                    .expiresAt(now.minusSeconds(1)));
+            try (MemberChannel expiring = new MemberChannel(gateway, credential, expiredButTolerated);
+                    LongLivedClient blocked = new LongLivedClient(gateway, files.alpha.node(2), 2)) {
+                NodeCalls.register(expiring, 1, 11);
+                NodeCalls.register(crashed, 3, 33);
+                String metrics = ConsoleHttp.scrape(gateway);
+                assertThat(value(metrics, "rollcall_node_credential_expiry_seconds" + TOKEN))
+                        .isNegative();
+                assertThat(value(metrics, "rollcall_node_credentials_expiring" + TOKEN))
+                        .isOne();
+                assertThat(value(metrics, "rollcall_certificate_expiry_seconds{setting=\"tls-certificate\"}"))
+                        .isPositive();
+                assertThat(value(metrics, "rollcall_alarm{namespace=\"gateway\",type=\"etcd_space\"}"))
+                        .isZero();
+                assertThat(value(metrics, CRL)).isPositive();
+                assertThat(metrics)
+                        .contains("rollcall_ca_expiry_seconds{ca=\""
+                                + CertificateInfo.of(files.alpha.issuer().authority())
+                                        .fingerprint()
+                                        .substring(0, 16) + "\",namespace=\"alpha\",setting=\"trust-bundle\"}");
+
+                String serial = files.alpha
+                        .node(2)
+                        .credential()
+                        .certificate()
+                        .getSerialNumber()
+                        .toString(16);
+                admin.submit(
+                        "/certificates/block", Map.of("member", "alpha/node/2", "serial", serial, "reason", "a test"));
+                blocked.closures().forEach(CompletableFuture::join);
+                gateway.elapse(Duration.ofSeconds(61));
+            }
+            assertCauses(gateway, admin);
+
+            Duration untilCrlIsDue = Duration.ofSeconds((long) value(ConsoleHttp.scrape(gateway), CRL));
+            gateway.clock().stepWallClock(untilCrlIsDue.minusSeconds(10));
+            gateway.awaitLogged("crl expires on");
+            gateway.clock().stepWallClock(Duration.ofSeconds(30));
+            assertThat(value(ConsoleHttp.scrape(gateway), CRL)).isNegative();
+
+            gateway.clock().stepWallClock(untilCrlIsDue.negated());
+            TenantFiles.write(files.yaml, files.withoutAlpha());
+            gateway.sendSighup();
+            await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
+                    .doesNotContain("\"alpha\"")
+                    .contains("namespace=\"beta\",setting=\"trust-bundle\""));
+        }
+    }
+
+    private static void assertCauses(InProcessGateway gateway, ConsoleHttp admin) throws Exception {
+        String failure = "1 failed; likely cause: token expired";
+        assertThat(admin.page("/namespaces/alpha/nodes/1"))
+                .contains("Likely cause: token expired", "issue a new token");
+        assertThat(admin.page("/namespaces/alpha/nodes/2")).contains("Likely cause: certificate blocked");
+        assertThat(admin.page("/namespaces/alpha/nodes/3")).doesNotContainIgnoringCase("likely cause");
+        assertThat(admin.page("/api/v1/namespaces/alpha/nodes/1")).contains("\"likely_cause\":\"TOKEN_EXPIRED\"");
+        await().untilAsserted(() -> assertThat(admin.page("/namespaces/alpha"))
+                .contains("3 nodes failed; likely cause for 1 of them", "\"Likely cause\">token expired<"));
+        new AuditLines(gateway.dataDir())
+                .await("likely-cause", line -> line.path("message").asText().endsWith(failure));
+        assertThat(admin.page("/events?namespace=alpha&node=1")).contains(failure);
+        gateway.elapse(Duration.ofSeconds(10));
+        gateway.awaitLogged("alpha: node " + failure);
+    }
+
+    private static double value(String metrics, String series) {
+        Matcher line = Pattern.compile(Pattern.quote(series) + " (\\S+)").matcher(metrics);
+        assertThat(line.find()).as(series).isTrue();
+        return Double.parseDouble(line.group(1));
+    }
+}
