@@ -53,15 +53,24 @@ final class CredentialWarnings {
             Lockout.merge(Stream.generate(unlogged::poll)
                             .takeWhile(Objects::nonNull)
                             .toList())
-                    .forEach(lockout -> log.warn(
-                            "{}: {}. To check a node's certificate and token, run 'rollcall doctor' on that node",
-                            lockout.namespace(),
-                            lockout.describe()));
+                    .forEach(CredentialWarnings::log);
         }
         if (now - nextScan >= 0) {
             nextScan = now + SCAN_INTERVAL_NANOS;
             updateAlarm(expiries.get(), now);
         }
+    }
+
+    private static void log(Lockout lockout) {
+        log.atWarn()
+                .addKeyValue("namespace", lockout.namespace())
+                .addKeyValue(
+                        "node", lockout.nodes().size() == 1 ? lockout.nodes().get(0) : null)
+                .addKeyValue("reason", lockout.cause().code())
+                .log(
+                        "{}: {}. To check a node's certificate and token, run 'rollcall doctor' on that node",
+                        lockout.namespace(),
+                        lockout.describe());
     }
 
     private void updateAlarm(List<NodeExpiry> expiries, long now) {
