@@ -437,10 +437,10 @@ public final class Gateway implements AutoCloseable {
     private List<Reloadable> reloadables(FileWatch certificateFiles, FileExpiry fileExpiry, ReloadReports reports) {
         List<Reloadable> features = new ArrayList<>(List.of(
                 // This check comes first, so that a refusal changes nothing.
-                new RestartCheck(config, changed -> {
-                    ConsoleServer.checkCredentials(changed);
-                    Cluster.checkCredentials(changed, clock);
-                    cluster.checkAddress(changed);
+                new RestartCheck(config, (changed, problems) -> {
+                    ConsoleServer.checkCredentials(changed, problems);
+                    Cluster.checkCredentials(changed, clock, problems);
+                    problems.check(() -> cluster.checkAddress(changed));
                 }),
                 changed -> LogLevel.set(changed.get(Setting.LOG_LEVEL)),
                 changed -> quotas.replace(changed.quotas()),

@@ -92,6 +92,7 @@ class ArchitectureTest {
             "console.history",
             "console.events",
             "console",
+            "check",
             "",
             "command");
 

@@ -12,6 +12,7 @@ import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.reload.ReloadReports;
 import io.rollcall.server.ops.reload.Reloadable;
+import io.rollcall.server.ops.system.Problems;
 import io.rollcall.server.ops.watchdog.SharedExecutors;
 import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.Registry;
@@ -20,6 +21,7 @@ import io.rollcall.server.store.etcd.EtcdException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -50,15 +52,20 @@ public interface Cluster extends Reloadable, AutoCloseable {
         }
     }
 
-    /**
-     * Loads the etcd and peer credentials that a start with this configuration would use. Opens no connection.
-     *
-     * @throws IOException if a file cannot be used; {@link IllegalArgumentException} may be thrown instead
-     */
-    static void checkCredentials(GatewayConfig config, Clock clock) throws IOException {
+    /** Loads the etcd and peer credentials that a start with this configuration would use. Opens no connection. */
+    static void checkCredentials(GatewayConfig config, Clock clock, Problems problems) {
         if (config.isShared()) {
-            EtcdCluster.checkCredentials(config, clock);
+            EtcdCluster.checkCredentials(config, clock, problems);
         }
+    }
+
+    /** Describes what a start checks in addition to {@link #checkCredentials}, because it requires the network. */
+    static List<String> describeOnlineChecks(GatewayConfig config) {
+        return config.isShared()
+                ? List.of(
+                        "whether etcd is reachable and accepts the credentials",
+                        "the advertised address, and whether the other gateways have the same settings")
+                : List.of();
     }
 
     /**

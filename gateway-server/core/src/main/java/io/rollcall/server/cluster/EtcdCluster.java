@@ -29,7 +29,6 @@ import io.rollcall.server.cluster.ownership.UnfitOwnerAlarm;
 import io.rollcall.server.cluster.peer.PeerDirectory;
 import io.rollcall.server.cluster.peer.PeerNetwork;
 import io.rollcall.server.cluster.peer.PeerTls;
-import io.rollcall.server.cluster.peer.PeerTrust;
 import io.rollcall.server.cluster.peer.ReplicaComparison;
 import io.rollcall.server.cluster.replica.ReplicaTasks;
 import io.rollcall.server.cluster.trust.PublishedDigests;
@@ -41,6 +40,7 @@ import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.reload.ReloadReports;
+import io.rollcall.server.ops.system.Problems;
 import io.rollcall.server.ops.system.Version;
 import io.rollcall.server.ops.watchdog.SharedExecutors;
 import io.rollcall.server.ops.watchdog.SharedTimer;
@@ -190,12 +190,12 @@ final class EtcdCluster implements Cluster {
         return EtcdClient.open(EtcdAddress.of(config), new EtcdKeys(config.get(Setting.ETCD_PREFIX)));
     }
 
-    static void checkCredentials(GatewayConfig config, Clock clock) throws IOException {
+    static void checkCredentials(GatewayConfig config, Clock clock, Problems problems) {
         try (EtcdClient etcd = new EtcdClient(EtcdAddress.of(config))) {
-            etcd.checkCredentialFiles();
+            etcd.checkCredentialFiles(problems);
         }
         if (config.get(Setting.PEER_PORT).isPresent()) {
-            var unusedId = new PeerTls(config, new PeerTrust(config, clock), clock).id();
+            PeerTls.check(config, clock, problems);
         }
     }
 

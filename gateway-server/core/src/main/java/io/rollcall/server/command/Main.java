@@ -58,6 +58,7 @@ public final class Main {
 
     static {
         COMMANDS.put(SERVE, ServeCommand.class);
+        COMMANDS.put("check-config", CheckConfigCommand.class);
         COMMANDS.put("backup", BackupCommand.class);
         COMMANDS.put("restore", RestoreCommand.class);
         COMMANDS.put("adopt-restore", AdoptRestoreCommand.class);

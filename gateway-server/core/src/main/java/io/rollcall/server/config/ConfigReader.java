@@ -88,6 +88,7 @@ public final class ConfigReader {
                         + " and the gateway would delete it (use a file outside data-dir)");
             }
         });
+        checkPorts();
         checkEtcd();
         checkPeers();
         checkAdvertisedAddress();
@@ -97,6 +98,18 @@ public final class ConfigReader {
                         + " (expected: at most node-timeout, which is " + Durations.format(timeout) + ")");
             }
         });
+    }
+
+    private void checkPorts() {
+        Map<Object, Setting<?>> users = new HashMap<>();
+        for (Setting<?> setting : List.of(Setting.PORT, Setting.CONSOLE_PORT, Setting.SD_PORT, Setting.PEER_PORT)) {
+            Object value = values.get(setting);
+            Object port = value instanceof Optional<?> optional ? optional.orElse(null) : value;
+            Setting<?> other = port == null || port.equals(0) ? null : users.putIfAbsent(port, setting);
+            if (other != null) {
+                problems.add(setting + ": " + port + " is also the value of " + other + " (expected: different ports)");
+            }
+        }
     }
 
     private void checkEtcd() {

@@ -19,6 +19,7 @@ import io.rollcall.server.ops.metrics.ScrapeToken;
 import io.rollcall.server.ops.reload.ReloadReports;
 import io.rollcall.server.ops.reload.Reloadable;
 import io.rollcall.server.ops.reload.WatchedFiles;
+import io.rollcall.server.ops.system.Problems;
 import io.rollcall.server.ops.system.SmallFile;
 import java.io.IOException;
 import java.net.URI;
@@ -49,15 +50,13 @@ public final class ConsoleServer implements Reloadable, AutoCloseable {
     }
 
     /** Loads the credentials that a start with this configuration would use. Opens no connection. */
-    public static void checkCredentials(GatewayConfig config) throws IOException {
-        var unusedOidc = OidcConfigReader.of(config);
-        var unusedPassword = initialPassword(config);
-        Optional<Path> tokenFile = config.get(Setting.METRICS_TOKEN);
-        if (tokenFile.isPresent()) {
-            var unusedToken = ConfiguredScrapeToken.read(tokenFile.get());
-        } else {
-            ScrapeToken.check(config.get(Setting.DATA_DIR));
-        }
+    public static void checkCredentials(GatewayConfig config, Problems problems) {
+        OidcConfigReader.check(config, problems);
+        problems.check(() -> initialPassword(config));
+        config.get(Setting.METRICS_TOKEN)
+                .ifPresentOrElse(
+                        file -> problems.check(() -> ConfiguredScrapeToken.read(file)),
+                        () -> problems.check(() -> ScrapeToken.check(config.get(Setting.DATA_DIR))));
     }
 
     private static Optional<InitialPassword> initialPassword(GatewayConfig config) throws IOException {

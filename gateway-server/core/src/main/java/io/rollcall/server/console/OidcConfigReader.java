@@ -8,6 +8,7 @@ import io.rollcall.server.auth.cert.PemFile;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.RoleMapping;
 import io.rollcall.server.config.Setting;
+import io.rollcall.server.ops.system.Problems;
 import io.rollcall.server.ops.system.SmallFile;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
@@ -33,17 +34,28 @@ public final class OidcConfigReader {
         if (issuer.isEmpty()) {
             return Optional.empty();
         }
-        Optional<Path> secret = config.get(Setting.OIDC_CLIENT_SECRET);
         return Optional.of(new OidcSettings(
                 issuer.get(),
                 trust(issuer.get(), config.get(Setting.OIDC_CA)),
                 config.get(Setting.OIDC_CLIENT_ID),
-                secret.isPresent() ? SmallFile.secret(Setting.OIDC_CLIENT_SECRET.name(), secret.get()) : "",
+                secret(config),
                 config.get(Setting.OIDC_SCOPES),
                 config.get(Setting.OIDC_GROUPS_CLAIM),
                 new GroupRoles(config.get(Setting.OIDC_ROLES).stream()
                         .map(OidcConfigReader::rule)
                         .toList())));
+    }
+
+    /** Reports each problem that would make {@link #of} fail. */
+    static void check(GatewayConfig config, Problems problems) {
+        if (!problems.check(() -> of(config))) {
+            problems.check(() -> secret(config));
+        }
+    }
+
+    private static String secret(GatewayConfig config) throws IOException {
+        Optional<Path> file = config.get(Setting.OIDC_CLIENT_SECRET);
+        return file.isPresent() ? SmallFile.secret(Setting.OIDC_CLIENT_SECRET.name(), file.get()) : "";
     }
 
     private static GroupRoles.Rule rule(RoleMapping mapping) {

@@ -9,12 +9,15 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.spi.FileSystemProvider;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +93,30 @@ public final class DataDirectory implements AutoCloseable {
             throw new IOException("data-dir: " + path + " belongs to user " + owner + ", who could not open files that"
                     + " root creates; run this command as that user, for example with 'sudo -u " + owner + "'");
         }
+    }
+
+    /**
+     * Checks that {@link #lock} could create or write to the directory, and logs the same warning. Opens no file, and
+     * ignores whether a gateway is using the directory.
+     */
+    public static void check(Path path) throws IOException {
+        Path existing = path.toAbsolutePath();
+        while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        try {
+            if (!Files.isDirectory(existing)) {
+                throw new FileAlreadyExistsException(existing.toString());
+            }
+            FileSystemProvider files = path.getFileSystem().provider();
+            files.checkAccess(existing, AccessMode.WRITE, AccessMode.EXECUTE);
+            if (Files.exists(path.resolve(LOCK_FILE))) {
+                files.checkAccess(path.resolve(LOCK_FILE), AccessMode.READ, AccessMode.WRITE);
+            }
+        } catch (FileSystemException e) {
+            throw new IOException("data-dir: " + path + " " + describeFailure(e), e);
+        }
+        OwnerOnly.permissionWarning(path).ifPresent(log::warn);
     }
 
     public Path path() {

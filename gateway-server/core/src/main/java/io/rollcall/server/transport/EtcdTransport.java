@@ -12,6 +12,7 @@ import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
 import io.rollcall.pem.CertificateChain;
 import io.rollcall.server.auth.cert.PemFile;
+import io.rollcall.server.ops.system.Problems;
 import io.rollcall.tls.ServerTrust;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -58,6 +59,14 @@ public final class EtcdTransport {
             throw new IllegalArgumentException(
                     "the TLS library rejected etcd-ca, etcd-certificate or etcd-key: " + e.getMessage(), e);
         }
+    }
+
+    /** Reads each file separately, because {@link #builder} stops at the first file that cannot be used. */
+    public static void checkFiles(
+            Optional<Path> ca, Optional<Path> certificate, Optional<Path> key, Problems problems) {
+        ca.ifPresent(file -> problems.check(() -> PemFile.certificates("etcd-ca", file)));
+        certificate.ifPresent(file -> problems.check(() -> PemFile.certificates("etcd-certificate", file)));
+        key.ifPresent(file -> problems.check(() -> PemFile.privateKey("etcd-key", file)));
     }
 
     /** Returns whether a connection has failed because one side rejected the other's certificate or protocol. */

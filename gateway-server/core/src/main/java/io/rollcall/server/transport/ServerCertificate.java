@@ -4,6 +4,7 @@ import io.rollcall.pem.CertificateChain;
 import io.rollcall.server.auth.cert.CertificateInfo;
 import io.rollcall.server.auth.cert.CertificateStrength;
 import io.rollcall.server.auth.cert.PemFile;
+import io.rollcall.server.ops.system.Problems;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.CertificateParsingException;
@@ -64,6 +65,13 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
             }
         }
         return new ServerCertificate(chain, key);
+    }
+
+    /** Reports the problem that makes {@link #load} fail, and also an unusable key next to an unusable certificate. */
+    public static void check(Path certificate, Path privateKey, Instant now, Problems problems) {
+        if (!problems.check(() -> load(certificate, privateKey, now))) {
+            problems.check(() -> PemFile.privateKey(KEY, privateKey));
+        }
     }
 
     private static void requireValidAt(X509Certificate leaf, Path certificate, Instant now) {

@@ -46,7 +46,9 @@ class RestartCheckTest {
     }
 
     private static void reload(String setting, String value) {
-        new RestartCheck(config(Map.of()), changed -> Cluster.checkCredentials(changed, Clock.systemUTC()))
+        new RestartCheck(
+                        config(Map.of()),
+                        (changed, problems) -> Cluster.checkCredentials(changed, Clock.systemUTC(), problems))
                 .configure(config(Map.of(setting, value)));
     }
 

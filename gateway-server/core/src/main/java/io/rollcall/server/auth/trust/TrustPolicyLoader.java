@@ -14,6 +14,7 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarm.Subject;
 import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.ops.system.Problems;
 import io.rollcall.tls.ServerTrust;
 import java.time.Clock;
 import java.time.Duration;
@@ -95,6 +96,15 @@ public final class TrustPolicyLoader {
         policies.put(loaded);
         reportKeys(namespace.name(), keys);
         return true;
+    }
+
+    /**
+     * Reports the problems that would make the first {@link #apply} for a namespace fail. Unlike that method, this one
+     * also loads the signing keys if the trust bundle cannot be used. Activates nothing.
+     */
+    public void check(IdentityConfig config, NamespaceConfig namespace, Problems problems) {
+        problems.check(() -> TrustMaterial.ofNamespace(config, namespace, clock.instant()));
+        problems.check(() -> keys(config, namespace));
     }
 
     /** Stops serving a namespace. */

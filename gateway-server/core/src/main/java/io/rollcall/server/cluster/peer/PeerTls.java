@@ -12,6 +12,7 @@ import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.ops.system.Problems;
 import io.rollcall.server.transport.HostChannels;
 import io.rollcall.server.transport.ReloadableSslContext;
 import io.rollcall.server.transport.ServerCertificate;
@@ -73,6 +74,16 @@ public final class PeerTls {
                 ServerTls.context(
                         certificate, trust.trustManagerForAnyPeer(), TransportSettings.from(config.settings())),
                 certificate.chainInfo());
+    }
+
+    /** Reports each problem with the peer certificate, key, CAs and CRLs that would prevent a start. */
+    public static void check(GatewayConfig config, Clock clock, Problems problems) {
+        ServerCertificate.check(
+                config.get(Setting.PEER_CERTIFICATE).orElseThrow(),
+                config.get(Setting.PEER_KEY).orElseThrow(),
+                clock.instant(),
+                problems);
+        problems.check(() -> new PeerTls(config, new PeerTrust(config, clock), clock).id());
     }
 
     private ServerCertificate load() {

@@ -2,7 +2,7 @@ package io.rollcall.server.ops.reload;
 
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
-import java.io.IOException;
+import io.rollcall.server.ops.system.Problems;
 
 /**
  * Refuses a changed configuration if the next start could not load the credential files that it names (I3). The peer,
@@ -14,7 +14,7 @@ public record RestartCheck(GatewayConfig startupConfig, CredentialLoader loader)
     /** Loads credential files as the startup does, discards the results, and opens no connection. */
     @FunctionalInterface
     public interface CredentialLoader {
-        void load(GatewayConfig config) throws IOException;
+        void load(GatewayConfig config, Problems problems);
     }
 
     @Override
@@ -23,10 +23,10 @@ public record RestartCheck(GatewayConfig startupConfig, CredentialLoader loader)
                 && startupConfig.get(Setting.DEV).equals(changed.get(Setting.DEV))) {
             return;
         }
-        try {
-            loader.load(changed);
-        } catch (IOException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
+        Problems problems = new Problems();
+        loader.load(changed, problems);
+        if (!problems.all().isEmpty()) {
+            throw new IllegalArgumentException(String.join(". ", problems.all()));
         }
     }
 }

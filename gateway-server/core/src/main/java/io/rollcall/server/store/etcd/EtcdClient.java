@@ -26,7 +26,9 @@ import io.rollcall.etcd.StatusRequest;
 import io.rollcall.etcd.StatusResponse;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
+import io.rollcall.server.ops.system.Problems;
 import io.rollcall.server.ops.watchdog.SharedTimer;
+import io.rollcall.server.transport.EtcdTransport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -326,12 +328,19 @@ public final class EtcdClient implements Etcd {
     }
 
     /** Reads the configured certificate, key and login files without contacting etcd. */
-    public void checkCredentialFiles() throws EtcdException {
+    private void checkCredentialFiles() throws EtcdException {
         var unusedBuilder = channels.builder(new MemberAddress(
                 address.members().get(0), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
         if (login.isPresent()) {
             var unusedCredentials = login.get().readCredentials();
         }
+    }
+
+    /** Reports every credential file that {@link #open} could not use, without contacting etcd. */
+    public void checkCredentialFiles(Problems problems) {
+        EtcdTransport.checkFiles(address.ca(), address.certificate(), address.key(), problems);
+        problems.check(this::checkCredentialFiles);
+        login.ifPresent(file -> problems.check(file::readCredentials));
     }
 
     private EtcdException handleFailure(ManagedChannel member, StatusRuntimeException e) {

@@ -1,0 +1,258 @@
+package io.rollcall.systemtests.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import io.rollcall.server.command.Main;
+import io.rollcall.server.config.ConfigException;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.TenantFiles;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests that {@code check-config} and a real start agree on the same configurations. */
+class CheckConfigIT {
+    private static final String ETCD = "--store=etcd --etcd-endpoints=127.0.0.1:1 ";
+
+    @TempDir
+    private Path dir;
+
+    private TenantFiles files;
+    private GatewayBuilder gateway;
+
+    /** The effect that a fault has on a start. */
+    private enum Effect {
+        INVALID_SETTINGS(2),
+        NO_START(1),
+        ALPHA_NOT_SERVED(1),
+        WARNING(0);
+
+        final int exitCode;
+
+        Effect(int exitCode) {
+            this.exitCode = exitCode;
+        }
+    }
+
+    private interface Fault {
+        void apply(CheckConfigIT test) throws IOException;
+    }
+
+    private record Result(int exitCode, String output) {
+        /** Returns the reported error or warning that contains the text. */
+        String item(String text) {
+            List<String> items =
+                    output.lines().filter(line -> line.contains(text)).toList();
+            assertThat(items).as(output).hasSize(1);
+            return items.get(0).replaceFirst("^ +- ", "");
+        }
+    }
+
+    @BeforeEach
+    void createFiles() throws IOException {
+        files = new TenantFiles(dir);
+        gateway = files.gateway(dir);
+        Files.writeString(files.certs.dir().resolve("junk"), "junk\n");
+    }
+
+    /** Adds options, in which "@" stands for the directory of the certificates. */
+    private static Fault options(String options) {
+        return test -> test.gateway.options(
+                options.replace("@", test.files.certs.dir() + "/").split(" "));
+    }
+
+    private static Fault file(String name, String content) {
+        return test -> Files.writeString(test.files.certs.dir().resolve(name), content);
+    }
+
+    private static Fault yaml(String before, String after) {
+        return test -> Files.writeString(
+                test.files.yaml, Files.readString(test.files.yaml).replace(before, after));
+    }
+
+    private static Fault withPeers(String options) {
+        return test -> {
+            test.gateway.onEtcd();
+            options("--peer-port=0 " + options).apply(test);
+        };
+    }
+
+    private static Arguments row(Effect effect, String text, Fault fault) {
+        return arguments(effect, text, fault);
+    }
+
+    static Stream<Arguments> faults() {
+        return Stream.of(
+                row(Effect.INVALID_SETTINGS, "audiences", yaml("audience:", "audiences:")),
+                row(Effect.INVALID_SETTINGS, "also the value of port", options("--port=9 --sd-port=9")),
+                row(
+                        Effect.INVALID_SETTINGS,
+                        "is reserved",
+                        options("--console-admin-password=@../data/console-admin-password")),
+                row(Effect.NO_START, "is a file", options("--data-dir=@junk")),
+                row(Effect.NO_START, "does not belong", options("--tls-key=@alpha/node-1/key.pem")),
+                row(Effect.NO_START, "alpha/ca.pem", options("--dev=false")),
+                row(Effect.NO_START, "a usable token", options("--metrics-token=@junk")),
+                row(Effect.NO_START, "etcd-ca", options(ETCD + "--etcd-ca=@junk")),
+                row(Effect.ALPHA_NOT_SERVED, "not a JWK set", file("alpha/jwks.json", "[]")));
+    }
+
+    static Stream<Arguments> moreFaults() {
+        String oidc = "--oidc-issuer=https://localhost:1 ";
+        return Stream.of(
+                row(Effect.NO_START, "server certificate", file("gateway/cert.pem", "")),
+                row(Effect.NO_START, "server key", options("--tls-key=@missing")),
+                row(Effect.NO_START, "12 to 200", options("--console-admin-password=@junk")),
+                row(Effect.NO_START, "cannot be read", options("--console-admin-password=@missing")),
+                row(Effect.NO_START, "one line", test -> {
+                    file("lines", "the first line\nand another").apply(test);
+                    options("--console-admin-password=@lines").apply(test);
+                }),
+                row(Effect.NO_START, "oidc-ca", options(oidc + "--oidc-ca=@junk")),
+                row(Effect.NO_START, "oidc-client-secret", options(oidc + "--oidc-client-secret=@missing")),
+                row(
+                        Effect.NO_START,
+                        "etcd-key",
+                        options(ETCD + "--etcd-ca=@gateway/ca.pem --etcd-certificate=@gateway/cert.pem"
+                                + " --etcd-key=@alpha/node-1/key.pem")),
+                row(Effect.NO_START, "user:password", test -> {
+                    test.gateway.onEtcd();
+                    options("--etcd-login=@junk").apply(test);
+                }),
+                row(Effect.NO_START, "peer-ca", withPeers("--peer-ca=@junk")),
+                row(Effect.NO_START, "peer-crl", withPeers("--peer-crl=@junk")),
+                row(Effect.NO_START, "does not belong", withPeers("--peer-key=@gateway/key.pem")),
+                row(Effect.NO_START, "spiffe://other.example", withPeers("--trust-domain=other.example")),
+                row(Effect.NO_START, "has only 4 characters", test -> {
+                    Files.createDirectory(test.dir.resolve("data"));
+                    Files.writeString(test.dir.resolve("data/metrics-token"), "junk");
+                }),
+                row(Effect.ALPHA_NOT_SERVED, "trust bundle of alpha", file("alpha/ca.pem", "junk")),
+                row(Effect.ALPHA_NOT_SERVED, "revocation list of alpha", file("alpha/crl.pem", "junk")),
+                row(
+                        Effect.ALPHA_NOT_SERVED,
+                        "jwks-ca of alpha",
+                        yaml("jwks: alpha/jwks.json", "jwks: https://localhost:1\n    jwks-ca: junk")),
+                row(
+                        Effect.WARNING,
+                        "no usable key",
+                        file("alpha/jwks.json", TenantFiles.keySet(TenantFiles.UNSUPPORTED_KEYS))),
+                row(Effect.WARNING, "peer-ca;", withPeers("--peer-crl=@alpha/crl.pem")),
+                row(
+                        Effect.WARNING,
+                        "not part of the chain",
+                        test -> Files.writeString(
+                                test.files.certificate,
+                                test.files.original(test.files.certificate) + test.files.original(test.files.bundle))),
+                row(Effect.WARNING, "data is accessible", test -> {
+                    Path data = Files.createDirectory(test.dir.resolve("data"));
+                    Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxrwxrwx"));
+                }));
+    }
+
+    private Result check() {
+        List<String> arguments = new ArrayList<>(List.of("check-config"));
+        arguments.addAll(gateway.arguments());
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output, true);
+        int exitCode = Main.run(writer, writer, arguments.toArray(String[]::new));
+        return new Result(exitCode, output.toString());
+    }
+
+    @ParameterizedTest(name = "{0}: {1}")
+    @MethodSource("faults")
+    void aFault_isReportedAsAStartReportsIt(Effect effect, String text, Fault fault) throws IOException {
+        fault.apply(this);
+        Result result = check();
+        assertThat(result.exitCode()).as(result.output()).isEqualTo(effect.exitCode);
+        String message = result.item(text);
+        if (effect == Effect.INVALID_SETTINGS || effect == Effect.NO_START) {
+            Throwable failure = catchThrowable(() -> gateway.start().close());
+            assertThat(failure).hasMessageContaining(message);
+            assertThat(failure instanceof ConfigException).isEqualTo(effect == Effect.INVALID_SETTINGS);
+            return;
+        }
+        try (InProcessGateway started = gateway.start()) {
+            started.awaitLogged(message);
+            boolean isServed = started.log().stream().anyMatch(line -> line.contains("alpha: loaded"));
+            assertThat(isServed).isEqualTo(effect == Effect.WARNING);
+            assertThat(result.output()).contains(isServed ? "alpha: OK" : "alpha: FAILED", "beta: OK");
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "{0}: {1}")
+    @MethodSource("moreFaults")
+    void anotherFault_isReportedAsAStartReportsIt(Effect effect, String text, Fault fault) throws IOException {
+        aFault_isReportedAsAStartReportsIt(effect, text, fault);
+    }
+
+    @Test
+    void allProblems_areReportedTogether() throws IOException {
+        options(ETCD + "--tls-certificate=@1 --tls-key=@2 --etcd-ca=@3 --etcd-certificate=@4 --etcd-key=@5"
+                        + " --etcd-login=@6 --peer-port=0 --peer-certificate=@7 --peer-key=@8 --peer-ca=@9"
+                        + " --oidc-issuer=https://localhost:1 --oidc-ca=@a --oidc-client-secret=@b"
+                        + " --console-admin-password=@c --metrics-token=@d")
+                .apply(this);
+        Files.delete(files.bundle);
+        Files.delete(files.jwks);
+        Result result = check();
+        assertThat(result.exitCode()).isEqualTo(1);
+        Stream.concat(
+                        "123456789abcd".chars().mapToObj(Character::toString),
+                        Stream.of("alpha/ca.pem", "alpha/jwks.json"))
+                .forEach(name -> assertThat(result.output()).containsPattern("/certs/" + name + "[ )]"));
+        assertThat(result.output()).contains("alpha: FAILED", "beta: OK", "The configuration has 15 errors");
+    }
+
+    @Test
+    void theCheck_needsNoPort_opensNoConnection_andCreatesNoDataDirectory() throws IOException {
+        try (ServerSocketChannel server = ServerSocketChannel.open()) {
+            server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .configureBlocking(false);
+            int port = server.socket().getLocalPort();
+            String address = "127.0.0.1:" + port;
+            yaml("jwks: alpha/jwks.json", "jwks: https://" + address).apply(this);
+            options("--store=etcd --peer-port=0 --etcd-endpoints=" + address + " --oidc-issuer=https://" + address
+                            + " --port=" + port)
+                    .apply(this);
+            Result result = check();
+            assertThat(result.exitCode()).as(result.output()).isZero();
+            assertThat(result.output())
+                    .contains("alpha: OK", "xDS: available", "The configuration is valid")
+                    .containsSubsequence("Not checked:", "ports", "etcd", "OIDC provider", "JWKS URL of alpha");
+            assertThat(server.accept()).isNull();
+            assertThat(dir.resolve("data")).doesNotExist();
+        }
+    }
+
+    @Test
+    void besideARunningGateway_theCheckSucceeds_andDoesNotChangeTheLockFile() throws IOException {
+        try (InProcessGateway running = gateway.start()) {
+            Path lock = running.dataDir().resolve("gateway.lock");
+            Files.setPosixFilePermissions(lock, PosixFilePermissions.fromString("rw-rw----"));
+            Object changedAt = Files.getAttribute(lock, "unix:ctime");
+            assertThat(check().exitCode()).isZero();
+            assertThat(Files.getAttribute(lock, "unix:ctime")).isEqualTo(changedAt);
+        }
+    }
+}
