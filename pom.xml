@@ -12,6 +12,7 @@
   <licenses>
     <license>
       <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
 
@@ -38,6 +39,7 @@
     <jetty.version>12.1.14</jetty.version>
     <javalin.version>7.2.3</javalin.version>
     <jte.version>3.2.3</jte.version>
+    <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.62.0</playwright.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.13.8</nullaway.version>
@@ -54,6 +56,8 @@
     <excludedGroups>long</excludedGroups>
     <!-- The JVM option that loads the JaCoCo agent. It is empty unless the coverage profile is active. -->
     <coverage.agent/>
+    <!-- The Java client and the modules that it needs set this to false, to get sources and Javadoc in a release. -->
+    <unpublished>true</unpublished>
   </properties>
 
   <dependencyManagement>
@@ -240,7 +244,7 @@
       <dependency>
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
-        <version>4.7.7</version>
+        <version>${picocli.version}</version>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
@@ -641,6 +645,49 @@
                 <phase>process-sources</phase>
                 <goals>
                   <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Builds the sources and Javadoc jars of the published modules. scripts/package activates this profile. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.3.1</version>
+            <configuration>
+              <skipSource>${unpublished}</skipSource>
+            </configuration>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.11.3</version>
+            <configuration>
+              <skip>${unpublished}</skip>
+              <doclint>all,-missing</doclint>
+              <quiet>true</quiet>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <!-- Keep the builder's locale out of the generated pages. -->
+              <additionalJOptions>-J-Duser.language=en,-J-Duser.country=US</additionalJOptions>
+            </configuration>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
                 </goals>
               </execution>
             </executions>

@@ -8,6 +8,11 @@
   </parent>
   <artifactId>rollcall-proto</artifactId>
   <name>Rollcall wire contract</name>
+  <description>The messages and stubs of the Rollcall gRPC API.</description>
+
+  <properties>
+    <unpublished>false</unpublished>
+  </properties>
 
   <dependencies>
     <dependency>

@@ -9,6 +9,13 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Rollcall BOM</name>
+  <description>The versions of Rollcall's Java client and of the libraries that it is tested with.</description>
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
+    </license>
+  </licenses>
 
   <properties>
     <grpc.version>1.83.1</grpc.version>

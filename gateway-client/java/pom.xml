@@ -9,6 +9,11 @@
   </parent>
   <artifactId>rollcall-gateway-client</artifactId>
   <name>Rollcall Java client</name>
+  <description>Registers a node with a Rollcall gateway, discovers its peers and reports the leader.</description>
+
+  <properties>
+    <unpublished>false</unpublished>
+  </properties>
 
   <dependencies>
     <dependency>

@@ -11,6 +11,10 @@
   <name>Rollcall xDS credentials</name>
   <description>Supplies a Rollcall certificate and token to gRPC's xDS client.</description>
 
+  <properties>
+    <unpublished>false</unpublished>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.rollcall</groupId>

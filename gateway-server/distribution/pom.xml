@@ -30,6 +30,13 @@
     <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-xds</artifactId>
+      <exclusions>
+        <!-- The Envoy API needs this library only to compile. -->
+        <exclusion>
+          <groupId>javax.annotation</groupId>
+          <artifactId>javax.annotation-api</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <!-- Both programs share lib/. This scope keeps the jars that only the client needs off the gateway's class
@@ -104,8 +111,145 @@
     <profile>
       <!-- Builds the other files of a release. scripts/package activates this profile. -->
       <id>release</id>
+      <dependencies>
+        <dependency>
+          <!-- Only CommandDocumentation needs this library. The scope keeps it out of lib/ and the SBOM. -->
+          <groupId>info.picocli</groupId>
+          <artifactId>picocli-codegen</artifactId>
+          <version>${picocli.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>3.5.1</version>
+            <executions>
+              <execution>
+                <id>command-documentation</id>
+                <phase>generate-resources</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${java.home}/bin/java</executable>
+                  <classpathScope>test</classpathScope>
+                  <arguments>
+                    <argument>-Dfile.encoding=UTF-8</argument>
+                    <argument>-Duser.language=en</argument>
+                    <argument>-cp</argument>
+                    <classpath/>
+                    <argument>src/build/java/CommandDocumentation.java</argument>
+                    <argument>${generated}/share/bash-completion/completions</argument>
+                    <argument>${project.build.directory}/asciidoc</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.asciidoctor</groupId>
+            <artifactId>asciidoctor-maven-plugin</artifactId>
+            <version>2.2.6</version>
+            <executions>
+              <execution>
+                <id>man-pages</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>process-asciidoc</goal>
+                </goals>
+                <configuration>
+                  <backend>manpage</backend>
+                  <sourceDirectory>${project.build.directory}/asciidoc</sourceDirectory>
+                  <outputDirectory>${generated}/share/man/man1</outputDirectory>
+                  <attributes>
+                    <!-- Omit the date of the build. -->
+                    <reproducible>true</reproducible>
+                    <manmanual>Rollcall Manual</manmanual>
+                    <mansource>Rollcall ${project.version}</mansource>
+                  </attributes>
+                  <logHandler>
+                    <failIf>
+                      <severity>WARN</severity>
+                    </failIf>
+                  </logHandler>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <id>sbom</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>json</outputFormat>
+                  <outputDirectory>${dist}</outputDirectory>
+                  <outputName>rollcall-${project.version}.cdx</outputName>
+                  <skipNotDeployed>false</skipNotDeployed>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+            <version>2.5.0</version>
+            <executions>
+              <execution>
+                <id>third-party-list</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>add-third-party</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${generated}</outputDirectory>
+                  <fileTemplate>${project.basedir}/src/build/license/third-party.ftl</fileTemplate>
+                  <excludedScopes>test</excludedScopes>
+                  <excludedGroups>io\.rollcall</excludedGroups>
+                  <failOnMissing>true</failOnMissing>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>lib</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <!-- Most jars do not contain their license. The CycloneDX library has the texts of the SPDX list. -->
+                <id>license-texts</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>unpack</goal>
+                </goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.cyclonedx</groupId>
+                      <artifactId>cyclonedx-core-java</artifactId>
+                      <version>9.0.5</version>
+                    </artifactItem>
+                  </artifactItems>
+                  <includes>%regex[licenses/(0BSD|Apache-2.0|BSD-[23]-Clause|EPL-2.0|ISC|MIT|OpenSSL).txt]</includes>
+                  <outputDirectory>${generated}</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-assembly-plugin</artifactId>
             <executions>

@@ -11,6 +11,10 @@
   <name>Rollcall PEM files, trust and addresses</name>
   <description>PEM parsing, server trust and host:port handling. Depends only on the JDK.</description>
 
+  <properties>
+    <unpublished>false</unpublished>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.bouncycastle</groupId>

@@ -20,6 +20,8 @@
       <outputDirectory/>
       <includes>
         <include>LICENSE</include>
+        <include>THIRD-PARTY.txt</include>
+        <include>licenses/*</include>
         <include>lib/rollcall.jar</include>
         <include>lib/launcher.sh</include>
         <include>lib/tool.options</include>

@@ -90,7 +90,7 @@ public final class Main {
      * Builds the command-line parser. If the arguments name a subcommand, only that subcommand is added to the parser.
      * Adding all subcommands is slow enough to dominate the run time of a short command.
      */
-    static CommandLine commandLine(String... args) {
+    public static CommandLine commandLine(String... args) {
         CommandLine line = new CommandLine(new Main());
         String first = args.length == 0 ? "" : args[0];
         boolean needsOneCommand = COMMANDS.containsKey(first) && !first.equals("completion");

@@ -21,6 +21,7 @@ public enum Tool {
     ETCDUTL("etcdutl", "etcd-client"),
     HAPROXY("haproxy", "haproxy"),
     IP("ip", "iproute2"),
+    MAN("man", "man-db"),
     OPENSSL("openssl", "openssl"),
     PRLIMIT("prlimit", "util-linux"),
     PROMETHEUS("prometheus", "prometheus"),

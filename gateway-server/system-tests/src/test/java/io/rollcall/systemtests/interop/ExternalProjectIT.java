@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Channel;
 import io.rollcall.server.testing.Checkout;
+import io.rollcall.systemtests.distribution.Distribution;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import java.io.IOException;
@@ -15,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +37,9 @@ class ExternalProjectIT {
 
     @TempDir
     private Path dir;
+
+    private String guide;
+    private Path repository;
 
     private static String run(Path workingDirectory, String... command) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command)
@@ -69,13 +75,16 @@ class ExternalProjectIT {
                 + find(pinned, Files.readString(ROOT.resolve("pom.xml"))).group() + "</plugin>";
     }
 
-    @Test
-    void aProjectBuiltFromTheDocumentation_registersAndDeregisters() throws Exception {
-        String guide = Files.readString(ROOT.resolve("docs/guides/clients.md"));
-        String readme = Files.readString(ROOT.resolve("README.md"));
-        Path repository = dir.resolve("repository");
+    @BeforeEach
+    void copyLocalRepository() throws Exception {
+        guide = Files.readString(ROOT.resolve("docs/guides/clients.md"));
+        repository = dir.resolve("repository");
         run(dir, "cp", "-rl", localRepository().toString(), repository.toString());
         run(dir, "rm", "-rf", repository.resolve("io/rollcall").toString());
+    }
+
+    @Test
+    void aProjectBuiltFromTheDocumentation_registersAndDeregisters() throws Exception {
         Path sources = dir.resolve("rollcall");
         run(
                 dir,
@@ -89,6 +98,35 @@ class ExternalProjectIT {
         install.addAll(List.of(find(INSTALL, guide).group(1).split(" ")));
         run(sources, install.toArray(String[]::new));
 
+        buildAndRunProject("");
+    }
+
+    @Test
+    void aProjectBuiltAgainstTheReleasedRepository_registersAndDeregisters() throws Exception {
+        Path released = Distribution.released("maven");
+        buildAndRunProject("""
+                <repositories><repository>
+                  <id>release</id><url>%s</url>
+                  <releases><checksumPolicy>fail</checksumPolicy></releases>
+                  <snapshots><checksumPolicy>fail</checksumPolicy></snapshots>
+                </repository></repositories>
+                """.formatted(released.toUri()));
+
+        String client = released.resolve("io/rollcall/rollcall-gateway-client/%1$s/rollcall-gateway-client-%1$s"
+                        .formatted(Distribution.VERSION))
+                .toString();
+        try (ZipFile sources = new ZipFile(client + "-sources.jar");
+                ZipFile javadoc = new ZipFile(client + "-javadoc.jar")) {
+            assertThat(sources.getEntry("io/rollcall/client/GatewayClient.java"))
+                    .isNotNull();
+            assertThat(javadoc.getEntry("io/rollcall/client/GatewayClient.html"))
+                    .isNotNull();
+        }
+    }
+
+    /** Builds the README's program with the given additional POM elements, and runs it against a gateway. */
+    private void buildAndRunProject(String pomElements) throws Exception {
+        String readme = Files.readString(ROOT.resolve("README.md"));
         Path project = Files.createDirectories(dir.resolve("project/src/main/java"));
         Matcher program = find(PROGRAM, readme);
         Files.writeString(project.resolve(program.group(2) + ".java"), program.group(1));
@@ -107,7 +145,7 @@ class ExternalProjectIT {
                   <build><plugins>%s%s</plugins></build>
                 </project>
                 """.formatted(
-                        find(COORDINATES, guide).group(1), plugin("resources"), plugin("compiler")));
+                        find(COORDINATES, guide).group(1) + pomElements, plugin("resources"), plugin("compiler")));
         Path classPath = dir.resolve("class-path");
         run(
                 project,
@@ -115,6 +153,7 @@ class ExternalProjectIT {
                 "-o",
                 "-q",
                 "-Dmaven.repo.local=" + repository,
+                "-Daether.offline.protocols=file",
                 "compile",
                 "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath",
                 "-Dmdep.outputFile=" + classPath);

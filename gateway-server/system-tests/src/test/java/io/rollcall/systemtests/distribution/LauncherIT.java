@@ -1,0 +1,129 @@
+package io.rollcall.systemtests.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.Script.Result;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the launchers in {@code bin/}. Most tests replace Java with a script that prints its arguments. */
+class LauncherIT {
+    private static final Path TREE = Distribution.tree();
+    private static final String SERVER_OPTIONS = "@" + TREE.resolve("conf/jvm.options");
+    private static final String TOOL_OPTIONS = "@" + TREE.resolve("lib/tool.options");
+    private static final String GATEWAY_JAR =
+            TREE.resolve("lib/rollcall-gateway.jar").toString();
+
+    @TempDir
+    private Path dir;
+
+    private Path java;
+
+    @BeforeEach
+    void createRuntime() throws IOException {
+        java = Files.createDirectories(dir.resolve("my jre/bin")).resolve("java");
+        replaceJava("printf '%s\\n' \"$@\"");
+        Files.writeString(dir.resolve("my jre/release"), "JAVA_VERSION=\"17.0.1\"\nJAVA_VERSION_DATE=\"2021-10-19\"\n");
+    }
+
+    private void replaceJava(String script) throws IOException {
+        Files.writeString(java, "#!/bin/sh\n" + script + "\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+    }
+
+    /** Runs a command in which $1 is the directory of the launchers. */
+    private Result launch(String command) throws Exception {
+        return ShellCommand.run(dir, "JAVA_HOME=\"$PWD/my jre\"; " + command, TREE.resolve("bin"));
+    }
+
+    private List<String> jvmArguments(String command) throws Exception {
+        return launch(command).output().lines().toList();
+    }
+
+    @Test
+    void bothPrograms_runThroughSymbolicLinks_fromANonAsciiDirectory_inTheCLocale() throws Exception {
+        List<String> output = ShellCommand.lines(dir, """
+                home="$PWD/my $2"
+                cp -R "$1" "$home"
+                mkdir -p usr/bin 'other dir'
+                ln -s "$home/bin" linked-bin
+                ln -s "$PWD/linked-bin/rollcall" "$PWD/linked-bin/rollcall-gateway" 'other dir'
+                ln -s '../../other dir/rollcall' '../../other dir/rollcall-gateway' usr/bin
+                LC_ALL=C CDPATH=$PWD usr/bin/rollcall --version
+                cd usr/bin
+                LC_ALL= LANG=xx_XX.UTF-8 sh rollcall-gateway --version
+                """, TREE, "Daten\u00e4\u4e2d");
+
+        assertThat(output)
+                .containsExactly("rollcall " + Distribution.VERSION, "rollcall-gateway " + Distribution.VERSION);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"serve", "check-config"})
+    void commandsThatDependOnTheHeapSize_useTheGatewaysOptions(String command) throws Exception {
+        assertThat(jvmArguments("\"$1/rollcall-gateway\" " + command + " --config 'a b' ''  '*'"))
+                .containsExactly(SERVER_OPTIONS, "-jar", GATEWAY_JAR, command, "--config", "a b", "", "*");
+    }
+
+    @Test
+    void otherCommands_useTheSerialCollector_unlessTheUserSelectsAnother() throws Exception {
+        assertThat(jvmArguments("\"$1/rollcall-gateway\" backup"))
+                .containsExactly(TOOL_OPTIONS, "-XX:+UseSerialGC", "-jar", GATEWAY_JAR, "backup");
+        assertThat(jvmArguments("JAVA_OPTS=-XX:+UseZGC \"$1/rollcall-gateway\""))
+                .containsExactly(TOOL_OPTIONS, "-XX:+UseZGC", "-jar", GATEWAY_JAR);
+    }
+
+    @Test
+    void javaOpts_overrideTheOptionsFile_andAreNotExpandedAsFileNames() throws Exception {
+        Files.createFile(dir.resolve("-Xlog:gc.log"));
+
+        assertThat(jvmArguments("JAVA_OPTS=' -Xmx1g  -Xlog:gc*' \"$1/rollcall-gateway\" serve"))
+                .containsExactly(SERVER_OPTIONS, "-Xmx1g", "-Xlog:gc*", "-jar", GATEWAY_JAR, "serve");
+    }
+
+    @Test
+    void theJvm_replacesTheLauncher_andIsStartedOnlyOnce() throws Exception {
+        replaceJava("echo $$ >>started");
+
+        // The runtime is found through a link in PATH, as with Debian's alternatives.
+        try (ChildProcess launcher = ShellCommand.start(
+                dir, "ln -s \"$2\" java; JAVA_HOME= PATH=$PWD:$PATH exec \"$1/bin/rollcall-gateway\"", TREE, java)) {
+            assertThat(launcher.exitCode()).isZero();
+            assertThat(dir.resolve("started")).hasContent(Long.toString(launcher.pid()));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1.8.0_402", "11.0.22", "16"})
+    void anOldJava_isRefused_withOrWithoutAReleaseFile(String version) throws Exception {
+        Result refusal = new Result(
+                1,
+                "rollcall: " + java + " is Java " + version
+                        + ". Install Java 17 or later, and add it to PATH or set JAVA_HOME.");
+        Path release = Files.writeString(dir.resolve("my jre/release"), "JAVA_VERSION=\"" + version + "\"\n");
+        assertThat(launch("\"$1/rollcall\"")).isEqualTo(refusal);
+
+        Files.delete(release);
+        replaceJava("echo 'Picked up JAVA_TOOL_OPTIONS: -Da=\"99\"\nopenjdk version \"" + version + "\" 2024' >&2");
+        assertThat(launch("\"$1/rollcall\"")).isEqualTo(refusal);
+    }
+
+    @Test
+    void aMissingJava_isReported() throws Exception {
+        assertThat(launch("JAVA_HOME= PATH=/nowhere \"$1/rollcall\""))
+                .isEqualTo(
+                        new Result(
+                                1,
+                                "rollcall: Java was not found. Install Java 17 or later, and add it to PATH or set JAVA_HOME."));
+        assertThat(launch("JAVA_HOME=/nowhere \"$1/rollcall\"").output())
+                .startsWith("rollcall: JAVA_HOME is /nowhere, which has no bin/java.");
+    }
+}

@@ -1,0 +1,135 @@
+package io.rollcall.systemtests.distribution;
+
+import static io.rollcall.systemtests.distribution.Distribution.VERSION;
+import static io.rollcall.systemtests.distribution.Distribution.released;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.devcerts.DevCerts;
+import io.rollcall.devcerts.NodeRange;
+import io.rollcall.systemtests.harness.ChildProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks the archives, the SBOM and the checksums that {@code scripts/package} has built. */
+@Tag("long")
+class ReleaseFilesIT {
+    @TempDir
+    private static Path dir;
+
+    private static Path full;
+    private static Path cli;
+
+    @BeforeAll
+    static void unpackArchives() throws Exception {
+        for (String archive : List.of("rollcall-VERSION.tar.gz", "rollcall-cli-VERSION.tar.gz")) {
+            ShellCommand.lines(dir, "tar -xzf \"$1\"", released(archive));
+        }
+        full = dir.resolve("rollcall-" + VERSION);
+        cli = dir.resolve("rollcall-cli-" + VERSION);
+    }
+
+    private static JsonNode components() throws IOException {
+        return new ObjectMapper()
+                .readTree(released("rollcall-VERSION.cdx.json").toFile())
+                .get("components");
+    }
+
+    @Test
+    void theChecksums_coverEveryFile() throws Exception {
+        Path dist = released("SHA256SUMS").getParent();
+
+        assertThat(ShellCommand.lines(dist, "LC_ALL=C sha256sum -c SHA256SUMS"))
+                .containsExactlyInAnyOrderElementsOf(
+                        ShellCommand.lines(dist, "find * -type f ! -name SHA256SUMS | sed 's/$/: OK/'"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"rollcall-VERSION.tar.gz, rollcall-VERSION", "rollcall-cli-VERSION.tar.gz, rollcall-cli-VERSION"})
+    void anArchive_hasOneTopDirectory_belongsToRoot_andOnlyItsProgramsAreExecutable(String archive, String top)
+            throws Exception {
+        List<String> entries = ShellCommand.lines(dir, "tar --numeric-owner -tvzf \"$1\"", released(archive));
+
+        assertThat(entries).isNotEmpty().allSatisfy(entry -> {
+            String name = entry.substring(entry.lastIndexOf(' ') + 1);
+            String mode = name.endsWith("/") ? "drwxr-xr-x" : name.contains("/bin/") ? "-rwxr-xr-x" : "-rw-r--r--";
+            assertThat(name).startsWith(top.replace("VERSION", VERSION) + "/");
+            assertThat(entry).startsWith(mode + " 0/0 ");
+        });
+    }
+
+    @Test
+    void theCliArchive_holdsOnlyTheClient() throws Exception {
+        assertThat(ClassPathIT.jarsIn(cli.resolve("lib")))
+                .containsExactlyInAnyOrderElementsOf(ClassPathIT.classPath(cli.resolve("lib/rollcall.jar")));
+        assertThat(ShellCommand.lines(cli, "find * -type f ! -name '*.jar'"))
+                .contains("LICENSE", "THIRD-PARTY.txt", "licenses/MIT.txt")
+                .contains("share/man/man1/rollcall-nodes.1", "share/bash-completion/completions/rollcall")
+                .noneMatch(name -> name.contains("gateway"));
+    }
+
+    @Test
+    void theSbom_listsExactlyTheJarsInLib() throws Exception {
+        List<String> listed = new ArrayList<>();
+        for (JsonNode component : components()) {
+            for (JsonNode hash : component.get("hashes")) {
+                if (hash.get("alg").asText().equals("SHA-256")) {
+                    listed.add(hash.get("content").asText());
+                }
+            }
+        }
+
+        // rollcall-gateway.jar holds only a manifest. It is the subject of the SBOM instead of a component.
+        assertThat(ShellCommand.lines(full, "sha256sum lib/*.jar | grep -v /rollcall-gateway.jar | cut -d ' ' -f 1"))
+                .containsExactlyInAnyOrderElementsOf(listed);
+    }
+
+    @Test
+    void everyLibrary_isAttributed_andTheTextOfItsLicenseIsIncluded() throws IOException {
+        String attributions = Files.readString(full.resolve("THIRD-PARTY.txt"));
+        assertThat(components())
+                .filteredOn(component -> !component.get("group").asText().equals("io.rollcall"))
+                .isNotEmpty()
+                .allSatisfy(library -> {
+                    String name = library.get("name").asText();
+                    assertThat(attributions)
+                            .contains(name + ":" + library.get("version").asText());
+                    assertThat(library.get("licenses").findValuesAsText("id"))
+                            .as("the licenses of %s", name)
+                            .anyMatch(id -> Files.exists(full.resolve("licenses/" + id + ".txt")));
+                });
+    }
+
+    @Test
+    void withTheExampleConfiguration_theGatewayServesTheClient_andStopsOnSigterm(@TempDir Path etc) throws Exception {
+        DevCerts certs = DevCerts.in(etc.resolve("dev"));
+        certs.issue(NodeRange.parse("alpha:1-1"));
+        ShellCommand.lines(etc, """
+                mkdir namespaces && cp -R dev/gateway tls && cp -R dev/alpha namespaces
+                sed "s|issuer: .*|issuer: $2|" "$1/conf/gateway.yaml" >gateway.yaml
+                """, full, certs.namespace("alpha").name().issuer());
+        String serve = "exec \"$1/bin/rollcall-gateway\" serve --config gateway.yaml --data-dir data --dev"
+                + " --trust-domain \"$2\" --max-token-lifetime 31d --host localhost --port 0 --console-port 0";
+
+        try (ChildProcess gateway = ShellCommand.start(etc, serve, full, DevCerts.TRUST_DOMAIN)) {
+            String target = gateway.awaitLine("Gateway ready:").split("[ ,]")[3];
+            // The command "xds" fails unless the gateway serves xDS.
+            String xds = " xds --credentials dev/alpha/operator-admin --target \"$2\"";
+            ShellCommand.lines(etc, "\"$1/bin/rollcall\"" + xds, cli, target);
+            ShellCommand.lines(etc, "\"$JAVA_HOME/bin/java\" -jar \"$1/lib/rollcall.jar\"" + xds, full, target);
+
+            assertThat(gateway.terminate()).isZero();
+            assertThat(gateway.lines()).noneMatch(line -> line.contains("SLF4J"));
+        }
+    }
+}
