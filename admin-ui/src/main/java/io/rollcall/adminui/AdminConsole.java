@@ -4,8 +4,10 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.Javalin;
 import io.rollcall.adminui.accounts.Accounts;
 import io.rollcall.adminui.accounts.AccountsPage;
+import io.rollcall.adminui.accounts.AdministratorReset;
 import io.rollcall.adminui.accounts.ApiTokens;
 import io.rollcall.adminui.accounts.InitialPassword;
+import io.rollcall.adminui.accounts.ResetRequest;
 import io.rollcall.adminui.accounts.TokensPage;
 import io.rollcall.adminui.actions.ActionPage;
 import io.rollcall.adminui.actions.ActionPages;
@@ -93,13 +95,19 @@ public final class AdminConsole implements AutoCloseable {
     private static final int MAX_FORM_BYTES = 16 * 1024;
 
     private final Accounts accounts;
+    private final AdministratorReset reset;
     private final ChangeBroadcaster broadcaster;
     private final Javalin server;
     private final SslContextFactory.Server tls;
 
     private AdminConsole(
-            Accounts accounts, ChangeBroadcaster broadcaster, Javalin server, SslContextFactory.Server tls) {
+            Accounts accounts,
+            AdministratorReset reset,
+            ChangeBroadcaster broadcaster,
+            Javalin server,
+            SslContextFactory.Server tls) {
         this.accounts = accounts;
+        this.reset = reset;
         this.broadcaster = broadcaster;
         this.server = server;
         this.tls = tls;
@@ -197,6 +205,8 @@ public final class AdminConsole implements AutoCloseable {
         Assets assets = new Assets();
         Accounts accounts =
                 Accounts.open(store, settings.dataDir(), settings.host(), settings.initialPassword(), random, clock);
+        AdministratorReset reset = new AdministratorReset(new ResetRequest(settings.dataDir()), accounts, audit);
+        reset.poll();
         ApiTokens tokens = new ApiTokens(store, random, clock);
         ApiTokenAuthenticator tokenAuthenticator = new ApiTokenAuthenticator(tokens, backend, audit, ticker);
         List<MonitoringEndpoint> endpoints = monitoring.endpoints(tokenAuthenticator);
@@ -281,7 +291,7 @@ public final class AdminConsole implements AutoCloseable {
             new EventStreams(broadcaster).register(config.routes);
             new ErrorPages(pages).register(config.routes);
         });
-        AdminConsole console = new AdminConsole(accounts, broadcaster, server, tls);
+        AdminConsole console = new AdminConsole(accounts, reset, broadcaster, server, tls);
         try {
             server.start();
             return console;
@@ -346,6 +356,11 @@ public final class AdminConsole implements AutoCloseable {
      */
     public Optional<Path> passwordFile() {
         return accounts.passwordFile();
+    }
+
+    /** Applies the pending {@link ResetRequest}, if there is one. May block on the audit log and the store. */
+    public void pollPasswordReset() {
+        reset.poll();
     }
 
     /**

@@ -143,7 +143,7 @@ class FirstAdministratorTest extends ConsoleTest {
         fixture.advanceTime(Duration.ofHours(1));
         HttpResponse<String> refused = fixture.newBrowser().signIn(expired);
         assertThat(refused.statusCode()).isEqualTo(401);
-        assertThat(refused.body()).contains("has expired", "restart the gateway");
+        assertThat(refused.body()).contains("has expired", "rollcall-gateway reset-admin-password");
 
         restart();
         assertThat(fixture.password()).isNotEqualTo(expired);

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -36,8 +35,8 @@ import org.slf4j.LoggerFactory;
 final class FirstAdministrator {
 
     private static final Logger log = LoggerFactory.getLogger(FirstAdministrator.class);
-    private static final String USER = "admin";
-    private static final Access FULL_ACCESS = Access.everywhere(Role.ADMINISTRATOR);
+    static final String USER = "admin";
+    static final Access FULL_ACCESS = Access.everywhere(Role.ADMINISTRATOR);
 
     private final Path dataDir;
     private final String host;
@@ -76,7 +75,7 @@ final class FirstAdministrator {
         settlePendingFile(accounts);
         Files.deleteIfExists(legacyAccountFile);
         prepared = accounts;
-        if (!accounts.isOneTimePassword(USER, read(passwordFile))) {
+        if (!accounts.isOneTimePassword(USER, PrivateFiles.read(passwordFile))) {
             Files.deleteIfExists(passwordFile);
             accounts.find(USER)
                     .map(Account::passwordLocation)
@@ -86,7 +85,7 @@ final class FirstAdministrator {
     }
 
     private void createOrReset(Accounts accounts, SecureRandom random) throws IOException {
-        String password = read(passwordFile);
+        String password = PrivateFiles.read(passwordFile);
         Optional<Account> admin = accounts.find(USER);
         if (accounts.all().isEmpty()) {
             create(accounts, password, random);
@@ -125,7 +124,7 @@ final class FirstAdministrator {
 
     /** Makes the pending file the password file if the store has accepted its password, and deletes it otherwise. */
     private void settlePendingFile(Accounts accounts) throws IOException {
-        if (accounts.isOneTimePassword(USER, read(pendingFile))) {
+        if (accounts.isOneTimePassword(USER, PrivateFiles.read(pendingFile))) {
             PrivateFiles.rename(pendingFile, passwordFile);
             log.info("Wrote a new one-time password for console user {} to {}", USER, passwordFile);
         } else {
@@ -161,21 +160,12 @@ final class FirstAdministrator {
             return;
         }
         try {
-            String password = read(passwordFile);
+            String password = PrivateFiles.read(passwordFile);
             if (!password.isEmpty() && !accounts.isOneTimePassword(USER, password)) {
                 Files.deleteIfExists(passwordFile);
             }
         } catch (IOException e) {
             log.warn("Cannot delete {}, whose password may no longer be valid", passwordFile, e);
-        }
-    }
-
-    /** Returns an empty string if the file does not exist. */
-    private static String read(Path file) throws IOException {
-        try {
-            return Files.readString(file).strip();
-        } catch (NoSuchFileException e) {
-            return "";
         }
     }
 

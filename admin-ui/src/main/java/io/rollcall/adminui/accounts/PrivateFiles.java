@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -35,18 +36,31 @@ final class PrivateFiles {
         }
     }
 
-    /** Atomically and durably renames a file within its directory. Replaces {@code target} if it exists. */
-    static void rename(Path source, Path target) throws IOException {
-        Files.move(source, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        Path directory = target.toAbsolutePath().getParent();
-        if (directory != null) {
-            sync(directory);
+    /** Returns the text of a file without surrounding white space, or an empty string if the file does not exist. */
+    static String read(Path file) throws IOException {
+        try {
+            return Files.readString(file).strip();
+        } catch (NoSuchFileException e) {
+            return "";
         }
     }
 
-    /** Syncs the directory, which makes a rename within it durable. */
-    private static void sync(Path directory) throws IOException {
-        if (isPosix(directory)) {
+    /** Durably deletes a file if it exists. */
+    static void delete(Path file) throws IOException {
+        Files.deleteIfExists(file);
+        syncDirectoryOf(file);
+    }
+
+    /** Atomically and durably renames a file within its directory. Replaces {@code target} if it exists. */
+    static void rename(Path source, Path target) throws IOException {
+        Files.move(source, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        syncDirectoryOf(target);
+    }
+
+    /** Syncs the file's directory, which makes a rename or a deletion durable. */
+    private static void syncDirectoryOf(Path file) throws IOException {
+        Path directory = file.toAbsolutePath().getParent();
+        if (directory != null && isPosix(directory)) {
             try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
                 channel.force(true);
             }

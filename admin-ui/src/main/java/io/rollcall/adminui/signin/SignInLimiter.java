@@ -23,6 +23,8 @@ import java.util.Optional;
  *  If the bucket is empty, the network must wait 30 s, and is then guaranteed an attempt.
  * </pre>
  *
+ * <p>{@link SignInPage} does not apply these limits to a correct one-time password.
+ *
  * <p>A successful sign-in clears only that client's failures at that account, so owning one account does not help to
  * guess the password of another. There is no limit per account across all clients, because anyone could use such a
  * limit to lock the user out. Because first attempts have their own bucket, repeated guesses from many addresses do not

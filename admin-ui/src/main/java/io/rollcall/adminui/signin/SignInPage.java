@@ -28,7 +28,7 @@ public final class SignInPage {
     private static final int MAX_NAME_LENGTH = 64;
     private static final String PASSWORD_EXPIRED =
             "This one-time password has expired. Ask an administrator to reset it."
-                    + " If it came from the file console-admin-password, restart the gateway to write a new one to that file.";
+                    + " For the user admin, run rollcall-gateway reset-admin-password on the gateway's machine.";
 
     private final Accounts accounts;
     private final Sessions sessions;
@@ -76,7 +76,10 @@ public final class SignInPage {
 
         Optional<String> device = accounts.find(user).flatMap(named -> DeviceCookie.read(ctx, named));
         Client client = new Client(ClientNetwork.of(address), user, device);
-        Optional<Duration> wait = limiter.attempt(client);
+        // A one-time password is too long to guess, so it needs no limit. This lets a reset lift a lockout.
+        boolean hasOneTimePassword = accounts.isOneTimePassword(user, password)
+                && accounts.find(user).filter(accounts::isPasswordExpired).isEmpty();
+        Optional<Duration> wait = hasOneTimePassword ? Optional.empty() : limiter.attempt(client);
         if (wait.isPresent()) {
             audit.signInRefused(nameForAudit(user), address, RefusalReason.TOO_MANY_ATTEMPTS);
             long seconds = FailureCounter.seconds(wait.get());
@@ -89,7 +92,9 @@ public final class SignInPage {
         try {
             account = accounts.verify(user, password, limiter.isKnown(client));
         } catch (PasswordHasher.BusyException e) {
-            limiter.refund(client);
+            if (!hasOneTimePassword) {
+                limiter.refund(client);
+            }
             audit.signInRefused(nameForAudit(user), address, RefusalReason.TOO_BUSY);
             ctx.status(HttpStatus.SERVICE_UNAVAILABLE).header("Retry-After", "5");
             show(ctx, next, user, "Too many sign-ins are in progress. Try again in a few seconds.");

@@ -63,6 +63,7 @@ public final class Main {
         COMMANDS.put("restore", RestoreCommand.class);
         COMMANDS.put("adopt-restore", AdoptRestoreCommand.class);
         COMMANDS.put("audit", AuditCommand.class);
+        COMMANDS.put("reset-admin-password", ResetAdminPasswordCommand.class);
         COMMANDS.put("completion", CompletionCommand.class);
         COMMANDS.put("version", VersionCommand.class);
     }

@@ -4,6 +4,7 @@ import io.rollcall.server.config.NearestName;
 import io.rollcall.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
@@ -14,6 +15,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Reports an invalid command line briefly, and suggests a correction. */
 final class UsageErrorHandler implements IParameterExceptionHandler {
+    /** The commands that replaced the shell tools of earlier versions. */
+    private static final Map<String, String> REPLACEMENTS =
+            Map.of("import", "restore", "audit-verify", "audit verify", "audit-export", "audit export");
+
     @Override
     public int handleParseException(ParameterException error, String[] arguments) {
         CommandLine line = error.getCommandLine();
@@ -46,6 +51,9 @@ final class UsageErrorHandler implements IParameterExceptionHandler {
                     + (group.parent() == null ? "; to start a gateway, run '" + Main.NAME + " serve [OPTIONS]'" : "");
         }
         String name = unmatched.get(0);
+        if (group.parent() == null && REPLACEMENTS.containsKey(name)) {
+            return name + ": unknown command; use '" + REPLACEMENTS.get(name) + "' instead";
+        }
         return name + ": unknown command"
                 + NearestName.hint(name, group.subcommands().keySet());
     }

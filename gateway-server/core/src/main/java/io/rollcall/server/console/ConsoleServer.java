@@ -21,6 +21,7 @@ import io.rollcall.server.ops.reload.Reloadable;
 import io.rollcall.server.ops.reload.WatchedFiles;
 import io.rollcall.server.ops.system.Problems;
 import io.rollcall.server.ops.system.SmallFile;
+import io.rollcall.server.ops.watchdog.SharedTimer;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -28,15 +29,22 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the web console, the health probes and the metrics on the console port. */
 public final class ConsoleServer implements Reloadable, AutoCloseable {
+    private static final long RESET_POLL_MILLIS = 500;
+
     private final GatewayConfig config;
     private final Clock clock;
     private final ConsoleThreads threads = new ConsoleThreads();
     private final Optional<ConfiguredScrapeToken> metricsToken;
+
+    /** A password reset waits for the store, so it cannot run on the gateway's shared timer. */
+    private final SharedTimer resets = new SharedTimer("console-reset");
+
     private volatile @Nullable AdminConsole console;
 
     /** @throws IOException if the file of the {@code metrics-token} setting cannot be used */
@@ -102,6 +110,8 @@ public final class ConsoleServer implements Reloadable, AutoCloseable {
                                 metrics::scrape,
                                 scrapeToken(apiTokens::isValidForAllNamespaces),
                                 apiTokens::recordFailure)));
+        var unused = resets.scheduleWithFixedDelay(
+                console::pollPasswordReset, RESET_POLL_MILLIS, RESET_POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private ScrapeToken scrapeToken(Predicate<String> isApiToken) throws IOException {
@@ -158,6 +168,7 @@ public final class ConsoleServer implements Reloadable, AutoCloseable {
 
     @Override
     public void close() {
+        resets.shutdown();
         AdminConsole started = console;
         if (started != null) {
             started.close();

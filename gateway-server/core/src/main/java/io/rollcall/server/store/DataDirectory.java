@@ -14,6 +14,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -117,6 +118,25 @@ public final class DataDirectory implements AutoCloseable {
             throw new IOException("data-dir: " + path + " " + describeFailure(e), e);
         }
         OwnerOnly.permissionWarning(path).ifPresent(log::warn);
+    }
+
+    /**
+     * Returns whether another process, such as a running gateway, has locked the directory. Do not call this method in
+     * the process that holds the lock, because closing any descriptor of the lock file releases the lock.
+     *
+     * @throws IOException if no gateway has used the directory yet, or this user cannot write to it
+     */
+    public static boolean isLocked(Path path) throws IOException {
+        try (FileChannel lockFile = FileChannel.open(path.resolve(LOCK_FILE), StandardOpenOption.WRITE)) {
+            return !tryLock(lockFile);
+        } catch (NoSuchFileException e) {
+            throw new IOException(
+                    "data-dir: no gateway has run in " + path.toAbsolutePath().normalize()
+                            + "; pass the gateway's --config or --data-dir",
+                    e);
+        } catch (AccessDeniedException e) {
+            throw new IOException("data-dir: " + path + " is not writable; run this command as the gateway's user", e);
+        }
     }
 
     public Path path() {

@@ -4,11 +4,19 @@ import static io.rollcall.server.command.CommandResult.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.config.Setting;
+import io.rollcall.server.ops.system.Version;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 class MainTest {
     @Test
@@ -45,5 +53,95 @@ class MainTest {
                     .contains("--" + setting.name())
                     .contains(setting.help() + (hasDefault ? " Default: " + defaultValue + "." : ""));
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            ""                              | to start a gateway, run 'rollcall-gateway serve
+            --config gateway.yaml           | to start a gateway, run 'rollcall-gateway serve
+            --config gateway.yaml serve     | the first argument must be a command
+            bakup x                         | bakup: unknown command; did you mean 'backup'?
+            import x                        | import: unknown command; use 'restore' instead
+            audit-verify x                  | audit-verify: unknown command; use 'audit verify' instead
+            audit                           | The commands are verify, export. See 'rollcall-gateway audit --help'.
+            audit verfy                     | did you mean 'verify'?
+            audit verify                    | rollcall-gateway audit verify: Missing required parameter: 'LOG'
+            audit verify nowhere            | LOG: 'nowhere' (the path does not exist
+            audit verify . . --head 1:a     | --head works with only one LOG
+            audit export . --since tuesday  | --since: tuesday (expected: a time like
+            adopt-restore --confg x         | --confg: unknown option; did you mean '--config'?
+            adopt-restore --config nowhere  | nowhere
+            """)
+    void invalidArguments_getAShortError(String arguments, String expected) {
+        CommandResult result = run((Object[]) (arguments.isEmpty() ? new String[0] : arguments.split(" ")));
+
+        assertThat(result.exit()).isEqualTo(2);
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err()).contains(expected);
+        assertThat(result.err().lines()).hasSizeLessThan(4);
+    }
+
+    @Test
+    void theVersion_isACommandAndAnOption() {
+        assertThat(run("version"))
+                .isEqualTo(run("--version"))
+                .isEqualTo(new CommandResult(0, "rollcall-gateway " + Version.current() + "\n", ""));
+    }
+
+    @Test
+    void everyCommand_hasTheSectionsOfAManPage() {
+        assertThat(withSubcommands(Main.commandLine())).hasSizeGreaterThan(10).allSatisfy(command -> {
+            List<String> arguments = new ArrayList<>(
+                    List.of(command.getCommandSpec().qualifiedName().split(" ")));
+            arguments.add("--help");
+            CommandResult help = run(arguments.subList(1, arguments.size()).toArray());
+
+            assertThat(help.exit()).isZero();
+            assertThat(help.out())
+                    .contains("Usage: " + command.getCommandSpec().qualifiedName(), "Exit codes:", "Examples:");
+            assertThat(command.getCommandSpec().usageMessage().description()).isNotEmpty();
+        });
+    }
+
+    private static List<CommandLine> withSubcommands(CommandLine command) {
+        List<CommandLine> all = new ArrayList<>(List.of(command));
+        command.getSubcommands().values().forEach(subcommand -> all.addAll(withSubcommands(subcommand)));
+        return all;
+    }
+
+    @Test
+    void otherCommands_acceptAllSettings_butListOnlyTheDataDirectory() {
+        assertThat(run("adopt-restore", "--help").out())
+                .contains("--config", "--data-dir=")
+                .doesNotContain("--etcd-endpoints");
+        assertThat(run("adopt-restore", "--node-timeout", "soon").err()).contains("node-timeout: ", "soon");
+    }
+
+    @Test
+    void theCompletionScript_completesCommandsAndSettingsInBash(@TempDir Path directory) throws Exception {
+        Path script = Files.writeString(
+                directory.resolve("completion"), run("completion").out());
+
+        assertThat(complete(script, "res")).containsExactly("restore", "reset-admin-password");
+        assertThat(complete(script, "audit v")).containsExactly("verify");
+        assertThat(complete(script, "audit verify --wi")).containsExactly("--without");
+        assertThat(complete(script, "serve --node-t")).containsExactly("--node-timeout");
+    }
+
+    private static List<String> complete(Path script, String typed) throws IOException {
+        String commands = """
+                source "$0"
+                compopt() { :; } # The built-in command fails unless a user has pressed Tab.
+                COMP_WORDS=(rollcall-gateway $1) COMP_LINE="rollcall-gateway $1"
+                COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
+                $(complete -p rollcall-gateway | sed 's/.*-F \\([^ ]*\\).*/\\1/')
+                printf '%s\\n' "${COMPREPLY[@]}"
+                """;
+        Process bash = new ProcessBuilder("bash", "-c", commands, script.toString(), typed)
+                .redirectErrorStream(true)
+                .start();
+        try (BufferedReader output = bash.inputReader(StandardCharsets.UTF_8)) {
+            return output.lines().toList();
+        }
     }
 }

@@ -18,6 +18,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.server.command.CommandResult;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.ConsoleProbes;
@@ -115,6 +116,11 @@ class ClusterIT {
             assertThat(new ConsoleHttp(loser).signIn("admin", winner.consolePassword()))
                     .isEqualTo(303);
             await().untilAsserted(() -> assertThat(file).doesNotExist());
+
+            CommandResult reset = CommandResult.run("reset-admin-password", "--data-dir", loser.dataDir());
+            await("a reset at one gateway to apply at the other")
+                    .until(() ->
+                            new ConsoleHttp(winner).signIn("admin", reset.out().strip()) == 303);
         }
     }
 

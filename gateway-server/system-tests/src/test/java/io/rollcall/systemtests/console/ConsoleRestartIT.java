@@ -2,6 +2,8 @@ package io.rollcall.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.command.CommandResult;
+import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -15,11 +17,12 @@ class ConsoleRestartIT {
     private Path dir;
 
     @Test
-    void aSignedInUser_staysSignedIn_afterTheGatewayIsKilled() throws Exception {
+    void aSessionAndAResetPassword_surviveAKill() throws Exception {
         String cookie;
         try (GatewayProcess gateway = GatewayProcess.start(dir)) {
             ConsoleHttp admin = new ConsoleHttp(gateway);
             assertThat(admin.signIn("admin", gateway.consolePassword())).isEqualTo(303);
+            assertThat(admin.signIn("admin", resetPassword(gateway))).isEqualTo(303);
             cookie = admin.cookie();
             gateway.process().kill();
             gateway.process().exitCode();
@@ -32,5 +35,21 @@ class ConsoleRestartIT {
             assertThat(new ConsoleHttp(gateway).signIn("admin", ConsoleHttp.PASSWORD))
                     .isEqualTo(303);
         }
+    }
+
+    /** Resets the password from outside the running gateway's process, and returns the new password. */
+    private static String resetPassword(GatewayProcess gateway) throws Exception {
+        CommandResult reset = CommandResult.run("reset-admin-password", "--data-dir", gateway.dataDir());
+
+        assertThat(reset.err()).startsWith("Sign in to the console as admin");
+        assertThat(new ConsoleHttp(gateway).signIn("admin", ConsoleHttp.PASSWORD))
+                .isEqualTo(401);
+        new AuditLines(gateway.dataDir())
+                .await(
+                        "console-action",
+                        record -> record.path("method").asText().equals("reset-password")
+                                && record.path("chain").asText().equals("_accounts")
+                                && record.path("caller").asText().equals("console/(command line)"));
+        return reset.out().strip();
     }
 }
