@@ -3,9 +3,13 @@ package io.rollcall.server.check;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.api.xds.XdsApi;
 import io.rollcall.server.api.xds.XdsContext;
+import io.rollcall.server.auth.cert.CertificateInfo;
+import io.rollcall.server.auth.expiry.ExpiringFile;
+import io.rollcall.server.auth.expiry.FileExpiry;
 import io.rollcall.server.auth.trust.ClientTrustManager;
 import io.rollcall.server.auth.trust.TrustPolicies;
 import io.rollcall.server.cluster.Cluster;
+import io.rollcall.server.cluster.peer.PeerTls;
 import io.rollcall.server.cluster.peer.PeerTrust;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
@@ -54,6 +58,10 @@ public final class ConfigCheck {
     private final ScheduledExecutorService idle =
             new ScheduledThreadPoolExecutor(0, new ThreadPoolExecutor.DiscardPolicy());
 
+    // These two lists stay empty if their files cannot be loaded.
+    private List<CertificateInfo> serverChain = List.of();
+    private List<ExpiringFile> peerFiles = List.of();
+
     private ConfigCheck(GatewayConfig config, Clock clock) {
         this.config = config;
         this.clock = clock;
@@ -76,6 +84,8 @@ public final class ConfigCheck {
             boolean hasXds = checkXds();
             SortedMap<NamespaceName, List<String>> namespaces =
                     new NamespaceCheck(policies, alarms, idle, clock).run(config.identity());
+            // The constructor raises the alarms about files that will soon expire.
+            var unused = new FileExpiry(config, policies, () -> serverChain, () -> peerFiles, alarms, clock);
             return new CheckReport(problems.all(), namespaces, capture.warnings(), hasXds, notChecked());
         }
     }
@@ -95,16 +105,22 @@ public final class ConfigCheck {
         TransportSettings settings = TransportSettings.from(config.settings());
         ServerCertificate.check(settings.tlsCertificate(), settings.tlsKey(), clock.instant(), problems);
         // The node port has the strictest checks, so the other ports accept what it accepts.
-        problems.check(() -> ServerTls.context(
-                ServerCertificate.load(settings.tlsCertificate(), settings.tlsKey(), clock.instant()),
-                new ClientTrustManager(policies, clock),
-                settings));
+        problems.check(() -> {
+            ServerCertificate loaded =
+                    ServerCertificate.load(settings.tlsCertificate(), settings.tlsKey(), clock.instant());
+            var unused = ServerTls.context(loaded, new ClientTrustManager(policies, clock), settings);
+            serverChain = loaded.chainInfo();
+        });
     }
 
     private void checkCluster() {
         Cluster.checkCredentials(config, clock, problems);
         if (config.get(Setting.PEER_PORT).isPresent()) {
-            problems.check(() -> new PeerTrust(config, clock).updateAlarms(alarms));
+            problems.check(() -> {
+                PeerTrust trust = new PeerTrust(config, clock);
+                trust.updateAlarms(alarms);
+                peerFiles = new PeerTls(config, trust, clock).expiringFiles();
+            });
         }
     }
 

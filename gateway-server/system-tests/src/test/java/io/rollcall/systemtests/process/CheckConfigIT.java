@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.rollcall.devcerts.CertificateSpec;
 import io.rollcall.server.command.Main;
 import io.rollcall.server.config.ConfigException;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -18,6 +19,8 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -156,6 +159,8 @@ class CheckConfigIT {
                         Effect.WARNING,
                         "no usable key",
                         file("alpha/jwks.json", TenantFiles.keySet(TenantFiles.UNSUPPORTED_KEYS))),
+                row(Effect.WARNING, "tls-certificate expires on", test -> test.renewCertificate(Duration.ofHours(1))),
+                row(Effect.NO_START, "expired on", test -> test.renewCertificate(Duration.ofHours(-1))),
                 row(Effect.WARNING, "peer-ca;", withPeers("--peer-crl=@alpha/crl.pem")),
                 row(
                         Effect.WARNING,
@@ -167,6 +172,15 @@ class CheckConfigIT {
                     Path data = Files.createDirectory(test.dir.resolve("data"));
                     Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxrwxrwx"));
                 }));
+    }
+
+    private void renewCertificate(Duration remaining) throws IOException {
+        Instant now = Instant.now();
+        files.renew(files.certs
+                .serverIssuer()
+                .certificate(CertificateSpec.server("CN=localhost")
+                        .host("localhost")
+                        .validity(now.minus(Duration.ofDays(30)), now.plus(remaining))));
     }
 
     private Result check() {
@@ -222,6 +236,26 @@ class CheckConfigIT {
                         Stream.of("alpha/ca.pem", "alpha/jwks.json"))
                 .forEach(name -> assertThat(result.output()).containsPattern("/certs/" + name + "[ )]"));
         assertThat(result.output()).contains("alpha: FAILED", "beta: OK", "The configuration has 15 errors");
+    }
+
+    @Test
+    void everySecretFile_causesAWarning_ifAllUsersCanReadIt() throws IOException {
+        List<String> settings = List.of(
+                "tls-key",
+                "peer-key",
+                "etcd-key",
+                "etcd-login",
+                "oidc-client-secret",
+                "console-admin-password",
+                "metrics-token");
+        options("--etcd-certificate=@junk").apply(this);
+        for (String setting : settings) {
+            Path file = Files.createFile(dir.resolve(setting));
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r--r--"));
+            gateway.options("--" + setting + "=" + file);
+        }
+        String output = check().output();
+        settings.forEach(setting -> assertThat(output).contains(setting + " is accessible to other users"));
     }
 
     @Test

@@ -56,6 +56,21 @@ class MemorySizeIT {
     }
 
     @Test
+    void inAContainer_networkBuffersFitBesideTheHeap() throws Exception {
+        try (ChildProcess gateway = run("-XX:MaxRAM=3g", "serve")) {
+            gateway.awaitLine("Gateway ready:");
+            String jcmd =
+                    Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+            try (ChildProcess properties = ChildProcess.command(
+                    List.of(jcmd, Long.toString(gateway.pid()), "VM.system_properties"), Map.of())) {
+                String limit = properties.awaitLine("io.netty.maxDirectMemory=").split("=", 2)[1];
+                // The exact value depends on the limit on open files, which can lower max-connections.
+                assertThat(Long.parseLong(limit) >> 20).as("MiB").isBetween(240L, 800L);
+            }
+        }
+    }
+
+    @Test
     void aSmallerContainer_causesAWarningThatNamesTheDocumentedSize() throws Exception {
         try (ChildProcess check = run("-XX:MaxRAM=1536m -XX:+UseG1GC", "check-config")) {
             assertThat(check.exitCode()).isZero();

@@ -22,7 +22,6 @@ import io.rollcall.server.transport.SocketTracker;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -110,10 +109,7 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
 
     /** Returns the peer certificate, CAs and CRLs that are in effect. */
     public List<ExpiringFile> expiringFiles() {
-        return Stream.concat(
-                        ExpiringFile.ofChain(Setting.PEER_CERTIFICATE, tls.chain()),
-                        ExpiringFile.ofTrust(Optional.empty(), trust.material()))
-                .toList();
+        return tls.expiringFiles();
     }
 
     public EventLoops eventLoops() {

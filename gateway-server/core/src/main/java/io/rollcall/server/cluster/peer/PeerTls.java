@@ -7,8 +7,8 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.rollcall.net.HostPort;
-import io.rollcall.server.auth.cert.CertificateInfo;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
+import io.rollcall.server.auth.expiry.ExpiringFile;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.error.RefusedException;
@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -120,8 +121,12 @@ public final class PeerTls {
         certificate = renewed;
     }
 
-    List<CertificateInfo> chain() {
-        return certificate.chainInfo();
+    /** Returns the peer certificate, CAs and CRLs that are in effect. */
+    public List<ExpiringFile> expiringFiles() {
+        return Stream.concat(
+                        ExpiringFile.ofChain(Setting.PEER_CERTIFICATE, certificate.chainInfo()),
+                        ExpiringFile.ofTrust(Optional.empty(), trust.material()))
+                .toList();
     }
 
     SslContext serverContext() {
