@@ -12,11 +12,15 @@ import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
+import io.rollcall.server.store.RegistryIds;
+import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.Row;
+import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.etcd.EtcdAddress;
 import io.rollcall.server.store.etcd.EtcdClient;
-import io.rollcall.server.store.etcd.EtcdRegistry;
-import io.rollcall.server.store.sqlite.Backup;
+import io.rollcall.server.store.etcd.EtcdKeys;
+import io.rollcall.server.store.etcd.EtcdRestore;
+import io.rollcall.server.store.sqlite.RegistryCopy;
 import io.rollcall.server.store.sqlite.SqliteStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -110,8 +114,11 @@ final class PrefilledStore {
     /** Copies the registry from the given data directory into an etcd cluster, which must be empty. */
     static void copyToEtcd(Path dataDir, EtcdAddress to) throws IOException {
         try (EtcdClient etcd = new EtcdClient(to)) {
-            EtcdRegistry registry = new EtcdRegistry(etcd, Etcd.PREFIX);
-            registry.fill(Backup.read(dataDir.resolve(SqliteStore.FILE)), new SecureRandom());
+            StoreContent content =
+                    new StoreContent(RegistryCopy.read(dataDir.resolve(SqliteStore.FILE)), Optional.empty());
+            RestoreRecord record =
+                    new RestoreRecord(RegistryIds.newId(new SecureRandom()), "", Instant.now(), "bench", null, "");
+            new EtcdRestore(etcd, new EtcdKeys(Etcd.PREFIX)).run(content, record);
         }
     }
 

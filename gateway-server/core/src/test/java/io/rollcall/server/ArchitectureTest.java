@@ -75,6 +75,7 @@ class ArchitectureTest {
             "store.etcd",
             "api.xds",
             "audit",
+            "backup",
             "cluster.membership",
             "cluster.ownership",
             "cluster.replica",
@@ -133,7 +134,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheCluster_checksTheKindOfStore = noClasses()
             .that()
-            .resideOutsideOfPackages("..server.cluster", "..server.command")
+            .resideOutsideOfPackages("..server.cluster", "..server.backup", "..server.command")
             .should()
             .callMethod(GatewayConfig.class, "isShared")
             .orShould()
@@ -142,7 +143,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheCluster_usesTheEtcdStore = noClasses()
             .that()
-            .resideOutsideOfPackages("..server.cluster..", "..store.etcd", "..server.command")
+            .resideOutsideOfPackages("..server.cluster..", "..store.etcd", "..server.backup", "..server.command")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("..store.etcd");

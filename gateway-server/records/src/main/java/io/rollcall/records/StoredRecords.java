@@ -95,7 +95,7 @@ public final class StoredRecords<T> {
                 } catch (JsonProcessingException e) {
                     throw new IOException(
                             "the console's stored " + kind + " record '" + stored.getKey()
-                                    + "' is damaged; restore console.db from a backup, or move console.db elsewhere and create an empty"
+                                    + "' is damaged; restore a backup, or move console.db elsewhere and create an empty"
                                     + " file named console.db.create to start"
                                     + " with an empty database, which discards all accounts, API tokens, certificate blocks"
                                     + " and quota overrides",

@@ -49,6 +49,8 @@ public final class AuditEvent {
     public enum Kind {
         GATEWAY_STARTED,
         GATEWAY_STOPPED,
+        /** A backup was restored. */
+        RESTORED,
         /** The gateway connected to a shared registry. The event has the ids of the gateway and the registry. */
         CLUSTER_JOINED,
         /** A gateway, possibly this one, uses the shared registry or has used it recently. */
@@ -218,6 +220,7 @@ public final class AuditEvent {
                             CLUSTER_JOINED,
                             CLUSTER_MEMBER,
                             GATEWAY_STOPPED,
+                            RESTORED,
                             NAMESPACE_OPENED,
                             NAMESPACE_CLOSED,
                             CHAIN_BROKEN,

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * @param bytes the total length of the chain's remaining records
  */
 record Chain(String name, ChainHead head, long deletedSeq, long bytes) {
-    /** The chain of administrators' changes to accounts and API tokens. No other client can add to it. */
+    /** The chain of restores, and of administrators' changes to accounts and API tokens. No tenant can add to it. */
     static final String ACCOUNTS = "_accounts";
 
     /** The chain of checkpoints, each of which lists the heads of all other chains. */

@@ -1,6 +1,5 @@
 package io.rollcall.server.audit;
 
-import io.rollcall.server.ops.system.OwnerOnly;
 import io.rollcall.server.store.DurableFiles;
 import io.rollcall.server.store.sqlite.AuditDatabase;
 import io.rollcall.server.store.sqlite.SqliteStore;
@@ -33,10 +32,8 @@ record HeadFile(String database, ChainHead head) {
     }
 
     void write(Path dataDir) throws IOException {
-        Path unfinished = dataDir.resolve(AuditDatabase.HEAD_FILE + ".unfinished");
-        OwnerOnly.createFile(unfinished);
-        Files.writeString(unfinished, database + " " + head + "\n");
-        DurableFiles.force(unfinished);
-        DurableFiles.replace(unfinished, dataDir.resolve(AuditDatabase.HEAD_FILE));
+        DurableFiles.write(
+                dataDir.resolve(AuditDatabase.HEAD_FILE),
+                (database + " " + head + "\n").getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -6,7 +6,9 @@ import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.audit.AuditSettings;
+import io.rollcall.server.audit.RestoreAudit;
 import io.rollcall.server.auth.trust.TrustPolicies;
+import io.rollcall.server.backup.MetricsTokenFile;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.cluster.forward.PeerForwarding;
 import io.rollcall.server.cluster.membership.AbsentGateways;
@@ -49,6 +51,7 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.DataDirectory;
+import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.etcd.EtcdAddress;
 import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdCompactor;
@@ -56,6 +59,7 @@ import io.rollcall.server.store.etcd.EtcdConsoleStore;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdStore;
 import io.rollcall.server.store.etcd.KeyListener;
+import io.rollcall.server.store.etcd.RestoreHistory;
 import io.rollcall.server.store.etcd.SeenRevision;
 import java.io.IOException;
 import java.net.URI;
@@ -136,6 +140,10 @@ final class EtcdCluster implements Cluster {
         List<KeyListener> listeners = List.of(membership, absent.listener(), takeovers, slots, digests.listener());
         store = new EtcdStore(etcd, keys, seen, slots, listeners, random, time);
         lease.acquire();
+        new MetricsTokenFile(dataDir).settleStaged(store.registryId());
+        for (RestoreRecord restore : RestoreHistory.unseen(etcd, keys, seen, store.registryId())) {
+            audit.trail().record(RestoreAudit.event(restore, clock.instant()));
+        }
         consoleStore = new EtcdConsoleStore(etcd, keys, store.freshness(), store.rollbackDetector());
         resources.register(consoleStore::close);
 

@@ -6,6 +6,7 @@ import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.audit.AuditSettings;
 import io.rollcall.server.auth.trust.TrustPolicies;
+import io.rollcall.server.backup.PendingRestore;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.cluster.membership.AdvertisedHost;
 import io.rollcall.server.cluster.membership.LocalNetwork;
@@ -38,10 +39,11 @@ final class StandaloneCluster implements Cluster {
     StandaloneCluster(GatewayConfig config, Path dataDir, Alarms alarms, Clock clock, Ticker ticker, Closer resources)
             throws IOException {
         this.resources = resources;
+        SecureRandom random = new SecureRandom();
+        new PendingRestore(dataDir, random).completeInterrupted();
         LostDatabases.requireNone(dataDir, config.isEmbedded());
         // The embedded store's database also holds the audit log, so the store opens before the log and closes after
         // it.
-        SecureRandom random = new SecureRandom();
         Optional<SqliteStore> embedded =
                 config.isEmbedded() ? Optional.of(SqliteStore.open(dataDir, random)) : Optional.empty();
         store = embedded.isPresent() ? embedded.get() : new InMemoryStore(random);

@@ -2,9 +2,11 @@ package io.rollcall.server.command;
 
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.store.etcd.EtcdBackupTool;
+import io.rollcall.server.store.UnfinishedException;
+import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdRegistry;
 import java.io.IOException;
+import java.security.SecureRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -36,10 +38,11 @@ final class AdoptRestoreCommand extends Subcommand {
         if (!config.isShared()) {
             throw usageError("store is " + config.get(Setting.STORE) + " (expected: etcd)");
         }
-        try {
-            out().println("Adopted the restored etcd data as the registry. The new registry id is "
-                    + EtcdBackupTool.adopt(config) + "; restart all gateways");
-        } catch (EtcdRegistry.UnfinishedException e) {
+        try (EtcdClient etcd = EtcdRegistry.connect(config)) {
+            String id = new EtcdRegistry(etcd, config.get(Setting.ETCD_PREFIX)).adopt(new SecureRandom());
+            out().println("Adopted the restored etcd data as the registry. The new registry id is " + id
+                    + "; restart all gateways");
+        } catch (UnfinishedException e) {
             // The usual prefix would wrongly state that etcd is unchanged.
             throw new CommandFailure(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
         }

@@ -1,45 +1,62 @@
 package io.rollcall.server.command;
 
-import io.rollcall.server.config.GatewayConfig;
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.store.etcd.EtcdBackupTool;
-import io.rollcall.server.store.etcd.EtcdRegistry;
+import io.rollcall.server.backup.Backups;
+import io.rollcall.server.store.UnfinishedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "restore",
-        description = {"Restores a backup into etcd.", "There must be no keys under etcd-prefix yet."},
-        exitCodeList = {"0:success", "1:the restore failed", "2:the arguments or the configuration are invalid"},
-        footer = "  rollcall-gateway restore --config /etc/rollcall/gateway.yaml backup.db")
+        description = {
+            "Restores a backup into the configured store.",
+            "",
+            "Stop all gateways first. The store may be SQLite or etcd, regardless of where the backup was made. The"
+                    + " restore is atomic, keeps the audit records, and ends all console sessions. It undoes the"
+                    + " revocations that were made in the console after the backup, and lists them. With the SQLite"
+                    + " store, --data-dir is enough instead of --config."
+        },
+        exitCodeList = {
+            "0:success",
+            "1:the restore failed; the message states whether it may have taken effect",
+            "2:the arguments or the configuration are invalid"
+        },
+        footer = {
+            "  rollcall-gateway restore --config /etc/rollcall/gateway.yaml backup.zip",
+            "  rollcall-gateway restore --data-dir /var/lib/rollcall --replace - < backup.zip"
+        })
 final class RestoreCommand extends Subcommand {
     @Mixin
     private ConfigOptions config = new ConfigOptions();
 
-    @Parameters(paramLabel = "FILE", description = "The backup to restore.")
+    @Option(names = "--replace", description = "Replaces the data that the store already has.")
+    private boolean replace;
+
+    @Parameters(paramLabel = "FILE", description = "The backup to restore, or - for standard input.")
     private Path file = Path.of("");
 
     @Override
-    void run() throws IOException {
-        GatewayConfig settings = config.read();
-        if (!settings.isShared()) {
-            throw usageError("store is " + settings.get(Setting.STORE) + " (expected: etcd)");
+    void run() throws IOException, InterruptedException {
+        boolean isStreamed = StandardStream.isSelectedBy(file);
+        if (isStreamed && StandardStream.INPUT.isTerminal()) {
+            throw usageError("standard input is a terminal; redirect it from a backup, and run kubectl without -t");
         }
-        Path from = file.toAbsolutePath();
-        try {
-            EtcdBackupTool.restore(settings, from);
-        } catch (EtcdRegistry.UnfinishedException e) {
-            // The usual prefix would wrongly state that etcd is unchanged.
+        try (Backups backups = BackupCommand.open(config)) {
+            out().println(
+                            isStreamed
+                                    ? backups.restore(System.in, replace)
+                                    : backups.restore(file.toAbsolutePath(), replace));
+        } catch (UnfinishedException e) {
+            // The usual prefix would wrongly state that the store is unchanged.
             throw new CommandFailure(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
         }
-        out().println("Imported the registry from " + from + " into etcd; start the gateways now");
     }
 
     @Override
     String failureMessage(String reason) {
-        return "Nothing was imported: " + reason;
+        return "Nothing was restored: " + reason;
     }
 }

@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * process crashes. Files in the directory are readable only by their owner.
  */
 public final class DataDirectory implements AutoCloseable {
+    /** The name of the file that holds the generated token for {@code /metrics}. */
+    public static final String METRICS_TOKEN_FILE = "metrics-token";
+
     private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
     private static final String LOCK_FILE = "gateway.lock";
     private static final String ROOT = "root";
@@ -53,14 +56,24 @@ public final class DataDirectory implements AutoCloseable {
      *     to do
      */
     public static DataDirectory lock(Path path) throws IOException {
+        return lock(path, "another gateway", "stop that gateway, or use a different --data-dir");
+    }
+
+    /** Like {@link #lock(Path)}, for a command that must not run at the same time as the directory's gateway. */
+    public static DataDirectory lockForCommand(Path path) throws IOException {
+        requireNotRootForOtherUser(path);
+        return lock(path, "a running gateway", "stop the gateway first");
+    }
+
+    private static DataDirectory lock(Path path, String holder, String remedy) throws IOException {
         FileChannel lockFile = null;
         try {
             OwnerOnly.createDirectory(path);
             OwnerOnly.createFile(path.resolve(LOCK_FILE));
             lockFile = FileChannel.open(path.resolve(LOCK_FILE), StandardOpenOption.READ, StandardOpenOption.WRITE);
             if (!tryLock(lockFile)) {
-                throw new IOException("data-dir: " + path + " is locked by another gateway (" + readHolder(lockFile)
-                        + "); stop that gateway, or use a different --data-dir");
+                throw new IOException(
+                        "data-dir: " + path + " is locked by " + holder + " (" + readHolder(lockFile) + "); " + remedy);
             }
             writeHolder(lockFile);
             // Warn if other users can access the directory. Do not change the permissions, because the directory may

@@ -1,12 +1,15 @@
 package io.rollcall.server.store;
 
+import io.rollcall.server.ops.system.OwnerOnly;
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Makes file contents and file names survive a power failure. A file's name is stored in its directory, which must be
@@ -37,5 +40,19 @@ public final class DurableFiles {
     public static void replace(Path replacement, Path file) throws IOException {
         Files.move(replacement, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         forceParentDirectory(file);
+    }
+
+    /** Atomically and durably creates or replaces a file, which only its owner can access. */
+    public static void write(Path file, byte[] content) throws IOException {
+        Path unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
+        Files.deleteIfExists(unfinished);
+        try (FileChannel channel = FileChannel.open(
+                unfinished, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OwnerOnly.file())) {
+            Channels.newOutputStream(channel).write(content);
+            channel.force(true);
+            replace(unfinished, file);
+        } finally {
+            Files.deleteIfExists(unfinished);
+        }
     }
 }

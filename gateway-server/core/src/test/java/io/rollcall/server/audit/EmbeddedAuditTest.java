@@ -10,7 +10,7 @@ import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarm.Subject;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.server.store.sqlite.Backup;
+import io.rollcall.server.store.sqlite.RegistryCopy;
 import io.rollcall.server.store.sqlite.SqliteStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -85,7 +85,7 @@ class EmbeddedAuditTest {
         register(1);
         stop();
         Path backup = backups.resolve("backup.db");
-        Backup.copy(dataDir, backup);
+        RegistryCopy.copy(dataDir, backup);
         assertThat(Files.readString(backup, StandardCharsets.ISO_8859_1)).doesNotContain("spiffe://", "checkpoint");
         Files.copy(backup, dataDir.resolve(SqliteStore.FILE), StandardCopyOption.REPLACE_EXISTING);
         start();

@@ -26,6 +26,7 @@ public enum Tool {
     PRLIMIT("prlimit", "util-linux"),
     PROMETHEUS("prometheus", "prometheus"),
     PROMTOOL("promtool", "prometheus"),
+    PYTHON("python3", "python3"),
     SETPRIV("setpriv", "util-linux"),
     SSLSCAN("sslscan", "sslscan");
 

@@ -23,6 +23,8 @@ import io.rollcall.systemtests.harness.Script;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.RegisterNodeRequest;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -221,23 +223,29 @@ class EtcdMaintenanceIT {
                 MemberChannel node1 = node(gateway, 1)) {
             register(node1, 1, 11);
         }
-        Path copy = dir.resolve("copy.db");
+        Path copy = dir.resolve("backup.zip");
         Script.output("rollcall-gateway backup", "--data-dir", single.resolve("data"), copy);
         GatewayBuilder onEtcd = GatewayPair.first(dir);
         assertThat(Script.output("rollcall-gateway restore", arguments(onEtcd, copy)))
-                .contains("Imported the registry");
-        Script.Result secondImport = Script.run("rollcall-gateway restore", arguments(onEtcd, copy));
-        assertThat(secondImport.output()).contains("Nothing was imported: etcd already has keys under /");
-        assertThat(secondImport.exit()).isEqualTo(1);
+                .contains("Restored the backup");
+        Script.Result secondRestore = Script.run("rollcall-gateway restore", arguments(onEtcd, copy));
+        assertThat(secondRestore.output()).contains("Nothing was restored: etcd under /", "already has data");
+        assertThat(secondRestore.exit()).isEqualTo(1);
         try (InProcessGateway gateway = onEtcd.start();
                 MemberChannel node1 = node(gateway, 1);
                 MemberChannel node2 = node(gateway, 2)) {
             assertThat(register(node1, 1, 11).getStatus()).isEqualTo("updated");
             register(node2, 2, 21);
         }
-        Path exported = Files.createDirectories(dir.resolve("home/data")).resolve("registry.db");
+        Path exported = dir.resolve("exported.zip");
         assertThat(Script.output("rollcall-gateway backup", arguments(onEtcd, exported)))
                 .contains("1 namespace");
+        // The registry in a backup has the format of earlier versions, whose backups were restored by copying.
+        try (FileSystem zip = FileSystems.newFileSystem(exported)) {
+            Files.copy(
+                    zip.getPath("registry.db"),
+                    Files.createDirectories(dir.resolve("home/data")).resolve("registry.db"));
+        }
         try (InProcessGateway gateway = InProcessGateway.start(dir.resolve("home"), "--store", "sqlite");
                 MemberChannel node1 = node(gateway, 1)) {
             assertThat(listed(node1)).containsExactly(1, 2);

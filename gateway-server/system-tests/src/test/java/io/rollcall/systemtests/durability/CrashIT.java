@@ -9,6 +9,7 @@ import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.server.CrashingGateway;
 import io.rollcall.server.api.watch.TestWatchClient;
+import io.rollcall.server.store.sqlite.RegistryCopy;
 import io.rollcall.server.store.sqlite.StoreDumps;
 import io.rollcall.server.watch.Replay;
 import io.rollcall.systemtests.harness.ChildProcess;
@@ -18,7 +19,6 @@ import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.RunningGateway;
-import io.rollcall.systemtests.harness.Script;
 import io.rollcall.systemtests.harness.SmallDisk;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
@@ -108,15 +108,15 @@ class CrashIT {
     }
 
     /**
-     * Regression test for a bug in which a store that had been restored from a backup could never be opened again after
-     * a crash.
+     * Regression test for a bug in which a store that had been restored by copying a backup file could never be
+     * opened again after a crash.
      */
     @Test
     @Tag("long")
     void d1_aRestoredBackup_survivesKillMinus9() throws Exception {
         gateway().start().shutDown();
         Path copy = dir.resolve("copy.db");
-        Script.output("rollcall-gateway backup", "--data-dir", dir.resolve("data"), copy);
+        RegistryCopy.copy(dir.resolve("data"), copy);
         Files.move(copy, dir.resolve("data/registry.db"), StandardCopyOption.REPLACE_EXISTING);
         surviveCrashes(2);
     }

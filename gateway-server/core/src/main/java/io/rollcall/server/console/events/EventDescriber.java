@@ -115,6 +115,9 @@ final class EventDescriber {
         return switch (kind) {
             case GATEWAY_STARTED -> "the gateway started, version " + text("version");
             case GATEWAY_STOPPED -> "the gateway stopped";
+            case RESTORED ->
+                "a backup" + (text("backup_time").isEmpty() ? "" : " from " + text("backup_time")) + " was restored at "
+                        + text("restored_at") + " by the system user " + text("user");
             case CLUSTER_JOINED -> "the gateway joined the gateway cluster as " + text("gateway");
             case CLUSTER_MEMBER -> "gateway " + text("member") + " was running at " + text("seen");
             case SUMMARIZING -> "the gateway started to summarize repeated registrations";

@@ -1,8 +1,8 @@
 package io.rollcall.server.ops.metrics;
 
 import io.rollcall.https.BearerHeader;
-import io.rollcall.server.ops.system.OwnerOnly;
 import io.rollcall.server.ops.system.SmallFile;
+import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * at every gateway of a gateway cluster. Thread-safe.
  */
 public final class ScrapeToken {
-    private static final String FILE = "metrics-token";
     private static final int MIN_LENGTH = 16;
     private static final int RANDOM_BYTES = 32;
 
@@ -45,7 +44,7 @@ public final class ScrapeToken {
      * @throws IOException if the file cannot be read or written, or the token in it is too short
      */
     public static ScrapeToken open(Path dataDir, Predicate<String> isApiToken, SecureRandom random) throws IOException {
-        Path file = Files.createDirectories(dataDir).resolve(FILE);
+        Path file = Files.createDirectories(dataDir).resolve(DataDirectory.METRICS_TOKEN_FILE);
         if (!Files.exists(file)) {
             generate(file, random);
         }
@@ -55,13 +54,13 @@ public final class ScrapeToken {
 
     /** Checks the token that an earlier start has generated, if there is one. Changes nothing. */
     public static void check(Path dataDir) throws IOException {
-        if (Files.exists(dataDir.resolve(FILE))) {
-            var unused = read(dataDir.resolve(FILE));
+        if (Files.exists(dataDir.resolve(DataDirectory.METRICS_TOKEN_FILE))) {
+            var unused = read(dataDir.resolve(DataDirectory.METRICS_TOKEN_FILE));
         }
     }
 
     private static String read(Path file) throws IOException {
-        String token = SmallFile.secret(FILE, file);
+        String token = SmallFile.secret(DataDirectory.METRICS_TOKEN_FILE, file);
         if (token.length() < MIN_LENGTH) {
             throw new IOException(file + ": the token has only " + token.length() + " characters (expected: at least "
                     + MIN_LENGTH + "); delete the file and restart the gateway to generate a new token");
@@ -73,12 +72,8 @@ public final class ScrapeToken {
     private static void generate(Path file, SecureRandom random) throws IOException {
         byte[] secret = new byte[RANDOM_BYTES];
         random.nextBytes(secret);
-        Path draft = file.resolveSibling("." + FILE + ".draft");
-        Files.deleteIfExists(draft);
-        Files.createFile(draft, OwnerOnly.file());
-        Files.writeString(draft, Base64.getUrlEncoder().withoutPadding().encodeToString(secret) + "\n");
-        DurableFiles.force(draft);
-        DurableFiles.replace(draft, file);
+        String token = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+        DurableFiles.write(file, (token + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.records.ConsoleStore;
+import io.rollcall.server.store.ConsoleRecord;
 import io.rollcall.server.store.Row;
 import java.io.IOException;
 import java.time.Duration;
@@ -245,11 +246,29 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
     }
 
     private RequestOp operation(Change change) throws IOException {
-        ByteString key = key(change.kind(), change.key());
         String json = change.replacement();
         return json == null
-                ? Requests.delete(key)
-                : Requests.put(key, ChecksummedValue.write(ROW, change.kind().name() + "/" + change.key(), 0, json), 0);
+                ? Requests.delete(key(change.kind(), change.key()))
+                : put(keys, new ConsoleRecord(change.kind().name(), change.key(), json));
+    }
+
+    static RequestOp put(EtcdKeys keys, ConsoleRecord record) throws IOException {
+        return Requests.put(
+                keys.console(record.kind()).concat(ByteString.copyFromUtf8(record.key())),
+                ChecksummedValue.write(ROW, record.kind() + "/" + record.key(), 0, record.json()),
+                0);
+    }
+
+    /** Reads the records of all kinds at an etcd revision, or at the current revision if the argument is 0. */
+    static List<ConsoleRecord> readAll(Etcd etcd, EtcdKeys keys, long revision) throws IOException {
+        List<ConsoleRecord> records = new ArrayList<>();
+        Snapshot.forEach(etcd, keys.consoleRecords(), revision, value -> {
+            String name = value.getKey().substring(keys.consoleRecords().size()).toStringUtf8();
+            String json = ChecksummedValue.read(ROW, name, 0, value.getValue());
+            String[] kindAndKey = name.split("/", 2);
+            records.add(new ConsoleRecord(kindAndKey[0], kindAndKey[1], json));
+        });
+        return records;
     }
 
     private ByteString key(Kind kind, String key) {

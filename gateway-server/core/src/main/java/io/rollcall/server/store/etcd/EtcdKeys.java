@@ -22,7 +22,9 @@ import java.util.Optional;
  *   w/console/ID      rewritten by each transaction in which that gateway changes a console record
  *   w/rolled-back     the id of a registry that was rolled back and must be adopted
  *   r/alpha/0000002a  node 42 of namespace "alpha", together with that node's ended sessions
- *   import            exists instead of w/meta from the start of an import until its end
+ *   import            the new registry id, which exists instead of w/meta while a committed restore is incomplete
+ *   restore/ID/…      a batch of the keys that a restore has staged for the registry with that id
+ *   restored/ID       the record of the restore that created the registry with that id
  *   p/ID              the lock of the process that uses a gateway id; attached to its lease
  *   g/ID              a gateway in the roster, which outlasts the gateway's process
  *   c/ACCOUNT/anna    a record of the admin console, here the account "anna"
@@ -50,8 +52,26 @@ public record EtcdKeys(String prefix) {
         return key("w/meta");
     }
 
-    ByteString unfinishedImport() {
+    /** Earlier versions use this key for an unfinished import, so they also refuse to start while it exists. */
+    ByteString restoreMarker() {
         return key("import");
+    }
+
+    ByteString allStaged() {
+        return key("restore/");
+    }
+
+    ByteString staged(String registry) {
+        return key("restore/" + registry + "/");
+    }
+
+    ByteString staged(String registry, int batch) {
+        return staged(registry).concat(ByteString.copyFromUtf8(HexFormat.of().toHexDigits(batch)));
+    }
+
+    /** Returns the key of a restore's record. For an empty id, returns the prefix of these keys. */
+    ByteString restoreRecord(String registry) {
+        return key("restored/" + registry);
     }
 
     ByteString rollbackMarker() {

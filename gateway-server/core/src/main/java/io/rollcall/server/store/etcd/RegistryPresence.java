@@ -1,6 +1,7 @@
 package io.rollcall.server.store.etcd;
 
 import com.google.protobuf.ByteString;
+import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.store.RegistryIds;
@@ -11,21 +12,22 @@ import java.security.SecureRandom;
 final class RegistryPresence {
     private RegistryPresence() {}
 
-    /** Returns the registry id. If etcd has no registry yet, an id is generated and stored first. */
+    /** Completes an interrupted restore, and returns the registry id. If etcd has no registry yet, creates one. */
     static String findOrCreate(Etcd etcd, EtcdKeys keys, SeenRevision seen, SecureRandom random) throws IOException {
+        new EtcdRestore(etcd, keys).completeInterrupted();
         if (!check(etcd, keys)) {
             seen.requireNoRegistrySeen(keys.prefix());
         }
         String newId = RegistryIds.newId(random);
         TxnResponse response = etcd.txn(TxnRequest.newBuilder()
                 .addCompare(Requests.hasModRevision(keys.meta(), 0))
-                .addCompare(Requests.hasModRevision(keys.unfinishedImport(), 0))
+                .addCompare(Requests.hasModRevision(keys.restoreMarker(), 0))
                 .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8(newId), 0))
                 .addFailure(Requests.read(keys.meta()))
                 .build());
         String id = response.getSucceeded() ? newId : idIn(response);
         if (id.isEmpty()) {
-            throw unfinishedImport(keys); // the import began after the check above
+            throw unfinishedRestore(keys); // the restore began after the check above
         }
         return id;
     }
@@ -47,35 +49,45 @@ final class RegistryPresence {
         if (exists(etcd, keys.meta())) {
             return true;
         }
-        boolean hasData =
-                hasKeys(etcd, keys.watched()) || hasKeys(etcd, keys.rows()) || hasKeys(etcd, keys.consoleRecords());
-        boolean isImporting = exists(etcd, keys.unfinishedImport());
+        boolean hasData = hasData(etcd, keys);
+        boolean isRestoring = exists(etcd, keys.restoreMarker());
         if (exists(etcd, keys.meta())) {
-            return true; // another gateway or an import has completed the registry during the reads above
+            return true; // another gateway or a restore has completed the registry during the reads above
         }
-        if (isImporting) {
-            throw unfinishedImport(keys);
+        if (isRestoring) {
+            throw unfinishedRestore(keys);
         }
         if (hasData) {
             String meta = keys.meta().toStringUtf8();
             throw new IOException("etcd has keys under " + keys.prefix() + ", but the registry id (" + meta
                     + ") is missing, so the registry may be incomplete; restore an etcd snapshot, or delete the keys"
-                    + " and import a backup. If you are certain that only this key was lost, run 'etcdctl put " + meta
+                    + " and restore a backup. If you are certain that only this key was lost, run 'etcdctl put " + meta
                     + " 0' and then rollcall-gateway adopt-restore");
         }
         return false;
     }
 
-    static IOException unfinishedImport(EtcdKeys keys) {
-        return new IOException("an import into etcd under " + keys.prefix()
-                + " has not finished; wait for it, or run rollcall-gateway restore again if it was interrupted");
+    static IOException unfinishedRestore(EtcdKeys keys) {
+        return new IOException(
+                "a restore into etcd under " + keys.prefix()
+                        + " has not finished; wait for it, or run 'rollcall-gateway restore --replace' again if it was interrupted");
     }
 
-    static boolean hasKeys(Etcd etcd, ByteString prefix) throws EtcdException {
+    /** Returns whether etcd has any key of a registry or of the console. */
+    static boolean hasData(Etcd etcd, EtcdKeys keys) throws EtcdException {
+        return hasKeys(etcd, keys.watched()) || hasKeys(etcd, keys.rows()) || hasKeys(etcd, keys.consoleRecords());
+    }
+
+    private static boolean hasKeys(Etcd etcd, ByteString prefix) throws EtcdException {
         return etcd.range(Requests.all(prefix).setCountOnly(true).build()).getCount() > 0;
     }
 
     private static boolean exists(Etcd etcd, ByteString key) throws EtcdException {
         return etcd.range(Requests.get(key)).getKvsCount() > 0;
+    }
+
+    /** Returns an instance with an empty value and the mod revision 0 if the key does not exist. */
+    static KeyValue read(Etcd etcd, ByteString key) throws EtcdException {
+        return etcd.range(Requests.get(key)).getKvsList().stream().findFirst().orElse(KeyValue.getDefaultInstance());
     }
 }

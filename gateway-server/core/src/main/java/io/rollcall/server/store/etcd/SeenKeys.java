@@ -8,7 +8,7 @@ import java.util.Map;
  * the components are stored as JSON field names, so they must not change.
  *
  * @param registry the registry id, or an empty string if none has been seen yet
- * @param replaced the earlier ids of this registry, which adoptions have replaced
+ * @param replaced the earlier ids of this registry, which adoptions or restores have replaced
  * @param keys the latest version of each key, by the key's {@linkplain EtcdKeys#name name}
  */
 record SeenKeys(String registry, List<String> replaced, Map<String, Version> keys) {

@@ -1,12 +1,12 @@
 package io.rollcall.server.store.etcd;
 
 import com.google.protobuf.ByteString;
-import io.rollcall.server.ops.system.OwnerOnly;
 import io.rollcall.server.store.DurableFiles;
 import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.store.Row;
 import io.rollcall.server.store.sqlite.SqliteStore;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -80,6 +80,11 @@ public final class SeenRevision {
         return seen.gateway();
     }
 
+    /** Returns the id of the registry that this gateway last used, or an empty string if there is none. */
+    String registry() {
+        return seen.registry();
+    }
+
     /**
      * Checks that this gateway may create a new registry after finding none in etcd. If this gateway has used a
      * registry before, then that registry has been lost. Silently replacing the lost registry would let tenants'
@@ -96,9 +101,11 @@ public final class SeenRevision {
         }
         Path embedded = file.resolveSibling(SqliteStore.FILE);
         if (Files.exists(embedded)) {
-            throw new IOException("etcd has no registry under " + prefix + ", but this gateway has one in " + embedded
-                    + "; copy that registry to etcd with rollcall-gateway restore. To start with an empty registry, move the"
-                    + " file to another directory");
+            throw new IOException(
+                    "etcd has no registry under " + prefix + ", but this gateway has one in " + embedded
+                            + "; copy that registry to etcd with 'rollcall-gateway backup --data-dir "
+                            + file.getParent()
+                            + "' and 'rollcall-gateway restore'. To start with an empty registry, move the file to another directory");
         }
     }
 
@@ -129,11 +136,7 @@ public final class SeenRevision {
     }
 
     private static <T> void write(Path file, Row<T> row, T value) throws IOException {
-        Path tempFile = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(tempFile);
-        OwnerOnly.createFile(tempFile);
-        Files.writeString(tempFile, ChecksummedValue.write(row, "", 0, value).toStringUtf8() + "\n");
-        DurableFiles.force(tempFile);
-        DurableFiles.replace(tempFile, file);
+        String text = ChecksummedValue.write(row, "", 0, value).toStringUtf8() + "\n";
+        DurableFiles.write(file, text.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -58,7 +58,7 @@ record Snapshot(long revision, List<KeyValue> watched, Map<NamespaceName, Stored
         for (NamespaceName namespace : rows.keySet()) {
             if (!states.containsKey(namespace)) {
                 throw new IOException("etcd has nodes of namespace " + namespace + ", but the namespace's key "
-                        + keys.commit(namespace).toStringUtf8() + " is missing; import a backup, or restore an intact"
+                        + keys.commit(namespace).toStringUtf8() + " is missing; restore a backup, or restore an intact"
                         + " etcd snapshot and run rollcall-gateway adopt-restore");
             }
         }

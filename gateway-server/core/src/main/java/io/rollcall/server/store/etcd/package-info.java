@@ -6,7 +6,8 @@
  *   EtcdStore        writes this gateway's commits to etcd
  *   Replica          receives the writes of all gateways through a single etcd watch
  *   EtcdKeys         the key layout
- *   EtcdBackupTool   backs up, imports and adopts a registry
+ *   EtcdRegistry     reads and adopts a whole registry
+ *   EtcdRestore      replaces the registry and the records with a backup
  *   Etcd             the interface through which the gateway calls etcd; EtcdClient implements it over gRPC
  * </pre>
  */

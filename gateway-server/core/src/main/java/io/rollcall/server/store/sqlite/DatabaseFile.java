@@ -38,7 +38,7 @@ final class DatabaseFile {
     DatabaseFile(Path path) {
         this(
                 path,
-                "restore a backup. To start with an empty registry instead, in which every cluster is bootstrapped"
+                "restore a backup with 'rollcall-gateway restore --replace'. To start with an empty registry instead, in which every cluster is bootstrapped"
                         + " again, create an empty file named " + SqliteStore.FILE + DatabaseCreation.SUFFIX
                         + " in the data directory");
     }
@@ -165,9 +165,12 @@ final class DatabaseFile {
             throw new IOException(path + " is a directory, but must be a database file; move that directory away");
         }
         if (!isNonEmpty(path) && hasWal()) {
-            throw new IOException(path + " is missing or empty, but its write-ahead log "
-                    + walPath().getFileName()
-                    + " exists; restore the database file, or restore a backup into an empty directory");
+            String problem =
+                    "is missing or empty, but its write-ahead log " + walPath().getFileName() + " exists";
+            throw new UnusableDatabaseException(
+                    path + " " + problem + "; restore the database file, or run 'rollcall-gateway restore --replace'",
+                    "it " + problem,
+                    null);
         }
         if (!exists()) {
             if (Files.isSymbolicLink(path)) {
@@ -199,11 +202,12 @@ final class DatabaseFile {
     }
 
     IOException damaged(String detail, @Nullable Exception cause) {
-        return new IOException(
+        return new UnusableDatabaseException(
                 path + " is damaged (" + detail
                         + "); nothing was changed. Move this file to another directory together with "
                         + walPath().getFileName()
                         + ", keep both files for later recovery, and " + recoveryAdvice,
+                detail,
                 cause);
     }
 

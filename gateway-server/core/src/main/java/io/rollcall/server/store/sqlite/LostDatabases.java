@@ -1,5 +1,6 @@
 package io.rollcall.server.store.sqlite;
 
+import io.rollcall.server.store.DataDirectory;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -27,7 +28,8 @@ public final class LostDatabases {
         }
         // Neither file is sufficient evidence. Builds without a console also wrote an audit log, and an operator
         // may put the console's metrics token into a new directory.
-        SqliteConsoleStore.requireNotLost(directory, hasAuditLog && Files.exists(directory.resolve("metrics-token")));
+        SqliteConsoleStore.requireNotLost(
+                directory, hasAuditLog && Files.exists(directory.resolve(DataDirectory.METRICS_TOKEN_FILE)));
     }
 
     /** Returns whether an earlier version has left its audit log, which consisted of files. */

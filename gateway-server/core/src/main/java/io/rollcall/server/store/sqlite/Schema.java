@@ -123,9 +123,13 @@ final class Schema {
     int requireSupported(Connection connection) throws SQLException, IOException {
         int version = (int) Queries.number(connection, "PRAGMA user_version");
         if (version > steps.size()) {
-            throw new IOException("the store was written by a newer gateway (it has schema version " + version
-                    + ", but this gateway supports only up to version " + steps.size()
-                    + "); start the newer gateway, or restore a backup from before the upgrade");
+            String problem = "it has schema version " + version + ", but this gateway supports only up to version "
+                    + steps.size();
+            throw new UnusableDatabaseException(
+                    "the store was written by a newer gateway (" + problem
+                            + "); start the newer gateway, or restore a backup from before the upgrade",
+                    problem,
+                    null);
         }
         return version;
     }

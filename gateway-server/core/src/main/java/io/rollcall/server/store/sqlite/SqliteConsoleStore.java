@@ -3,6 +3,7 @@ package io.rollcall.server.store.sqlite;
 import com.google.common.collect.ImmutableMap;
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.registry.Change;
+import io.rollcall.server.store.ConsoleRecord;
 import io.rollcall.server.store.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores the admin console's records, such as accounts, blocked certificates and quota overrides, in the SQLite
  * database {@value #FILE}. The records include password hashes, so they are kept apart from the registry's database,
- * whose backups may be shared with other people.
+ * which may be shared with other people for debugging.
  *
  * <p>Each commit is one transaction and is durable when the method returns. Thread-safe; changes are serialized.
  */
@@ -29,7 +31,7 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SqliteConsoleStore.class);
 
     private static final String RECOVERY_ADVICE =
-            "restore a copy of it. To start with a newly created administrator and no other accounts, with all"
+            "restore a backup with 'rollcall-gateway restore --replace'. To start with a newly created administrator and no other accounts, with all"
                     + " certificates unblocked and quotas at their configured values, create an empty file named "
                     + FILE + DatabaseCreation.SUFFIX + " in the data directory";
 
@@ -58,7 +60,7 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
         if (!file.exists() && DatabaseFile.in(directory).exists()) {
             log.warn(
                     "{} has a registry but no {}, so the console starts without earlier accounts, certificate blocks"
-                            + " and quota overrides; to keep them, stop the gateway and restore that file too",
+                            + " and quota overrides; to keep them, stop the gateway and restore a complete backup",
                     directory,
                     FILE);
         }
@@ -78,6 +80,45 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
     public static SqliteConsoleStore open(Path directory) throws IOException {
         DatabaseFile file = fileIn(directory);
         return new SqliteConsoleStore(file, Sqlite.openOrCreate(file, SCHEMA));
+    }
+
+    /**
+     * Reads the records of all kinds without modifying the database. A gateway may be running.
+     *
+     * @return empty if the directory has no such database
+     * @throws UnusableDatabaseException if the database is damaged or was written by a newer gateway
+     */
+    public static Optional<List<ConsoleRecord>> readAll(Path directory) throws IOException {
+        SqliteLibrary.require();
+        DatabaseFile file = fileIn(directory);
+        file.inspect();
+        if (!file.exists()) {
+            return Optional.empty();
+        }
+        try (Connection connection = Sqlite.connectReadOnly(file)) {
+            Sqlite.checkIntegrity(file, connection);
+            SCHEMA.requireSupported(connection);
+            return Optional.of(Queries.rows(
+                    connection,
+                    "SELECT kind, key, json FROM record",
+                    row -> new ConsoleRecord(row.getString(1), row.getString(2), row.getString(3))));
+        } catch (SQLException e) {
+            throw Sqlite.failure(file, e);
+        }
+    }
+
+    /** Replaces the records of all kinds in one transaction. */
+    synchronized void replaceAll(List<ConsoleRecord> records) throws IOException {
+        try {
+            Sqlite.inTransaction(connection, open -> {
+                Queries.execute(open, "DELETE FROM record");
+                for (ConsoleRecord record : records) {
+                    put(record);
+                }
+            });
+        } catch (SQLException e) {
+            throw Sqlite.failure(file, e);
+        }
     }
 
     /**
@@ -135,13 +176,17 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
         if (json == null) {
             Queries.execute(connection, "DELETE FROM record WHERE kind = ? AND key = ?", kind, change.key());
         } else {
-            Queries.execute(
-                    connection,
-                    "INSERT OR REPLACE INTO record (kind, key, json) VALUES (?, ?, ?)",
-                    kind,
-                    change.key(),
-                    json);
+            put(new ConsoleRecord(kind, change.key(), json));
         }
+    }
+
+    private void put(ConsoleRecord record) throws SQLException {
+        Queries.execute(
+                connection,
+                "INSERT OR REPLACE INTO record (kind, key, json) VALUES (?, ?, ?)",
+                record.kind(),
+                record.key(),
+                record.json());
     }
 
     @Override

@@ -84,13 +84,11 @@ final class SqliteSession {
         }
     }
 
-    /** Writes whole namespaces into an empty database. */
+    /** Writes whole namespaces into empty tables. Must be called in a transaction. */
     void fill(Map<NamespaceName, StoredNamespace> namespaces) throws SQLException, IOException {
-        Sqlite.inTransaction(connection, open -> {
-            for (Map.Entry<NamespaceName, StoredNamespace> namespace : namespaces.entrySet()) {
-                fill(namespace.getKey(), namespace.getValue());
-            }
-        });
+        for (Map.Entry<NamespaceName, StoredNamespace> namespace : namespaces.entrySet()) {
+            fill(namespace.getKey(), namespace.getValue());
+        }
     }
 
     private void fill(NamespaceName namespace, StoredNamespace stored) throws SQLException, IOException {

@@ -150,7 +150,7 @@ public final class SqliteStore implements RegistryStore {
         }
     }
 
-    private static Map<NamespaceName, StoredNamespace> read(DatabaseFile file, Connection connection)
+    static Map<NamespaceName, StoredNamespace> read(DatabaseFile file, Connection connection)
             throws SQLException, IOException {
         try {
             return new SqliteReader(connection).read();
@@ -164,6 +164,10 @@ public final class SqliteStore implements RegistryStore {
         if (Queries.number(connection, "PRAGMA application_id") != DatabaseFile.LIVE) {
             DatabaseFile.mark(connection, RegistryIds.newId(random), DatabaseFile.LIVE);
         }
+        return readId(connection);
+    }
+
+    static String readId(Connection connection) throws SQLException {
         return Queries.strings(connection, "SELECT id FROM registry").get(0);
     }
 

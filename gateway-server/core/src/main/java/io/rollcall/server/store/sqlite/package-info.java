@@ -1,4 +1,4 @@
-/** The SQLite databases of the registry, the console's records and the audit log, and the registry's backups. */
+/** The SQLite databases of the registry, the console's records and the audit log. */
 @NullMarked
 package io.rollcall.server.store.sqlite;
 

@@ -3,10 +3,14 @@ package io.rollcall.server.store.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.rollcall.etcd.TxnRequest;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
+import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.testing.ScriptedNamespace;
 import io.rollcall.server.testing.SharedEtcd;
 import java.io.IOException;
@@ -61,13 +65,16 @@ class EtcdRegistryTest {
                 });
     }
 
-    private void interruptImport(int txn) {
-        Etcd failing = beforeTxn(txn, () -> {
-            throw new EtcdException("the connection was lost", false, new IOException());
-        });
-        assertThatThrownBy(() -> new EtcdRegistry(failing, keys.prefix()).fill(backup("alpha", 150), random))
-                .isInstanceOf(EtcdRegistry.UnfinishedException.class)
-                .hasMessageContainingAll("the connection was lost", "Run rollcall-gateway restore again");
+    private void restore(Map<NamespaceName, StoredNamespace> namespaces) throws IOException {
+        StoreInternals.restore(etcd, keys, namespaces);
+    }
+
+    /** Writes the marker and a node, as an earlier version did at the start of an import. */
+    private void beginImport() throws IOException {
+        etcd.txn(TxnRequest.newBuilder()
+                .addSuccess(Requests.put(keys.restoreMarker(), ByteString.EMPTY, 0))
+                .addSuccess(Requests.put(keys.node(new NamespaceName("alpha"), NodeId.of(1)), ByteString.EMPTY, 0))
+                .build());
     }
 
     private Map<NamespaceName, StoredNamespace> startGateway(Etcd client) throws IOException {
@@ -85,41 +92,64 @@ class EtcdRegistryTest {
     }
 
     @Test
-    void d3_anInterruptedImport_isRefused_untilAnotherImportReplacesIt() throws IOException {
-        for (int txn = 2; txn <= 4; txn++) {
-            interruptImport(txn);
-            for (Executable use :
-                    List.<Executable>of(() -> startGateway(etcd), registry::read, () -> registry.adopt(random))) {
-                assertThatThrownBy(use::execute)
-                        .hasMessageContainingAll("has not finished", "rollcall-gateway restore again");
-            }
+    void d3_anInterruptedImportOfAnEarlierVersion_isRefused_untilARestoreReplacesIt() throws IOException {
+        beginImport();
+        for (Executable use :
+                List.<Executable>of(() -> startGateway(etcd), registry::read, () -> registry.adopt(random))) {
+            assertThatThrownBy(use::execute).hasMessageContainingAll("has not finished", "restore --replace");
         }
         Map<NamespaceName, StoredNamespace> other = backup("beta", 2);
-        registry.fill(other, random);
+        restore(other);
         assertThat(startGateway(etcd).keySet()).isEqualTo(other.keySet());
     }
 
     @Test
-    void d3_anImportThatAnotherImportReplaced_writesNothingMore() throws IOException {
-        Map<NamespaceName, StoredNamespace> other = backup("beta", 2);
-        Etcd overtaken = beforeTxn(3, () -> interruptImport(2));
-        assertThatThrownBy(() -> new EtcdRegistry(overtaken, keys.prefix()).fill(other, random))
-                .hasMessageContaining("another import");
-        assertThatThrownBy(() -> startGateway(etcd)).hasMessageContaining("has not finished");
+    void d3_aRestoreThatAnotherRestoreOvertook_writesNothingMore() throws IOException {
+        Etcd overtaken = beforeTxn(3, () -> restore(backup("alpha", 2)));
+        assertThatThrownBy(() -> StoreInternals.restore(overtaken, keys, backup("beta", 2)))
+                .hasMessageContaining("another restore");
+        assertThat(startGateway(etcd)).containsOnlyKeys(new NamespaceName("alpha"));
     }
 
     @Test
     void d3_anImportThatBeginsWhileAGatewayStarts_stopsTheGateway() {
-        assertThatThrownBy(() -> startGateway(beforeTxn(1, () -> interruptImport(3))))
+        assertThatThrownBy(() -> startGateway(beforeTxn(1, this::beginImport)))
                 .hasMessageContaining("has not finished");
     }
 
     @Test
+    void d3_aCommittedRestoreWhoseBatchesWereDeleted_isRefused() throws Exception {
+        SharedEtcd.get().ctl("put", keys.restoreMarker().toStringUtf8(), "0123");
+        assertThatThrownBy(() -> startGateway(etcd)).hasMessageContainingAll("cannot be completed", "restore/0123/");
+    }
+
+    @Test
+    void aGateway_findsEachRestoreSinceItLastRan_once() throws IOException {
+        SeenRevision seen = SeenRevision.in(dir, random);
+        restore(Map.of());
+        seen.update(registry.id(), etcd.revision(keys.meta()));
+        assertThat(RestoreHistory.unseen(etcd, keys, seen, registry.id())).isEmpty();
+
+        restore(Map.of());
+        String second = registry.id();
+        restore(Map.of());
+        assertThat(RestoreHistory.unseen(etcd, keys, seen, registry.id()))
+                .extracting(RestoreRecord::registry)
+                .containsExactly(second, registry.id());
+
+        seen.update("a registry in another etcd", Long.MAX_VALUE);
+        assertThat(RestoreHistory.unseen(etcd, keys, seen, registry.id()))
+                .extracting(RestoreRecord::registry)
+                .containsExactly(registry.id());
+    }
+
+    @Test
     void d3_keysWithoutARegistryId_areRefused_andKept() throws Exception {
-        registry.fill(backup("alpha", 2), random);
+        restore(backup("alpha", 2));
         SharedEtcd.get().ctl("del", keys.meta().toStringUtf8());
-        assertThatThrownBy(() -> startGateway(etcd)).hasMessageContainingAll("w/meta", "is missing", "import a backup");
-        assertThatThrownBy(() -> registry.fill(backup("beta", 1), random)).hasMessageContaining("already has keys");
+        assertThatThrownBy(() -> startGateway(etcd))
+                .hasMessageContainingAll("w/meta", "is missing", "restore a backup");
+        assertThat(registry.hasData()).isTrue();
 
         SharedEtcd.get().ctl("put", keys.meta().toStringUtf8(), "0");
         registry.adopt(random);
@@ -128,7 +158,7 @@ class EtcdRegistryTest {
 
     @Test
     void d3_nodesWithoutTheirNamespace_areRefused() throws Exception {
-        registry.fill(backup("alpha", 2), random);
+        restore(backup("alpha", 2));
         SharedEtcd.get().ctl("del", keys.commit(new NamespaceName("alpha")).toStringUtf8());
         assertThatThrownBy(() -> startGateway(etcd)).hasMessageContainingAll("w/ns/alpha", "is missing");
     }
@@ -137,7 +167,7 @@ class EtcdRegistryTest {
     void d3_anEmbeddedRegistryThatWasNotImported_isNotReplacedByAnEmptyOne() throws IOException {
         Files.createFile(dir.resolve("registry.db"));
         assertThatThrownBy(() -> startGateway(etcd)).hasMessageContainingAll("registry.db", "rollcall-gateway restore");
-        registry.fill(backup("alpha", 1), random);
+        restore(backup("alpha", 1));
         assertThat(startGateway(etcd)).hasSize(1);
     }
 }

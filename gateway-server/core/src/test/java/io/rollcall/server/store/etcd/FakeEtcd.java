@@ -108,7 +108,12 @@ public final class FakeEtcd {
             } else if (operation.hasRequestPut()) {
                 put(operation.getRequestPut());
             } else {
-                delete(operation.getRequestDeleteRange().getKey());
+                range(RangeRequest.newBuilder()
+                                .setKey(operation.getRequestDeleteRange().getKey())
+                                .setRangeEnd(operation.getRequestDeleteRange().getRangeEnd())
+                                .build())
+                        .getKvsList()
+                        .forEach(value -> delete(value.getKey()));
             }
             response.addResponses(result);
         }

@@ -195,7 +195,7 @@ class RollbackDetectorTest {
         start("a");
         restore(snapshot);
 
-        assertRefused("a", "which an adoption had replaced");
+        assertRefused("a", "which an adoption or a restore had replaced");
         start("new");
     }
 
@@ -293,11 +293,27 @@ class RollbackDetectorTest {
         start("a");
         ReliableEtcd original = etcd;
         etcd = new ReliableEtcd();
-        new EtcdRegistry(etcd, keys.prefix()).fill(Map.of(), random);
+        StoreInternals.restore(etcd, keys, Map.of());
         start("a");
 
         etcd = original;
         start("a");
+    }
+
+    @Test
+    void d3_aRestoredBackup_needsNoAdoption_butASnapshotFromBeforeItIsARollback() throws IOException {
+        long snapshot = createRegistry();
+        commit(alpha.register(1, 1));
+        start("a");
+        restore(snapshot);
+        assertRefused("a", "etcd has lost");
+
+        StoreInternals.restore(etcd, keys, Map.of());
+        start("a");
+        start("b");
+
+        restore(snapshot);
+        assertRefused("a", "again, which an adoption or a restore had replaced");
     }
 
     @Test

@@ -5,9 +5,16 @@ import io.rollcall.etcd.KeyValue;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NodeMap;
+import io.rollcall.server.registry.RegistryStore.StoredNamespace;
+import io.rollcall.server.store.RegistryIds;
+import io.rollcall.server.store.RestoreRecord;
+import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.testing.EtcdProcess;
 import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Gives the tests of other packages access to package-private parts of the etcd store. */
@@ -36,6 +43,24 @@ public final class StoreInternals {
 
     public static EtcdConsoleStore consoleStore(Etcd etcd, EtcdKeys keys, ReplicaFreshness freshness) {
         return new EtcdConsoleStore(etcd, keys, freshness, new RollbackDetector(etcd, keys, SeenRevision.of("a")));
+    }
+
+    /** Does what a new gateway does first at startup, and returns the registry id. */
+    public static String openRegistry(Etcd etcd, EtcdKeys keys) throws IOException {
+        return RegistryPresence.findOrCreate(etcd, keys, SeenRevision.of("a"), new SecureRandom());
+    }
+
+    /** Restores a backup that has only a registry. */
+    public static void restore(Etcd etcd, EtcdKeys keys, Map<NamespaceName, StoredNamespace> namespaces)
+            throws IOException {
+        RestoreRecord record = new RestoreRecord(
+                RegistryIds.newId(new SecureRandom()),
+                new EtcdRegistry(etcd, keys.prefix()).id(),
+                Instant.EPOCH,
+                "ana",
+                null,
+                "");
+        new EtcdRestore(etcd, keys).run(new StoreContent(namespaces, Optional.empty()), record);
     }
 
     public static EtcdClient client(EtcdProcess etcd) {

@@ -62,7 +62,7 @@ class BackupAdoptionTest {
 
     private Path backup(String source, String name) throws IOException {
         Path copy = dir.resolve(name);
-        Backup.copy(dir.resolve(source), copy);
+        RegistryCopy.copy(dir.resolve(source), copy);
         return copy;
     }
 

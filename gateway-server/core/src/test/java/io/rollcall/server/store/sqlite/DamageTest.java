@@ -185,8 +185,8 @@ class DamageTest {
 
     private void assertRefusedEverywhere(String... fragments) {
         assertRefused(fragments);
-        assertThatThrownBy(() -> Backup.copy(dir, dir.resolve("copy"))).hasMessageContainingAll(fragments);
-        assertThatThrownBy(() -> Backup.read(database())).hasMessageContainingAll(fragments);
+        assertThatThrownBy(() -> RegistryCopy.copy(dir, dir.resolve("copy"))).hasMessageContainingAll(fragments);
+        assertThatThrownBy(() -> RegistryCopy.read(database())).hasMessageContainingAll(fragments);
     }
 
     @Test

@@ -66,7 +66,7 @@ class MigrationTest {
     void aBackupOfAStoreOfSchema1_isAdopted() throws Exception {
         StoreDumps.write(StoreDumps.UNSERVED, dir);
         Path restored = Files.createDirectories(dir.resolve("restored"));
-        Backup.copy(dir, restored.resolve(SqliteStore.FILE));
+        RegistryCopy.copy(dir, restored.resolve(SqliteStore.FILE));
         try (RegistryStore store = SqliteStore.open(restored, new SecureRandom())) {
             assertThat(store.registryId()).isNotEqualTo(StoreDumps.REGISTRY_ID);
             assertThat(store.load().get(KEPT).state().revision()).isEqualTo(6);

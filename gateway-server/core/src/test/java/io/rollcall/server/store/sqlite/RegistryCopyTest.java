@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a backup is a consistent snapshot, even while the store is being written. */
-class BackupTest {
+class RegistryCopyTest {
     @TempDir
     private Path dir;
 
@@ -46,7 +46,7 @@ class BackupTest {
         try (RegistryStore store = open(dir)) {
             store.commit(List.of(alpha.register(1, 11).lead(1, 7).raiseEpoch().take()));
             NamespaceState stateAtBackup = alpha.state();
-            Backup.copy(dir, copy);
+            RegistryCopy.copy(dir, copy);
             store.commit(List.of(alpha.register(2, 22).take()));
             try (RegistryStore restored = open(restored(copy, "restored"))) {
                 assertThat(restored.load().get(alpha.name()).state()).isEqualTo(stateAtBackup);
@@ -73,7 +73,7 @@ class BackupTest {
             try {
                 assertThat(written.await(60, TimeUnit.SECONDS)).isTrue();
                 for (int i = 0; i < 10; i++) {
-                    Backup.copy(dir, dir.resolve("copy" + i));
+                    RegistryCopy.copy(dir, dir.resolve("copy" + i));
                 }
             } finally {
                 stop.set(true);
@@ -104,13 +104,13 @@ class BackupTest {
     void anExistingFile_isNotOverwritten() throws Exception {
         open(dir).close();
         Path copy = Files.writeString(dir.resolve("copy.db"), "precious");
-        assertThatThrownBy(() -> Backup.copy(dir, copy)).hasMessageContaining("already exists; specify another");
+        assertThatThrownBy(() -> RegistryCopy.copy(dir, copy)).hasMessageContaining("already exists; specify another");
         assertThat(copy).hasContent("precious");
     }
 
     @Test
     void aMissingStore_isReported() {
-        assertThatThrownBy(() -> Backup.copy(dir.resolve("nowhere"), dir.resolve("copy.db")))
+        assertThatThrownBy(() -> RegistryCopy.copy(dir.resolve("nowhere"), dir.resolve("copy.db")))
                 .hasMessageContaining("specify the gateway's data directory");
     }
 
@@ -123,13 +123,14 @@ class BackupTest {
         Map<NamespaceName, StoredNamespace> failing = Maps.transformValues(namespaces, unused -> {
             throw new IllegalStateException("interrupted");
         });
-        assertThatThrownBy(() -> Backup.write(failing, copy, new SecureRandom()))
+        assertThatThrownBy(() -> RegistryCopy.write(failing, copy, new SecureRandom()))
                 .hasMessage("interrupted");
         assertThat(copy).doesNotExist();
         Path restored = restored(dir.resolve("copy.db.unfinished"), "restored");
         assertThatThrownBy(() -> open(restored).close()).hasMessageContaining("it has no registry id");
 
-        Backup.write(namespaces, copy, new SecureRandom());
-        assertThat(Backup.read(copy).get(alpha.name()).state().nodes().size()).isEqualTo(1);
+        RegistryCopy.write(namespaces, copy, new SecureRandom());
+        assertThat(RegistryCopy.read(copy).get(alpha.name()).state().nodes().size())
+                .isEqualTo(1);
     }
 }

@@ -14,19 +14,18 @@ import java.sql.SQLException;
 import java.util.Map;
 
 /**
- * Writes a consistent backup of the store, even while a gateway is using it. The backup has no audit records,
- * so a restored backup cannot fork the audit log.
+ * Writes and reads a copy of the registry as a single SQLite file. Such a file is a part of every backup, and was the
+ * whole backup in earlier versions. The copy has no audit records, so restoring it cannot fork the audit log.
  *
- * <p>The file is marked as a backup, so the first gateway that opens it assigns a new registry id. A new id is needed
- * because the restored registry reuses revision numbers. The original registry may already have used those numbers for
- * other changes.
+ * <p>The file is marked, so that a gateway that finds it as {@code registry.db} assigns a new registry id
+ * ({@link BackupAdoption}).
  */
-public final class Backup {
-    private Backup() {}
+public final class RegistryCopy {
+    private RegistryCopy() {}
 
     /**
-     * Writes a backup of the store in a data directory. The file gets its final name only after it is complete and
-     * fsynced.
+     * Copies the registry in a data directory, even while a gateway is using it. The file gets its final name
+     * only after it is complete and fsynced.
      *
      * @throws IOException if there is no store, or if the backup file already exists or cannot be written
      */
@@ -41,7 +40,7 @@ public final class Backup {
     }
 
     /**
-     * Writes a backup of a registry that was read from another store, such as etcd.
+     * Writes a registry that has been read into memory.
      *
      * @throws IOException if the backup file already exists or cannot be written
      */
@@ -51,7 +50,7 @@ public final class Backup {
         writeAtomically(to, unfinished -> {
             try (Connection connection = Sqlite.connectWithoutWal(unfinished)) {
                 Schema.current().upgrade(connection);
-                new SqliteSession(connection).fill(namespaces);
+                Sqlite.inTransaction(connection, open -> new SqliteSession(open).fill(namespaces));
                 // Write the registry id last, so that an unfinished file cannot be restored.
                 DatabaseFile.mark(connection, RegistryIds.newId(random), DatabaseFile.BACKUP);
             }
@@ -59,22 +58,28 @@ public final class Backup {
     }
 
     /**
-     * Reads a backup, or the store of a stopped gateway.
+     * Reads and verifies a copy, or the store of a stopped gateway.
      *
      * @throws IOException if the file is missing, is corrupt, or is not a Rollcall database
      */
     public static Map<NamespaceName, StoredNamespace> read(Path from) throws IOException {
+        DatabaseFile file = new DatabaseFile(from.toRealPath());
+        return read(file, connection -> SqliteStore.read(file, connection));
+    }
+
+    interface Query<T> {
+        T run(Connection connection) throws SQLException, IOException;
+    }
+
+    /** Checks a database that no gateway is using, and runs a query on it without modifying it. */
+    static <T> T read(DatabaseFile file, Query<T> query) throws IOException {
         SqliteLibrary.require();
-        DatabaseFile file = new DatabaseFile(from);
-        if (!Files.exists(from)) {
-            throw new IOException(from + " does not exist; specify a file created by rollcall-gateway backup");
-        }
         file.inspect();
         try (Connection connection =
                 file.hasWal() ? Sqlite.connectReadOnly(file) : Sqlite.connectReadOnlyWithoutWal(file)) {
             Sqlite.checkRegistry(file, connection);
             Schema.current().requireSupported(connection);
-            return new SqliteReader(connection).read();
+            return query.run(connection);
         } catch (SQLException e) {
             throw Sqlite.failure(file, e);
         }
@@ -111,7 +116,7 @@ public final class Backup {
             // Open the copy without a write-ahead log, so that the backup remains a single file.
             try (Connection copy = Sqlite.connectWithoutWal(unfinished)) {
                 Queries.execute(copy, "ATTACH ? AS original", store.path().toUri() + "?mode=ro");
-                Sqlite.inTransaction(copy, Backup::copyTables);
+                Sqlite.inTransaction(copy, RegistryCopy::copyTables);
             } catch (SQLException e) {
                 throw Sqlite.failure(unfinished, e);
             }

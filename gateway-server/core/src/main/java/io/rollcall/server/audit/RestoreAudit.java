@@ -1,0 +1,30 @@
+package io.rollcall.server.audit;
+
+import io.rollcall.server.audit.AuditEvent.Kind;
+import io.rollcall.server.store.RestoreRecord;
+import io.rollcall.server.store.sqlite.Database;
+import java.time.Instant;
+import java.util.List;
+
+/** Records that a backup was restored. */
+public final class RestoreAudit {
+    private RestoreAudit() {}
+
+    /** Returns the event. A restore replaces the accounts, so it belongs to their chain, which no client can flood. */
+    public static AuditEvent event(RestoreRecord restore, Instant now) {
+        Instant backupTime = restore.backupTime();
+        return AuditEvent.of(now, Kind.RESTORED)
+                .inAccounts()
+                .with("restored_at", AuditEvent.format(restore.time()))
+                .with("user", restore.user())
+                .with("registry", restore.registry())
+                .with("previous_registry", restore.previousRegistry())
+                .with("backup_time", backupTime == null ? "" : AuditEvent.format(backupTime))
+                .with("backup_sha256", restore.backupSha256());
+    }
+
+    /** Returns the statements that append the event to the log of a stopped gateway. */
+    public static Database.Work append(RestoreRecord restore) {
+        return connection -> new AuditTables(connection).append(List.of(event(restore, restore.time())));
+    }
+}

@@ -1,0 +1,182 @@
+package io.rollcall.server.backup;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.RegistryStore.StoredNamespace;
+import io.rollcall.server.store.ConsoleRecord;
+import io.rollcall.server.store.StoreContent;
+import io.rollcall.server.store.sqlite.RegistryCopy;
+import io.rollcall.server.store.sqlite.UnusableDatabaseException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The format of a backup, which is a ZIP file with two entries. ZIP's checksums cover both entries.
+ *
+ * <pre>
+ *   backup.json   the format's version, the time, the console's records and the metrics token
+ *   registry.db   the registry, as an SQLite database without audit records
+ * </pre>
+ *
+ * <p>A backup of an earlier version consists of only the SQLite database.
+ */
+final class BackupArchive {
+    private static final int FORMAT = 1;
+    private static final String MANIFEST = "backup.json";
+    private static final String REGISTRY = "registry.db";
+
+    private static final byte[] ZIP_START = {'P', 'K', 3, 4};
+    private static final byte[] ZIP_END = {'P', 'K', 5, 6};
+    private static final int ZIP_END_RECORD_BYTES = 22;
+    private static final byte[] SQLITE_START = "SQLite format 3".getBytes(StandardCharsets.US_ASCII);
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private BackupArchive() {}
+
+    /** The names of the components are stored, so they must not change. */
+    private record Manifest(
+            int format,
+            @Nullable String time,
+            @Nullable List<ConsoleRecord> records,
+            @Nullable String metricsToken) {}
+
+    /** A verified backup, and the SHA-256 hash of its file in hex. */
+    record Verified(BackupContent content, String sha256) {}
+
+    static byte[] write(BackupContent content, SecureRandom random) throws IOException {
+        Manifest manifest = new Manifest(
+                FORMAT,
+                content.time().map(Instant::toString).orElse(null),
+                content.store().records().orElse(null),
+                content.metricsToken().orElse(null));
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (TemporaryDirectory temporary = new TemporaryDirectory();
+                ZipOutputStream zip = new ZipOutputStream(bytes)) {
+            zip.putNextEntry(new ZipEntry(MANIFEST));
+            zip.write(JSON.writeValueAsBytes(manifest));
+            zip.putNextEntry(new ZipEntry(REGISTRY));
+            RegistryCopy.write(content.store().namespaces(), temporary.database(), random);
+            Files.copy(temporary.database(), zip);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Reads a backup, or the {@code registry.db} of a stopped gateway together with its write-ahead log. */
+    static Verified read(Path file) throws IOException {
+        if (!Files.exists(file) || Files.isDirectory(file)) {
+            throw new IOException(file + " is not a file; specify a file that 'rollcall-gateway backup' wrote");
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            boolean isDatabase = Files.isRegularFile(file) && startsWith(head(file), SQLITE_START);
+            return isDatabase ? readDatabase(file, file.toString()) : read(in, file.toString());
+        }
+    }
+
+    private static byte[] head(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return in.readNBytes(SQLITE_START.length);
+        }
+    }
+
+    /** @param name describes the input in error messages */
+    static Verified read(InputStream in, String name) throws IOException {
+        PushbackInputStream input = new PushbackInputStream(in, SQLITE_START.length);
+        byte[] head = input.readNBytes(SQLITE_START.length);
+        input.unread(head);
+        try (TemporaryDirectory temporary = new TemporaryDirectory()) {
+            if (startsWith(head, SQLITE_START)) {
+                Files.copy(input, temporary.database());
+                return readDatabase(temporary.database(), name);
+            }
+            if (!startsWith(head, ZIP_START)) {
+                throw unusable(name, head.length == 0 ? "it is empty" : "it is not a ZIP file", null);
+            }
+            byte[] zip = input.readAllBytes();
+            Manifest manifest = unpack(zip, temporary.database(), name);
+            StoreContent store =
+                    new StoreContent(readRegistry(temporary.database(), name), Optional.ofNullable(manifest.records()));
+            BackupContent content = new BackupContent(
+                    Optional.ofNullable(manifest.time()).map(Instant::parse),
+                    store,
+                    Optional.ofNullable(manifest.metricsToken()));
+            return new Verified(content, Hashing.sha256().hashBytes(zip).toString());
+        }
+    }
+
+    private static Manifest unpack(byte[] zip, Path database, String name) throws IOException {
+        // ZipInputStream never reads the end of the file, so it would not notice every truncation.
+        int end = Math.max(0, zip.length - ZIP_END_RECORD_BYTES);
+        if (!startsWith(Arrays.copyOfRange(zip, end, zip.length), ZIP_END)) {
+            throw unusable(name, "it is truncated, or has extra data at its end", null);
+        }
+        try (ZipInputStream entries = new ZipInputStream(new ByteArrayInputStream(zip), StandardCharsets.ISO_8859_1)) {
+            requireEntry(entries, MANIFEST);
+            JsonNode manifest = JSON.readTree(entries.readAllBytes());
+            if (manifest.path("format").asInt() > FORMAT) {
+                throw unusable(name, "it was written by a newer version", null);
+            }
+            requireEntry(entries, REGISTRY);
+            Files.copy(entries, database);
+            return JSON.treeToValue(manifest, Manifest.class);
+        } catch (ZipException | EOFException | IllegalArgumentException e) {
+            throw unusable(name, "it is damaged: " + e.getMessage(), e);
+        } catch (JsonProcessingException e) {
+            // Omit the parser's message, which may quote a secret.
+            throw unusable(name, MANIFEST + " is malformed", null);
+        }
+    }
+
+    private static void requireEntry(ZipInputStream entries, String expected) throws IOException {
+        ZipEntry entry = entries.getNextEntry();
+        if (entry == null || !entry.getName().equals(expected)) {
+            throw new ZipException(expected + " is missing");
+        }
+    }
+
+    private static Verified readDatabase(Path file, String name) throws IOException {
+        StoreContent store = new StoreContent(readRegistry(file, name), Optional.empty());
+        return new Verified(
+                new BackupContent(Optional.empty(), store, Optional.empty()),
+                MoreFiles.asByteSource(file).hash(Hashing.sha256()).toString());
+    }
+
+    private static Map<NamespaceName, StoredNamespace> readRegistry(Path file, String name) throws IOException {
+        try {
+            return RegistryCopy.read(file);
+        } catch (UnusableDatabaseException e) {
+            throw unusable(name, e.problem(), e);
+        }
+    }
+
+    private static boolean startsWith(byte[] bytes, byte[] prefix) {
+        return bytes.length >= prefix.length && Arrays.equals(bytes, 0, prefix.length, prefix, 0, prefix.length);
+    }
+
+    private static IOException unusable(String name, String problem, @Nullable Exception cause) {
+        return new IOException(
+                name + " is not a usable backup (" + problem + "); copy the file again, or use another backup", cause);
+    }
+}

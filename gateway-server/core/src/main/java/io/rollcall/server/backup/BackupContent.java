@@ -1,0 +1,49 @@
+package io.rollcall.server.backup;
+
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.server.store.ConsoleRecord;
+import io.rollcall.server.store.StoreContent;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The content of a backup.
+ *
+ * @param time the time at which the backup was made, or empty for a backup of an earlier version
+ */
+record BackupContent(Optional<Instant> time, StoreContent store, Optional<String> metricsToken) {
+    /** Returns a list for the operator, such as "2 namespaces, 40 nodes, 1 account". */
+    String summary() {
+        List<String> parts = new ArrayList<>();
+        parts.add(count(store.namespaces().size(), "namespace"));
+        parts.add(count(
+                store.namespaces().values().stream()
+                        .mapToLong(namespace -> namespace.state().nodes().size())
+                        .sum(),
+                "node"));
+        store.records().ifPresent(records -> {
+            parts.add(count(records, ConsoleStore.Kind.ACCOUNT, "account"));
+            parts.add(count(records, ConsoleStore.Kind.API_TOKEN, "API token"));
+            parts.add(count(records, ConsoleStore.Kind.CERTIFICATE_BLOCK, "certificate block"));
+            parts.add(count(records, ConsoleStore.Kind.QUOTA_CHANGE, "quota override"));
+        });
+        parts.add(metricsToken.isPresent() ? "the metrics token" : "no metrics token");
+        return String.join(", ", parts);
+    }
+
+    private static String count(List<ConsoleRecord> records, ConsoleStore.Kind kind, String noun) {
+        return count(records.stream().filter(record -> record.hasKind(kind)).count(), noun);
+    }
+
+    private static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    /** Omits the secrets. */
+    @Override
+    public String toString() {
+        return "BackupContent[" + summary() + "]";
+    }
+}

@@ -1,0 +1,90 @@
+package io.rollcall.server.backup;
+
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.RegistryStore.StoredNamespace;
+import io.rollcall.server.store.ConsoleRecord;
+import io.rollcall.server.store.RestoreRecord;
+import io.rollcall.server.store.StoreContent;
+import io.rollcall.server.store.sqlite.DatabaseRestore;
+import io.rollcall.server.store.sqlite.RegistryCopy;
+import io.rollcall.server.store.sqlite.SqliteConsoleStore;
+import io.rollcall.server.store.sqlite.SqliteStore;
+import io.rollcall.server.store.sqlite.UnusableDatabaseException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The databases in the data directory of a single gateway. */
+final class SqliteBackupStore implements BackupStore {
+    private static final Logger log = LoggerFactory.getLogger(SqliteBackupStore.class);
+
+    private final Path dataDir;
+    private final PendingRestore pending;
+
+    SqliteBackupStore(Path dataDir, SecureRandom random) {
+        this.dataDir = dataDir;
+        this.pending = new PendingRestore(dataDir, random);
+    }
+
+    @Override
+    public String name() {
+        return dataDir.toAbsolutePath().toString();
+    }
+
+    /** No record refers to the registry, so the two databases do not have to be read at the same instant. */
+    @Override
+    public StoreContent read() throws IOException {
+        pending.requireNone();
+        StoreContent content;
+        try (TemporaryDirectory temporary = new TemporaryDirectory()) {
+            RegistryCopy.copy(dataDir, temporary.database());
+            content = new StoreContent(verify(temporary.database()), SqliteConsoleStore.readAll(dataDir));
+        }
+        pending.requireNone();
+        return content;
+    }
+
+    private Map<NamespaceName, StoredNamespace> verify(Path copy) throws IOException {
+        try {
+            return RegistryCopy.read(copy);
+        } catch (UnusableDatabaseException e) {
+            throw new IOException(
+                    dataDir.resolve(SqliteStore.FILE) + " is damaged (" + e.problem() + "); restore an earlier backup",
+                    e);
+        }
+    }
+
+    @Override
+    public Optional<Existing> prepareRestore() throws IOException {
+        pending.completeInterrupted();
+        if (!DatabaseRestore.hasDatabases(dataDir)) {
+            return Optional.empty();
+        }
+        String registry = "";
+        Optional<List<ConsoleRecord>> records = Optional.empty();
+        try {
+            registry = DatabaseRestore.verifyRegistry(dataDir).orElse("");
+        } catch (UnusableDatabaseException e) {
+            log.warn("the existing registry cannot be read: {}", e.problem());
+        }
+        try {
+            records = SqliteConsoleStore.readAll(dataDir);
+        } catch (UnusableDatabaseException e) {
+            log.warn("the existing console records cannot be read: {}", e.problem());
+        }
+        return Optional.of(new Existing(registry, records));
+    }
+
+    @Override
+    public void restore(BackupContent backup, RestoreRecord record) throws IOException {
+        pending.run(backup, record);
+    }
+
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,85 @@
+package io.rollcall.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rollcall.server.backup.SampleData.State;
+import io.rollcall.server.store.ConsoleRecord;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BackupArchiveTest {
+    private static State read(byte[] bytes) throws IOException {
+        return State.of(
+                BackupArchive.read(new ByteArrayInputStream(bytes), "the input").content());
+    }
+
+    @Test
+    void aChangedByte_isReported_orChangesNothing() throws IOException {
+        byte[] archive = SampleData.archive(SampleData.OLD);
+        int reported = 0;
+        for (int position = 0; position < archive.length; position += 13) {
+            byte[] changed = archive.clone();
+            changed[position] ^= 0x10;
+            try {
+                assertThat(read(changed)).isEqualTo(State.of(SampleData.OLD));
+            } catch (IOException e) {
+                assertThat(e).hasMessageStartingWith("the input is not a usable backup (");
+                reported++;
+            }
+        }
+        assertThat(reported).isGreaterThan(archive.length / 13 / 2);
+    }
+
+    @Test
+    void aTruncatedBackup_isReported(@TempDir Path dir) throws IOException {
+        byte[] earlierFormat = Files.readAllBytes(SampleData.registryOnlyBackup(dir.resolve("backup.db")));
+        for (byte[] backup : List.of(SampleData.archive(SampleData.NEW), earlierFormat)) {
+            assertThat(read(backup).namespaces())
+                    .isEqualTo(State.of(SampleData.NEW).namespaces());
+            for (int length : List.of(0, 3, 20, backup.length / 2, backup.length - 1)) {
+                assertThatThrownBy(() -> read(Arrays.copyOf(backup, length)), "%d of %d bytes", length, backup.length)
+                        .hasMessageStartingWith("the input is not a usable backup (");
+            }
+        }
+    }
+
+    /** Existing backups have these names, so this test must not be adapted to a change of the format. */
+    @Test
+    void theFirstFormat_isReadable_andANewerOneIsRefused(@TempDir Path dir) throws IOException {
+        Path registry = SampleData.registryOnlyBackup(dir.resolve("backup.db"));
+        String manifest = """
+                {"format":1,"time":"2030-01-02T03:04:05Z","metricsToken":"token",
+                 "records":[{"kind":"ACCOUNT","key":"ana","json":"{}"}]}""";
+        assertThat(read(zip(manifest, registry)))
+                .isEqualTo(new State(
+                        State.of(SampleData.NEW).namespaces(),
+                        Set.of(new ConsoleRecord("ACCOUNT", "ana", "{}")),
+                        Optional.of("token")));
+        assertThatThrownBy(() -> read(zip("{\"format\":2,\"other\":1}", registry)))
+                .hasMessageContaining("written by a newer version");
+    }
+
+    private static byte[] zip(String manifest, Path registry) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
+            zip.putNextEntry(new ZipEntry("backup.json"));
+            zip.write(manifest.getBytes(StandardCharsets.UTF_8));
+            zip.putNextEntry(new ZipEntry("registry.db"));
+            Files.copy(registry, zip);
+        }
+        return bytes.toByteArray();
+    }
+}

@@ -1,0 +1,100 @@
+package io.rollcall.server.backup;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.RegistryStore.StoredNamespace;
+import io.rollcall.server.store.ConsoleRecord;
+import io.rollcall.server.store.RestoreRecord;
+import io.rollcall.server.store.StoreContent;
+import io.rollcall.server.store.sqlite.RegistryCopy;
+import io.rollcall.server.store.testing.ScriptedNamespace;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Two states of a gateway that differ in every part: the one in a backup, and the one that a restore replaces. */
+final class SampleData {
+    static final Instant TIME = Instant.parse("2030-01-02T03:04:05Z");
+    static final Clock CLOCK = Clock.fixed(TIME, ZoneOffset.UTC);
+    static final ConsoleRecord SESSION = record(Kind.SESSION, "hash", "{}");
+
+    /** Has enough nodes for two batches in etcd, and a kind of record that this version does not use. */
+    static final BackupContent NEW = content(
+            "alpha",
+            120,
+            "the-new-metrics-token",
+            record(Kind.ACCOUNT, "ana", "{\"password\":\"first\"}"),
+            record(Kind.ACCOUNT, "bob", "{}"),
+            record(Kind.API_TOKEN, "hash", "{\"name\":\"job\"}"),
+            new ConsoleRecord("FUTURE_KIND", "alpha/7", "{}"));
+
+    static final BackupContent OLD = content(
+            "beta",
+            2,
+            "the-old-metrics-token",
+            record(Kind.ACCOUNT, "ana", "{\"password\":\"second\"}"),
+            record(Kind.CERTIFICATE_BLOCK, "beta/node/1/1f", "{}"),
+            SESSION);
+
+    private SampleData() {}
+
+    /** The parts of a gateway's state that must change together. */
+    record State(Map<NamespaceName, NamespaceState> namespaces, Set<ConsoleRecord> records, Optional<String> token) {
+        static State of(BackupContent content) {
+            return of(content.store(), content.metricsToken());
+        }
+
+        static State of(StoreContent store, Optional<String> token) {
+            return new State(
+                    Map.copyOf(Maps.transformValues(store.namespaces(), StoredNamespace::state)),
+                    Set.copyOf(store.records().orElse(List.of())),
+                    token);
+        }
+    }
+
+    private static ConsoleRecord record(Kind kind, String key, String json) {
+        return new ConsoleRecord(kind.name(), key, json);
+    }
+
+    private static BackupContent content(String name, int nodes, String token, ConsoleRecord... records) {
+        ScriptedNamespace namespace = new ScriptedNamespace(name);
+        for (int id = 1; id <= nodes; id++) {
+            namespace.register(id, id);
+        }
+        namespace.lead(1, 7).remove(2);
+        StoreContent store = new StoreContent(
+                Map.of(namespace.name(), new StoredNamespace(namespace.state(), List.of())),
+                Optional.of(List.of(records)));
+        return new BackupContent(Optional.of(TIME), store, Optional.of(token));
+    }
+
+    static RestoreRecord restoreRecord(String registry, String previous) {
+        return new RestoreRecord(registry, previous, TIME, "ana", TIME, "0123");
+    }
+
+    static byte[] archive(BackupContent content) throws IOException {
+        return BackupArchive.write(content, new SecureRandom());
+    }
+
+    /** Writes a backup of {@link #NEW} in the format of earlier versions. */
+    static Path registryOnlyBackup(Path file) throws IOException {
+        RegistryCopy.write(NEW.store().namespaces(), file, new SecureRandom());
+        return file;
+    }
+
+    /** Returns the state after a restore of {@link #registryOnlyBackup} over {@link #OLD}. */
+    static State newRegistryWithOldRecords() {
+        State old = State.of(OLD);
+        return new State(State.of(NEW).namespaces(), Sets.difference(old.records(), Set.of(SESSION)), old.token());
+    }
+}

@@ -1,0 +1,258 @@
+package io.rollcall.systemtests.durability;
+
+import static io.rollcall.systemtests.harness.NodeCalls.heartbeat;
+import static io.rollcall.systemtests.harness.NodeCalls.listed;
+import static io.rollcall.systemtests.harness.NodeCalls.node;
+import static io.rollcall.systemtests.harness.NodeCalls.register;
+import static io.rollcall.systemtests.harness.NodeCalls.stub;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.hash.Hashing;
+import io.grpc.StatusRuntimeException;
+import io.rollcall.devcerts.DevCerts;
+import io.rollcall.server.command.Main;
+import io.rollcall.systemtests.harness.AuditLines;
+import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.MemberNode;
+import io.rollcall.systemtests.harness.RunningGateway;
+import io.rollcall.v1.GetNodesRequest;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Backs up a running gateway, restores the backup, and uses every restored part through a new gateway. */
+class BackupIT {
+    @TempDir
+    private Path dir;
+
+    private String cookie = "";
+    private String apiToken = "";
+    private String metricsToken = "";
+
+    @Test
+    void sqliteToSqlite() throws Exception {
+        GatewayBuilder gateway = gateway("a", "sqlite");
+        backUpAndRestore(gateway, gateway);
+    }
+
+    @Test
+    void etcdToEtcd() throws Exception {
+        GatewayBuilder gateway = gateway("a", "etcd");
+        backUpAndRestore(gateway, gateway);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"sqlite,etcd", "etcd,sqlite"})
+    void toTheOtherStore(String from, String to) throws Exception {
+        GatewayBuilder source = gateway("a", from);
+        backUpAndRestore(source, gateway("b", to).certs(DevCerts.in(dir.resolve("a/certs"))));
+    }
+
+    private GatewayBuilder gateway(String name, String store) {
+        GatewayBuilder builder = GatewayBuilder.in(dir.resolve(name)).options("--node-timeout=1d");
+        return store.equals("etcd") ? builder.onEtcd() : builder.options("--store", store);
+    }
+
+    private void backUpAndRestore(GatewayBuilder source, GatewayBuilder target) throws Exception {
+        Path backup = dir.resolve("backup.zip");
+        boolean isInPlace = source.equals(target);
+        String registry;
+        List<JsonNode> auditRecords;
+        try (InProcessGateway gateway = source.start();
+                MemberChannel early = node(gateway, 1);
+                MemberChannel late = node(gateway, 2)) {
+            registry = registryId(early);
+            register(early, 1, 11);
+            ConsoleHttp admin = new ConsoleHttp(gateway);
+            configure(gateway, admin);
+            assertThat(run(0, source, "backup", backup.toString())).contains("1 node, 1 account, 1 API token");
+            register(late, 2, 22);
+            block(gateway, admin, 5);
+            assertThat(run(1, source, "restore", "--replace", backup.toString()))
+                    .startsWith("Nothing was restored:")
+                    .contains("stop the gateway");
+            auditRecords = new AuditLines(gateway.dataDir()).all();
+        }
+        Files.writeString(dir.resolve("a/data/metrics-token"), "a token that was rotated after the backup");
+
+        if (isInPlace) {
+            assertThat(run(0, target, "restore", "--replace", backup.toString()))
+                    .contains("certificate alpha/node/5/");
+        } else {
+            assertThat(run(0, target, "restore", backup.toString())).contains("undoes the revocations");
+        }
+
+        try (InProcessGateway gateway = target.start();
+                MemberChannel early = node(gateway, 1);
+                MemberChannel late = node(gateway, 2)) {
+            assertThat(registryId(early)).isNotEqualTo(registry);
+            assertThat(heartbeat(early, 1, 11).getStatus()).isEqualTo("acknowledged");
+            assertThat(heartbeat(late, 2, 22).getStatus()).isEqualTo("not_found");
+            assertThat(register(late, 2, 22).getStatus()).isEqualTo("registered");
+            assertBlockAndQuotaAreEnforced(gateway);
+            assertConsoleIsRestored(gateway);
+            AuditLines log = new AuditLines(gateway.dataDir());
+            assertThat(log.of("restored")).singleElement().satisfies(record -> assertThat(
+                            record.path("backup_sha256").asText())
+                    .isEqualTo(Hashing.sha256()
+                            .hashBytes(Files.readAllBytes(backup))
+                            .toString()));
+            assertThat(log.of("chain-broken")).isEmpty();
+            if (isInPlace) {
+                assertThat(log.all().subList(0, auditRecords.size())).isEqualTo(auditRecords);
+            }
+        }
+        verifyAuditLogs(dir.resolve(isInPlace ? "a/data" : "b/data").toString());
+    }
+
+    private void configure(RunningGateway gateway, ConsoleHttp admin) throws Exception {
+        assertThat(admin.signIn("admin", gateway.consolePassword())).isEqualTo(303);
+        cookie = admin.cookie();
+        apiToken = admin.addToken("job");
+        metricsToken =
+                Files.readString(gateway.dataDir().resolve("metrics-token")).strip();
+        block(gateway, admin, 4);
+        Map<String, String> quota = Map.of("value", "2", "reason", "a test");
+        assertThat(admin.submit("/namespaces/alpha/quotas/quota-nodes/change", quota)
+                        .statusCode())
+                .isEqualTo(303);
+    }
+
+    private static void block(RunningGateway gateway, ConsoleHttp admin, int node) throws Exception {
+        var certificate =
+                gateway.certs().namespace("alpha").node(node).credential().certificate();
+        Map<String, String> form = Map.of(
+                "member",
+                "alpha/node/" + node,
+                "serial",
+                certificate.getSerialNumber().toString(16),
+                "reason",
+                "a test");
+        assertThat(admin.submit("/certificates/block", form).statusCode()).isEqualTo(303);
+    }
+
+    private static void assertBlockAndQuotaAreEnforced(RunningGateway gateway) throws Exception {
+        try (MemberChannel blocked = node(gateway, 4);
+                MemberChannel blockedAfterTheBackup = node(gateway, 5)) {
+            assertThatThrownBy(() -> listed(blocked)).isInstanceOf(StatusRuntimeException.class);
+            assertThat(listed(blockedAfterTheBackup)).containsExactly(1, 2);
+            assertThatThrownBy(() -> register(blockedAfterTheBackup, 5, 55)).hasMessageContaining("quota: 2");
+        }
+    }
+
+    private void assertConsoleIsRestored(RunningGateway gateway) throws Exception {
+        ConsoleHttp console = new ConsoleHttp(gateway);
+        Map<String, String> tokens = Map.of("/api/v1/namespaces", apiToken, "/metrics", metricsToken);
+        for (Map.Entry<String, String> token : tokens.entrySet()) {
+            assertThat(console.get(
+                                    token.getKey(),
+                                    BodyHandlers.discarding(),
+                                    "Authorization",
+                                    "Bearer " + token.getValue())
+                            .statusCode())
+                    .as(token.getKey())
+                    .isEqualTo(200);
+        }
+        console.setCookie(cookie);
+        assertThat(console.get("/account", BodyHandlers.discarding(), "Accept", "text/html")
+                        .statusCode())
+                .as("a session from before the restore")
+                .isEqualTo(303);
+        assertThat(console.signIn("admin", ConsoleHttp.PASSWORD)).isEqualTo(303);
+        assertThat(console.page("/events")).containsPattern("A backup from \\S+ was restored at \\S+ by");
+    }
+
+    /** Uses the Java client, which must recover automatically. */
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"sqlite,sqlite", "sqlite,etcd", "etcd,etcd", "etcd,sqlite"})
+    void runningNodes_keepTheirSessions_orRegisterAgain(String from, String to) throws Exception {
+        GatewayBuilder source = gateway("a", from).options("--heartbeat-interval=1s");
+        String backup = dir.resolve("backup.zip").toString();
+        try (InProcessGateway before = source.start();
+                MemberNode early = member(before, 1)) {
+            run(0, source, "backup", backup);
+            try (MemberNode late = member(before, 2)) {
+                before.shutDown();
+                GatewayBuilder target = gateway("a", to).port(before.port());
+                run(0, target, "restore", "--replace", backup);
+                try (InProcessGateway after = target.start()) {
+                    await().until(() -> late.registrations().size() == 2);
+                    MemberNode.awaitHeartbeats(List.of(early), after, Duration.ofSeconds(15));
+                }
+            }
+        }
+    }
+
+    private static MemberNode member(RunningGateway gateway, int id) {
+        return new MemberNode(
+                List.of(gateway.target()), gateway.certs().namespace("alpha").nodeDirectory(id));
+    }
+
+    @Test
+    @Tag("long")
+    void inAGatewayCluster_allGatewaysAcceptAndRecordTheRestore_andTheirLogsVerifyTogether() throws Exception {
+        GatewayBuilder first = gateway("a", "etcd");
+        GatewayBuilder second = gateway("b", "etcd").certs(DevCerts.in(dir.resolve("a/certs")));
+        String backup = dir.resolve("backup.zip").toString();
+        try (InProcessGateway owner = first.start();
+                MemberChannel node1 = node(owner, 1)) {
+            register(node1, 1, 11);
+            run(0, first, "backup", backup);
+            assertThat(run(1, second, "restore", "--replace", backup)).contains("stop all gateways");
+        }
+        try (InProcessGateway owner = second.start();
+                MemberChannel node2 = node(owner, 2)) {
+            register(node2, 2, 22);
+        }
+        run(0, first, "restore", "--replace", backup);
+
+        for (GatewayBuilder builder : List.of(second, first, second)) {
+            try (InProcessGateway owner = builder.start();
+                    MemberChannel node3 = node(owner, 3)) {
+                register(node3, 3, owner.port());
+                assertThat(listed(node3)).containsExactly(1, 3);
+                assertThat(new AuditLines(owner.dataDir()).of("restored")).hasSize(1);
+            }
+        }
+        verifyAuditLogs(dir.resolve("a/data").toString(), dir.resolve("b/data").toString());
+    }
+
+    private static String registryId(MemberChannel channel) {
+        return stub(channel).getNodes(GetNodesRequest.getDefaultInstance()).getRegistryId();
+    }
+
+    private static void verifyAuditLogs(String... dataDirs) {
+        run(0, Stream.concat(Stream.of("audit", "verify"), Stream.of(dataDirs)));
+    }
+
+    private static String run(int exitCode, GatewayBuilder gateway, String... command) {
+        return run(exitCode, Stream.concat(Stream.of(command), gateway.arguments().stream()));
+    }
+
+    private static String run(int exitCode, Stream<String> arguments) {
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output, true);
+        int actual = Main.run(writer, writer, arguments.toArray(String[]::new));
+        assertThat(actual).as(output.toString()).isEqualTo(exitCode);
+        return output.toString();
+    }
+}
