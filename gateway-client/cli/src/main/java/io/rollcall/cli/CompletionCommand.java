@@ -9,8 +9,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "completion",
         mixinStandardHelpOptions = true,
-        description = {"Prints a completion script for bash or zsh. To load it, run:", "  source <(rollcall completion)"
-        })
+        description = "Prints a completion script for bash and zsh.",
+        footerHeading = Main.EXAMPLES,
+        footer = "  source <(rollcall completion)")
 final class CompletionCommand implements Callable<Integer> {
     @Spec
     private CommandSpec command = CommandSpec.create();

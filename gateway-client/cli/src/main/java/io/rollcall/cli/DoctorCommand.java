@@ -17,7 +17,9 @@ import picocli.CommandLine.Option;
             "Diagnoses why a node cannot connect.",
             "Checks the credential files, expiry dates, DNS, connectivity, TLS, clock skew, stale state and"
                     + " permissions. Exits with 6 if a check fails, but not for a warning."
-        })
+        },
+        footerHeading = Main.EXAMPLES,
+        footer = "  rollcall doctor --target HOST:8090 --credentials alpha/node-1")
 final class DoctorCommand implements Callable<Integer> {
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();

@@ -25,7 +25,9 @@ import picocli.CommandLine.Option;
         description = {
             "Registers a node and keeps it registered until interrupted.",
             "The certificate determines the node ID. The node is removed when the command exits."
-        })
+        },
+        footerHeading = Main.EXAMPLES,
+        footer = "  rollcall join --credentials alpha/node-1 --ip 10.0.0.7 --port 5000")
 final class JoinCommand implements Callable<Integer> {
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();

@@ -9,7 +9,9 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "leader",
         mixinStandardHelpOptions = true,
-        description = "Shows the leader that the nodes reported. Exits with 5 if there is none.")
+        description = "Shows the leader that the nodes reported. Exits with 5 if there is none.",
+        footerHeading = Main.EXAMPLES,
+        footer = "  rollcall leader --json")
 final class LeaderCommand implements Callable<Integer> {
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();

@@ -35,6 +35,9 @@ import picocli.CommandLine.Model.UsageMessageSpec;
                     + " --server-name",
         })
 public final class Main {
+    /** The heading of the examples in the help of each subcommand. */
+    static final String EXAMPLES = "%nExamples:%n";
+
     /**
      * The subcommands by name, in the order in which {@code --help} lists them. The map holds classes instead of
      * constructor references, because the JVM would have to link each reference at startup, which is slow.
@@ -100,16 +103,21 @@ public final class Main {
                 line.addSubcommand(command.getValue());
             }
         }
-        UsageMessageSpec help = line.getCommandSpec().usageMessage();
-        for (CommandLine command : line.getSubcommands().values()) {
-            command.getCommandSpec()
-                    .usageMessage()
-                    .exitCodeListHeading(help.exitCodeListHeading())
-                    .exitCodeList(help.exitCodeList());
-        }
+        inheritExitCodes(line);
         // By default, picocli would replace an argument such as "@ops" with the content of the file "ops".
         return line.setExpandAtFiles(false)
                 .setUsageHelpAutoWidth(true)
                 .registerConverter(Path.class, new PathConverter());
+    }
+
+    private static void inheritExitCodes(CommandLine parent) {
+        UsageMessageSpec help = parent.getCommandSpec().usageMessage();
+        for (CommandLine command : parent.getSubcommands().values()) {
+            command.getCommandSpec()
+                    .usageMessage()
+                    .exitCodeListHeading(help.exitCodeListHeading())
+                    .exitCodeList(help.exitCodeList());
+            inheritExitCodes(command);
+        }
     }
 }

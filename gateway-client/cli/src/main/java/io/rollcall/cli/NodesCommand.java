@@ -19,7 +19,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "nodes",
         mixinStandardHelpOptions = true,
-        description = "Lists the namespace's nodes, except those whose lease has expired.")
+        description = "Lists the namespace's nodes, except those whose lease has expired.",
+        footerHeading = Main.EXAMPLES,
+        footer = {
+            "  rollcall nodes --target HOST:8090 --credentials alpha/node-1",
+            "  rollcall nodes --capability raft --format '{node}={address}'"
+        })
 final class NodesCommand implements Callable<Integer> {
     private static final List<String> HEADER = List.of("NODE", "ROLE", "STATUS", "ADDRESS", "SEEN", "CAPABILITIES");
 

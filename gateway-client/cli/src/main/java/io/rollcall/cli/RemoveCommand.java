@@ -14,7 +14,9 @@ import picocli.CommandLine.Parameters;
             "Removes a node and ends its session.",
             "An operator can remove any node in the namespace, and a node can remove only itself."
                     + " A removed node does not register again automatically."
-        })
+        },
+        footerHeading = Main.EXAMPLES,
+        footer = "  rollcall remove 7")
 final class RemoveCommand implements Callable<Integer> {
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();

@@ -15,7 +15,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "report-leader",
         mixinStandardHelpOptions = true,
-        description = "Reports the cluster's leader. Requires the credentials of a registered node.")
+        description = "Reports the cluster's leader. Requires the credentials of a registered node.",
+        footerHeading = Main.EXAMPLES,
+        footer = "  rollcall report-leader 2 --term 5 --credentials alpha/node-2")
 final class ReportLeaderCommand implements Callable<Integer> {
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();

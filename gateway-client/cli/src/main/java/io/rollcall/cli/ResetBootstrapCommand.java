@@ -13,7 +13,9 @@ import picocli.CommandLine.Option;
         description = {
             "Starts a new epoch, so that the cluster can be bootstrapped again.",
             "The next node to register becomes the bootstrap node. Requires operator credentials."
-        })
+        },
+        footerHeading = Main.EXAMPLES,
+        footer = "  rollcall reset-bootstrap --reason 'all disks were replaced'")
 final class ResetBootstrapCommand implements Callable<Integer> {
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();

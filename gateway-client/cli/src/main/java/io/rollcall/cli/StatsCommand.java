@@ -9,7 +9,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "stats", mixinStandardHelpOptions = true, description = "Shows statistics for the namespace.")
+@Command(
+        name = "stats",
+        mixinStandardHelpOptions = true,
+        description = "Shows statistics for the namespace.",
+        footerHeading = Main.EXAMPLES,
+        footer = "  rollcall stats --json")
 final class StatsCommand implements Callable<Integer> {
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();

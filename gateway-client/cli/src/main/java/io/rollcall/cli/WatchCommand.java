@@ -26,7 +26,9 @@ import picocli.CommandLine.Option;
         description = {
             "Watches the nodes and the leader for changes.",
             "Prints the current state and then each change until interrupted. Reconnects after an outage."
-        })
+        },
+        footerHeading = Main.EXAMPLES,
+        footer = "  rollcall watch --json")
 final class WatchCommand implements Callable<Integer> {
     private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 

@@ -26,7 +26,9 @@ import picocli.CommandLine.Spec;
                     + " clients connect to a running 'rollcall xds relay', which works for any language. Without these"
                     + " options, clients connect directly to --target using the files in --credentials. A direct"
                     + " connection requires grpc-java and the rollcall-client-xds library."
-        })
+        },
+        footerHeading = Main.EXAMPLES,
+        footer = "  rollcall xds bootstrap --socket xds.sock > xds.json")
 final class XdsBootstrapCommand implements Callable<Integer> {
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();

@@ -27,7 +27,9 @@ import picocli.CommandLine.Mixin;
             "A node can advertise a port for the service NAME in the metadata key port.NAME. If the port is invalid, the"
                     + " gateway excludes the node from the service, but this command still shows the node as published."
         },
-        subcommands = {XdsRelayCommand.class, XdsBootstrapCommand.class})
+        subcommands = {XdsRelayCommand.class, XdsBootstrapCommand.class},
+        footerHeading = Main.EXAMPLES,
+        footer = "  rollcall xds --json")
 final class XdsCommand implements Callable<Integer> {
     private static final List<String> HEADER = List.of("NODE", "STATUS", "ADDRESS", "XDS");
     private static final Comparator<Node> ACTIVE_FIRST = Comparator.<Node, Boolean>comparing(

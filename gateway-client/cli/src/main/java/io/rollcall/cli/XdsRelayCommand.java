@@ -19,7 +19,9 @@ import picocli.CommandLine.Mixin;
             "Clients connect in plaintext. The relay authenticates with the certificate and token in --credentials,"
                     + " and reloads them when they change.",
             "Run 'rollcall xds bootstrap' to generate the clients' bootstrap file."
-        })
+        },
+        footerHeading = Main.EXAMPLES,
+        footer = "  rollcall xds relay --credentials alpha/node-1 --socket xds.sock")
 final class XdsRelayCommand implements Callable<Integer>, AdsRelay.Listener {
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();

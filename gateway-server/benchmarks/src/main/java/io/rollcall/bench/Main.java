@@ -34,14 +34,22 @@ public final class Main {
      * </ol>
      */
     public static void main(String[] arguments) {
-        Program.run("bench: ", FAILED, () -> run(arguments));
+        try {
+            run(arguments);
+        } catch (Exception | Error e) {
+            exit(Program.describe(e), FAILED);
+        }
+    }
+
+    /** Exits explicitly, because any remaining thread would keep the process running. */
+    private static void exit(String message, int exitCode) {
+        System.err.println("bench: " + message);
+        System.exit(exitCode);
     }
 
     private static void run(String[] arguments) throws Exception {
         if (arguments.length < 3) {
-            Program.exit(
-                    "bench: arguments are missing. Start the benchmarks with scripts/bench, which supplies them.",
-                    BAD_ARGUMENTS);
+            exit("arguments are missing. Start the benchmarks with scripts/bench, which supplies them.", BAD_ARGUMENTS);
         }
         List<Build> builds = new ArrayList<>(List.of(Build.at(Build.GATEWAY, Path.of(""))));
         if (arguments.length > 3) {

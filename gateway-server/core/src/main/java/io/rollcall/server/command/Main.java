@@ -33,6 +33,7 @@ import picocli.CommandLine.TypeConversionException;
         descriptionHeading = "%n",
         description = {
             "Runs and maintains a Rollcall gateway.",
+            "",
             "Rollcall is a multi-tenant gateway for node discovery. Run 'rollcall-gateway COMMAND --help' for a"
                     + " command's options. To query a running gateway, use the client, 'rollcall'."
         },

@@ -15,9 +15,20 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Reports an invalid command line briefly, and suggests a correction. */
 final class UsageErrorHandler implements IParameterExceptionHandler {
-    /** The commands that replaced the shell tools of earlier versions. */
-    private static final Map<String, String> REPLACEMENTS =
-            Map.of("import", "restore", "audit-verify", "audit verify", "audit-export", "audit export");
+    /** Corrections for the shell tools of earlier versions, and for other likely guesses. */
+    private static final Map<String, String> REPLACEMENTS = Map.of(
+            "import",
+            "restore",
+            "audit-verify",
+            "audit verify",
+            "audit-export",
+            "audit export",
+            "help",
+            "--help",
+            "run",
+            "serve",
+            "start",
+            "serve");
 
     @Override
     public int handleParseException(ParameterException error, String[] arguments) {

@@ -97,12 +97,14 @@ public final class DataDirectory implements AutoCloseable {
      * @throws IOException if this process runs as root and the directory is in use by another user
      */
     public static void requireNotRootForOtherUser(Path path) throws IOException {
-        // The lock file identifies the gateway's user more reliably, because a mounted volume often belongs to root.
-        Path owned = Files.exists(path.resolve(LOCK_FILE)) ? path.resolve(LOCK_FILE) : path;
-        if (!ROOT.equals(System.getProperty("user.name")) || !Files.exists(owned)) {
+        if (!ROOT.equals(System.getProperty("user.name")) || !Files.exists(path)) {
             return;
         }
-        String owner = Files.getOwner(owned).getName();
+        // The lock file identifies the gateway's user more reliably, because a mounted volume often belongs to root.
+        Path lockFile = path.resolve(LOCK_FILE);
+        String owner = Files.exists(lockFile, LinkOption.NOFOLLOW_LINKS)
+                ? Files.getOwner(lockFile, LinkOption.NOFOLLOW_LINKS).getName()
+                : Files.getOwner(path).getName();
         if (!owner.equals(ROOT)) {
             throw new IOException("data-dir: " + path + " belongs to user " + owner + ", who could not open files that"
                     + " root creates; run this command as that user, for example with 'sudo -u " + owner + "'");
