@@ -51,6 +51,7 @@ final class MonitoringFiles {
         return expression
                 .replace("$job", "rollcall")
                 .replace("$instance", ".+")
+                .replace("$namespace|gateway", ".+")
                 .replace("$namespace", ".+")
                 .replace("$__rate_interval", "1m");
     }

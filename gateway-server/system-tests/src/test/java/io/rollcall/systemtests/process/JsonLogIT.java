@@ -99,6 +99,7 @@ class JsonLogIT {
     }
 
     @Test
+    @Tag("long")
     void aFailedStart_isLoggedAsJson() throws Exception {
         TenantFiles files = new TenantFiles(dir);
         TenantFiles.write(files.key, "not a key");
