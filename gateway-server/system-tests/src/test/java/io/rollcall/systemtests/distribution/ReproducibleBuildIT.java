@@ -27,7 +27,7 @@ class ReproducibleBuildIT {
               tar -xmf - --no-same-permissions
             grep -rlZF -- "$2" . | xargs -0 sed -i "s/$2/9.9.9/"
             export TZ=Pacific/Chatham LC_ALL=C JAVA_TOOL_OPTIONS='-Duser.language=de -Duser.country=DE'
-            exec scripts/package --offline --version "$2"
+            exec scripts/package --version "$2"
             """;
 
     @Test
