@@ -74,7 +74,8 @@
             <dt>SHA-256</dt><dd><code>${certificate.fingerprint()}</code></dd>
             @if(connection.token().isPresent())
             <dt>Token</dt><dd><code>${connection.token().get().id()}</code></dd>
-            <dt>Token expires</dt><dd>in ${Formats.duration(model.until(connection.token().get().expiresAt()))}</dd>
+            !{var expiresAt = connection.token().get().expiresAt();}
+            @if(expiresAt.isAfter(model.now()))<dt>Token expires</dt><dd>in ${Formats.duration(model.until(expiresAt))}</dd>@else<dt>Token expired</dt><dd>${Formats.ago(expiresAt, model.now())}</dd>@endif
             @else
             <dt>Token</dt><dd class="muted">none accepted on this connection yet</dd>
             @endif

@@ -386,6 +386,15 @@ public interface ConsoleReports {
         public boolean isTokenRefusal() {
             return cause.startsWith("TOKEN_") || cause.equals("KEYS_UNAVAILABLE");
         }
+
+        /**
+         * Returns whether the refusal may explain why a node sends no heartbeats. The expiry of a stream's token does
+         * not, because a stream keeps its token even if the node has renewed the token or has crashed.
+         */
+        public boolean mayLockOut() {
+            boolean isStream = method.endsWith("/KeepAlive") || method.endsWith("/WatchNodes");
+            return (isCertificateRefusal() || isTokenRefusal()) && !(isStream && cause.equals("TOKEN_EXPIRED"));
+        }
     }
 
     /** Where an event is recorded, and so whether other gateways list it too. */

@@ -90,7 +90,7 @@ public final class NodeDiagnosis {
 
     private Optional<NodeProblem> refusedCredentials() {
         return unresolved()
-                .filter(event -> event.isCertificateRefusal() || event.isTokenRefusal())
+                .filter(GatewayEvent::mayLockOut)
                 .findFirst()
                 .filter(refusal -> !refusal.cause().equals("CERTIFICATE_BLOCKED") && !isReplaced(refusal))
                 .map(refusal -> NodeProblem.of(refusal.isTokenRefusal() ? Stage.TOKEN : Stage.CERTIFICATE, refusal));

@@ -205,6 +205,35 @@ class CredentialsTest {
     }
 
     @Test
+    void streamingSession_presentsAChangedTokenOnce_andAnExpiringTokenWithEachHeartbeat() throws Exception {
+        Instant now = Instant.now();
+        ManualScheduler scheduler = new ManualScheduler();
+        try (GatewayClient client = builder().build()) {
+            client.register(
+                    NodeDescription.of("10.0.0.7", 5000),
+                    new RecordingSessionListener(),
+                    Duration.ofSeconds(30),
+                    scheduler,
+                    new Random(1));
+            scheduler.runNext();
+            tokens.clear();
+            String renewed = tokenOf(now, now.plusSeconds(3600));
+            String expiring = tokenOf(now.minusSeconds(3300), now.plusSeconds(300));
+            String expired = tokenOf(now.minusSeconds(3600), now.minusSeconds(60));
+            for (String token : List.of(renewed, expiring, expired)) {
+                replace("token.jwt", token);
+                scheduler.runNext();
+                scheduler.runNext();
+            }
+
+            assertThat(tokens).containsExactly("Bearer " + renewed, "Bearer " + expiring, "Bearer " + expiring);
+            assertThat(gateway.heartbeatCount(7))
+                    .as("the stream carries all seven heartbeats")
+                    .isEqualTo(7 + tokens.size());
+        }
+    }
+
+    @Test
     void tokenFile_thatBecomesInvalid_leavesTheOldTokenActive() throws Exception {
         try (GatewayClient client = builder().build()) {
             client.stats();

@@ -109,7 +109,7 @@ public final class NamespaceAttention {
                 .ofKind(EventKind.REFUSAL);
         Map<Integer, GatewayEvent> latest = new TreeMap<>();
         for (GatewayEvent event : reports.events(query).events()) {
-            if (event.isCertificateRefusal() || event.isTokenRefusal()) {
+            if (event.mayLockOut()) {
                 event.node().ifPresent(node -> latest.putIfAbsent(node, event));
             }
         }

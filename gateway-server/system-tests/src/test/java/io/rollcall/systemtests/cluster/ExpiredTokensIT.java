@@ -71,10 +71,21 @@ class ExpiredTokensIT {
                         new ReplyRecorder(),
                         Duration.ofSeconds(1),
                         timer)) {
-            Thread.sleep(40000); // REPRO
-            System.out.println("REPRO " + String.join("\nREPRO ", gateway.log()) + "\nREPRO "
-                    + admin.page("/api/v1/namespaces/alpha") + "\nREPRO "
-                    + admin.page("/api/v1/events?namespace=alpha")); // REPRO
+            try (GatewayClient renewing = client(gateway, 3);
+                    NodeSession other = renewing.register(NodeDescription.of("10.0.0.3", 5000))) {
+                awaitMetric(gateway, overdue + " 3.0");
+                writeToken(alpha, 3, Instant.now().plus(Duration.ofMinutes(10)));
+                awaitMetric(gateway, overdue + " 2.0");
+                gateway.awaitLogged("is overdue for renewal");
+
+                for (int node = 1; node <= 2; node++) {
+                    String path = "/api/v1/namespaces/alpha/nodes/" + node;
+                    await().pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> assertThat(admin.page(path))
+                            .contains("\"status\":\"failed\"", "\"likely_cause\":\"TOKEN_EXPIRED\""));
+                }
+                gateway.awaitLogged("failed; likely cause: token expired");
+                assertThat(admin.page("/api/v1/namespaces/alpha/nodes/3")).contains("\"status\":\"active\"");
+            }
         } finally {
             timer.shutdownNow();
         }

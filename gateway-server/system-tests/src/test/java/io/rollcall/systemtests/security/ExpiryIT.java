@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.Credential;
-import io.rollcall.devcerts.TokenIssuer;
+import io.rollcall.devcerts.DevCredentials;
+import io.rollcall.devcerts.DevNamespace;
+import io.rollcall.devcerts.TokenSpec;
 import io.rollcall.server.auth.cert.CertificateInfo;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.LongLivedClient;
-import io.rollcall.systemtests.harness.MemberChannel;
-import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.TenantFiles;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,22 +33,17 @@ class ExpiryIT {
     void expiringCredentials_areReported(@TempDir Path dir) throws Exception {
         TenantFiles files = new TenantFiles(dir);
         try (InProcessGateway gateway = files.gateway(dir)
-                        .options("--suspect-after=10s", "--node-timeout=60s")
-                        .start();
-                MemberChannel crashed = NodeCalls.node(gateway, 3)) {
+                .options("--suspect-after=10s", "--node-timeout=60s")
+                .start()) {
             ConsoleHttp admin = new ConsoleHttp(gateway);
             admin.signIn("admin", gateway.consolePassword());
             gateway.clock().freeze();
             Instant now = gateway.clock().instant();
-            Credential credential = files.alpha.node(1).credential();
-            TokenIssuer issuer = files.alpha.tokens();
-            String expiredButTolerated = issuer.token(issuer.specFor(credential.certificate())
-                    .issuedAt(now.minusSeconds(600))
-                    .expiresAt(now.minusSeconds(1)));
-            try (MemberChannel expiring = new MemberChannel(gateway, credential, expiredButTolerated);
+
+            try (LongLivedClient expiring = client(gateway, files.alpha, 1, now.minusSeconds(1));
+                    LongLivedClient frozen = client(gateway, files.alpha, 3, now.plusSeconds(100));
                     LongLivedClient blocked = new LongLivedClient(gateway, files.alpha.node(2), 2)) {
-                NodeCalls.register(expiring, 1, 11);
-                NodeCalls.register(crashed, 3, 33);
+
                 String metrics = ConsoleHttp.scrape(gateway);
                 assertThat(value(metrics, "rollcall_node_credential_expiry_seconds" + TOKEN))
                         .isNegative();
@@ -75,6 +70,9 @@ class ExpiryIT {
                         "/certificates/block", Map.of("member", "alpha/node/2", "serial", serial, "reason", "a test"));
                 blocked.closures().forEach(CompletableFuture::join);
                 gateway.elapse(Duration.ofSeconds(61));
+                // Node 3 has failed long before its token expires, but its streams are still open.
+                gateway.clock().stepWallClock(Duration.ofSeconds(100));
+                frozen.tokenStreamClosures().forEach(CompletableFuture::join);
             }
             assertCauses(gateway, admin);
 
@@ -93,12 +91,28 @@ class ExpiryIT {
         }
     }
 
+    private static LongLivedClient client(
+            InProcessGateway gateway, DevNamespace namespace, int node, Instant tokenExpiry) throws Exception {
+        Credential credential = namespace.node(node).credential();
+        TokenSpec token = namespace
+                .tokens()
+                .specFor(credential.certificate())
+                .issuedAt(tokenExpiry.minusSeconds(600))
+                .expiresAt(tokenExpiry);
+        return new LongLivedClient(
+                gateway, new DevCredentials(credential, namespace.tokens().token(token)), node);
+    }
+
     private static void assertCauses(InProcessGateway gateway, ConsoleHttp admin) throws Exception {
         String failure = "1 failed; likely cause: token expired";
         assertThat(admin.page("/namespaces/alpha/nodes/1"))
                 .contains("Likely cause: token expired", "issue a new token");
         assertThat(admin.page("/namespaces/alpha/nodes/2")).contains("Likely cause: certificate blocked");
-        assertThat(admin.page("/namespaces/alpha/nodes/3")).doesNotContainIgnoringCase("likely cause");
+        await().untilAsserted(() ->
+                assertThat(admin.page("/namespaces/alpha/nodes/3")).contains("KeepAlive request from node 3"));
+        assertThat(admin.page("/namespaces/alpha/nodes/3"))
+                .contains("check that the node is running")
+                .doesNotContainIgnoringCase("likely cause");
         assertThat(admin.page("/api/v1/namespaces/alpha/nodes/1")).contains("\"likely_cause\":\"TOKEN_EXPIRED\"");
         await().untilAsserted(() -> assertThat(admin.page("/namespaces/alpha"))
                 .contains("3 nodes failed; likely cause for 1 of them", "\"Likely cause\">token expired<"));

@@ -112,7 +112,7 @@ final class NamespaceCredentials {
         return Optional.ofNullable(causes.get(node));
     }
 
-    /** Returns one result for each type of credential. Scans all nodes, which takes a few milliseconds for 10,000. */
+    /** Returns one result for each type of credential. Scans all nodes. */
     List<NodeExpiry> expiries(Instant now) {
         Map<NodeId, CredentialUse> uses = new HashMap<>();
         for (Node node : state.nodes().values()) {
