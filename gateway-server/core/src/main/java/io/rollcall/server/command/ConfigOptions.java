@@ -48,25 +48,29 @@ final class ConfigOptions {
     @Spec(Spec.Target.MIXEE)
     void addSettingsTo(CommandSpec command) {
         if (!listsAllSettings) {
-            Setting.all().forEach(setting -> command.addOption(option(setting)));
+            for (Setting<?> setting : Setting.all()) {
+                command.addOption(option(setting));
+            }
             return;
         }
         for (SettingGroup group : SettingGroup.values()) {
             ArgGroupSpec.Builder section =
                     ArgGroupSpec.builder().heading("%n" + group.title() + ":%n").validate(false);
-            group.settings().forEach(setting -> section.addArg(option(setting)));
+            for (Setting<?> setting : group.settings()) {
+                section.addArg(option(setting));
+            }
             command.addArgGroup(section.build());
         }
     }
 
     ConfigSource source() {
         Map<String, String> options = new TreeMap<>();
-        settings.forEach((name, option) -> {
-            String value = option.getValue();
+        for (Map.Entry<String, OptionSpec> setting : settings.entrySet()) {
+            String value = setting.getValue().getValue();
             if (value != null) {
-                options.put(name, value);
+                options.put(setting.getKey(), value);
             }
-        });
+        }
         return new ConfigSource(file, options);
     }
 

@@ -131,15 +131,17 @@ public final class Main {
 
     private static CommandLine commandLine(Collection<?> commands) {
         CommandLine line = new CommandLine(new Main());
-        commands.forEach(line::addSubcommand);
+        for (Object command : commands) {
+            line.addSubcommand(command);
+        }
         // By default, picocli would replace an argument such as "@ops" with the content of the file "ops".
         return line.setExpandAtFiles(false)
                 .setOverwrittenOptionsAllowed(true)
                 .setUsageHelpWidth(HELP_WIDTH)
                 .setUsageHelpLongOptionsMaxWidth(OPTION_COLUMN_WIDTH)
                 .setParameterExceptionHandler(new UsageErrorHandler())
-                .registerConverter(Path.class, converter(UserPath::of))
-                .registerConverter(AuditSource.class, converter(AuditSource::of));
+                .registerConverter(Path.class, new Converter<>(UserPath::of))
+                .registerConverter(AuditSource.class, new Converter<>(AuditSource::of));
     }
 
     private static int execute(CommandLine line, String... arguments) {
@@ -151,14 +153,18 @@ public final class Main {
         return exitCode;
     }
 
-    /** Keeps the exception's class name out of the message about an invalid argument. */
-    private static <T> ITypeConverter<T> converter(Function<String, T> parser) {
-        return text -> {
+    /**
+     * Keeps the exception's class name out of the message about an invalid argument. With a lambda in place of this
+     * class, the JVM would exclude picocli from its class-data archive, which slows down every start.
+     */
+    private record Converter<T>(Function<String, T> parser) implements ITypeConverter<T> {
+        @Override
+        public T convert(String text) {
             try {
                 return parser.apply(text);
             } catch (IllegalArgumentException e) {
                 throw new TypeConversionException("'" + text + "' (" + e.getMessage() + ")");
             }
-        };
+        }
     }
 }
