@@ -16,19 +16,24 @@ import java.util.stream.Stream;
  */
 public enum Tool {
     CHROMIUM("chromium", "chromium"),
+    CHROOT("chroot", "coreutils"),
+    DPKG("dpkg", "dpkg"),
     ETCD("etcd", "etcd-server"),
     ETCDCTL("etcdctl", "etcd-client"),
     ETCDUTL("etcdutl", "etcd-client"),
     HAPROXY("haproxy", "haproxy"),
     IP("ip", "iproute2"),
     MAN("man", "man-db"),
+    NSENTER("nsenter", "util-linux"),
     OPENSSL("openssl", "openssl"),
     PRLIMIT("prlimit", "util-linux"),
     PROMETHEUS("prometheus", "prometheus"),
     PROMTOOL("promtool", "prometheus"),
     PYTHON("python3", "python3"),
     SETPRIV("setpriv", "util-linux"),
-    SSLSCAN("sslscan", "sslscan");
+    SSLSCAN("sslscan", "sslscan"),
+    SYSTEMD_ANALYZE("systemd-analyze", "systemd"),
+    UNSHARE("unshare", "util-linux");
 
     /**
      * The directory into which {@code scripts/test} unpacks the Debian packages of servers such as etcd. The packages

@@ -1,0 +1,207 @@
+package io.rollcall.systemtests.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.devcerts.DevCerts;
+import io.rollcall.devcerts.NodeRange;
+import io.rollcall.server.testing.Tool;
+import io.rollcall.systemtests.harness.GatewayProcess;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Installs the Debian package with dpkg, in an overlay of this machine's root file system. */
+@Tag("long")
+class DebianPackageIT {
+    private static final String UNIT = "/lib/systemd/system/rollcall-gateway.service";
+    private static final String ENABLED_UNIT = "/etc/systemd/system/multi-user.target.wants/rollcall-gateway.service";
+    private static final String PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+    private static final String RELEASE = Distribution.VERSION.replace("-SNAPSHOT", "");
+
+    @TempDir
+    private Path dir;
+
+    private MountNamespace host;
+
+    @BeforeEach
+    void createHost() throws Exception {
+        Tool.DPKG.path();
+        Tool.SYSTEMD_ANALYZE.path();
+        Path deb = Distribution.released("rollcall_VERSION_all.deb");
+        // The empty /run hides the machine's own systemd. Container images have a policy-rc.d that forbids restarts.
+        host = new MountNamespace(dir.resolve("host"), """
+                mkdir upper work
+                mount -t overlay -o lowerdir=/,upperdir=upper,workdir=work overlay root
+                mount -t tmpfs tmpfs root/run
+                mount -t tmpfs tmpfs root/tmp
+                rm -f root/usr/sbin/policy-rc.d
+                """);
+        Files.copy(deb, host.path("/tmp/rollcall.deb"));
+    }
+
+    @AfterEach
+    void discardHost() {
+        if (host != null) {
+            host.close();
+        }
+    }
+
+    @Test
+    void withoutSystemd_theGatewayIsInstalledUpgradedAndPurged_andItsDataSurvives() throws Exception {
+        assertThat(sh("dpkg -i /tmp/rollcall.deb")).contains("systemctl enable --now rollcall-gateway");
+        checkInstallation();
+
+        DevCerts certs = configure();
+        try (GatewayProcess gateway = startUnit(certs);
+                MemberChannel node = NodeCalls.node(gateway, 1)) {
+            NodeCalls.register(node, 1, 1);
+            assertThat(ProcessHandle.of(gateway.process().pid())
+                            .orElseThrow()
+                            .info()
+                            .arguments()
+                            .orElseThrow())
+                    .contains("-Xmx2g");
+            sh("MAINPID=" + gateway.process().pid() + "; " + unitSetting("ExecReload"));
+            gateway.awaitLogged("SIGHUP");
+            gateway.shutDown();
+        }
+
+        sh("echo JAVA_OPTS=-Xmx1g >>/etc/default/rollcall-gateway");
+        String edited = sh("cat /etc/rollcall/gateway.yaml /etc/default/rollcall-gateway");
+        assertThat(upgrade()).doesNotContain("systemctl enable");
+        assertThat(sh("cat /etc/rollcall/gateway.yaml /etc/default/rollcall-gateway"))
+                .isEqualTo(edited);
+        try (GatewayProcess gateway = startUnit(certs);
+                MemberChannel node = NodeCalls.node(gateway, 1)) {
+            assertThat(NodeCalls.listed(node)).containsExactly(1);
+            gateway.shutDown();
+        }
+
+        sh("dpkg --remove rollcall");
+        assertThat(host.path("/usr/share/rollcall")).doesNotExist();
+        assertThat(host.path("/etc/rollcall/gateway.yaml")).exists();
+
+        assertThat(sh("dpkg --purge rollcall")).contains("Keeping /var/lib/rollcall", "Keeping /etc/rollcall");
+        assertThat(host.path("/etc/rollcall/gateway.yaml")).doesNotExist();
+        assertThat(host.path("/etc/default/rollcall-gateway")).doesNotExist();
+        assertThat(sh("stat -c %U:%G /var/lib/rollcall/registry.db /etc/rollcall/gateway/key.pem"))
+                .isEqualTo("rollcall:rollcall\nroot:rollcall");
+    }
+
+    @Test
+    void withSystemd_theServiceIsRestartedOnlyIfRunning_andIsStoppedOnRemoval() throws Exception {
+        // The maintainer scripts detect systemd by this directory. The substitute for systemctl records its arguments.
+        sh("""
+                mkdir -p /run/systemd/system
+                printf '#!/bin/sh\\necho "$*" >>/tmp/systemctl.log\\n' >/usr/local/bin/systemctl
+                chmod +x /usr/local/bin/systemctl
+                """);
+
+        sh("dpkg -i /tmp/rollcall.deb");
+        assertThat(takeSystemctlCalls()).containsExactly("--system daemon-reload");
+        assertThat(sh("find /etc/systemd -name 'rollcall*'")).isEmpty();
+
+        sh("/bin/systemctl --root=/ enable rollcall-gateway");
+        upgrade();
+        assertThat(takeSystemctlCalls())
+                .containsExactly("--system daemon-reload", "try-restart rollcall-gateway.service");
+        assertThat(host.path(ENABLED_UNIT)).isSymbolicLink();
+
+        sh("dpkg --remove rollcall");
+        assertThat(takeSystemctlCalls()).containsExactly("stop rollcall-gateway.service", "--system daemon-reload");
+
+        assertThat(sh("dpkg --purge rollcall")).doesNotContain("Keeping");
+        assertThat(sh("find /etc /var/lib -name '*rollcall*'")).isEmpty();
+        assertThat(sh("cat /var/lib/dpkg/statoverride")).doesNotContain("rollcall");
+    }
+
+    private void checkInstallation() throws Exception {
+        String relation = RELEASE.equals(Distribution.VERSION) ? "le" : "lt";
+        sh("dpkg --compare-versions $(dpkg-query -W -f '${Version}' rollcall) " + relation + " " + RELEASE);
+        assertThat(sh("stat -c '%U:%G %a' /etc/rollcall /var/lib/rollcall"))
+                .isEqualTo("root:rollcall 750\nrollcall:rollcall 700");
+        assertThat(sh("dpkg --listfiles rollcall").lines())
+                .contains(
+                        "/usr/share/man/man1/rollcall-gateway.1.gz",
+                        "/usr/share/bash-completion/completions/rollcall-gateway",
+                        "/usr/share/doc/rollcall/copyright");
+        // This command exits with 0 even if it reports a misspelled setting.
+        assertThat(sh("systemd-analyze verify --man=no " + UNIT)).isEmpty();
+        for (String program : List.of("rollcall", "rollcall-gateway")) {
+            assertThat(host.run("nobody:nogroup", List.of(PATH), program, "--version"))
+                    .contains(Distribution.VERSION);
+        }
+    }
+
+    /** Copies certificates to /etc/rollcall and edits the configuration, as the installation's message instructs. */
+    private DevCerts configure() throws Exception {
+        DevCerts certs = DevCerts.in(dir.resolve("certs"));
+        certs.issue(NodeRange.parse("alpha:1-1"));
+        for (String file : List.of(
+                "gateway/cert.pem",
+                "gateway/key.pem",
+                "gateway/ca.pem",
+                "gateway/peer/cert.pem",
+                "gateway/peer/key.pem",
+                "alpha/ca.pem",
+                "alpha/jwks.json")) {
+            Path copy = host.path("/etc/rollcall/" + file);
+            Files.createDirectories(copy.getParent());
+            Files.copy(certs.dir().resolve(file), copy);
+        }
+        Files.writeString(host.path("/etc/rollcall/gateway.yaml"), Files.readString(certs.configuration()) + """
+                data-dir: /var/lib/rollcall
+                port: 0
+                console-port: 0
+                node-timeout: 1d
+                """);
+        sh("chgrp -R rollcall /etc/rollcall/*; chmod -R g+rX /etc/rollcall/*");
+        return certs;
+    }
+
+    /** Runs the installed unit's command line as the unit's user, with the variables of its environment file. */
+    private GatewayProcess startUnit(DevCerts certs) throws Exception {
+        List<String> environment = new ArrayList<>(List.of(PATH));
+        Files.readAllLines(host.path(unitSetting("EnvironmentFile").replaceFirst("^-", ""))).stream()
+                .filter(line -> line.matches("\\w+=.*"))
+                .forEach(line -> environment.add(line.replace("\"", "")));
+        String user = unitSetting("User") + ":" + unitSetting("Group");
+        List<String> command = List.of(unitSetting("ExecStart").split(" "));
+        return new GatewayProcess(host.start(user, environment, command), certs, host.path("/var/lib/rollcall"));
+    }
+
+    private String unitSetting(String name) throws Exception {
+        return sh("sed -n s/^" + name + "=//p " + UNIT);
+    }
+
+    /** Installs a copy of the package that has a higher version and different configuration files. */
+    private String upgrade() throws Exception {
+        return sh("""
+                cd /tmp
+                dpkg-deb --raw-extract rollcall.deb next
+                sed -i 's/^Version: .*/Version: %s.1/' next/DEBIAN/control
+                echo '# A new comment' | tee -a next/etc/rollcall/gateway.yaml next/etc/default/rollcall-gateway
+                dpkg-deb -Znone --build next
+                dpkg --force-confold --refuse-downgrade -i next.deb
+                dpkg-query -W rollcall | grep -F %<s.1
+                """.formatted(RELEASE));
+    }
+
+    /** Returns the arguments of each call of systemctl since the last call of this method. */
+    private List<String> takeSystemctlCalls() throws Exception {
+        return sh("cat /tmp/systemctl.log; rm /tmp/systemctl.log").lines().toList();
+    }
+
+    private String sh(String script) throws IOException, InterruptedException {
+        return host.run("0:0", List.of(PATH), "sh", "-ec", script);
+    }
+}
