@@ -105,7 +105,7 @@ public final class ConsoleServer implements Reloadable, AutoCloseable {
                 new ConsoleActionAudit(audit, clock),
                 threads,
                 apiTokens -> List.of(
-                        new HealthProbes(readiness::isLive, readiness::isReady),
+                        new HealthProbes(readiness::isLive, readiness::isReady, readiness::servesStaleReads),
                         new MetricsEndpoint(
                                 metrics::scrape,
                                 scrapeToken(apiTokens::isValidForAllNamespaces),

@@ -39,6 +39,17 @@ class SettingsReferenceTest {
         GeneratedDocs.check(PAGE, "settings", text + "\n");
     }
 
+    /** The chart uses this list to refuse misspelled settings, and to decide whether an upgrade restarts the pods. */
+    @Test
+    void helmChart_listsEverySetting() throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (Setting<?> setting : Setting.all()) {
+            text.append(setting.name()).append(setting.isReloadable() ? ": reload\n" : ": restart\n");
+        }
+        // The end marker is in a YAML comment.
+        GeneratedDocs.check("gateway-server/distribution/helm/rollcall/settings.yaml", "settings", text + "# ");
+    }
+
     @Test
     void reference_describesEveryNamespaceKey() throws IOException {
         String page = Files.readString(Checkout.path(PAGE));

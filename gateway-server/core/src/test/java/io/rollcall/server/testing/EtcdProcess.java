@@ -150,7 +150,12 @@ public final class EtcdProcess implements AutoCloseable {
 
     /** Like {@link #start(Path, int, String...)}, but starts a single member that requires client certificates. */
     public static EtcdProcess start(Path directory, Tls tls) throws IOException {
-        return start(directory, 1, "https", "127.0.0.1", tls.serverOptions(), tls.clientOptions());
+        return startAt("127.0.0.1", directory, tls);
+    }
+
+    /** Like {@link #start(Path, Tls)}, but listens for clients on the given local address. */
+    public static EtcdProcess startAt(String host, Path directory, Tls tls) throws IOException {
+        return start(directory, 1, "https", host, tls.serverOptions(), tls.clientOptions());
     }
 
     private static EtcdProcess start(

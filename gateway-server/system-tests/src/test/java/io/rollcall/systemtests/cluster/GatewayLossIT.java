@@ -11,6 +11,7 @@ import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.systemtests.harness.GatewayJvm;
 import io.rollcall.systemtests.harness.HaProxy;
 import io.rollcall.systemtests.harness.RunningGateway;
+import io.rollcall.systemtests.harness.TestNetwork;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

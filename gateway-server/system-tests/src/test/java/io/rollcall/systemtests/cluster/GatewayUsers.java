@@ -185,6 +185,7 @@ final class GatewayUsers implements AutoCloseable {
         ConsoleProbes probes = new ConsoleProbes(gateway);
         assertThat(probes.live()).isEqualTo("200 ok");
         assertThat(probes.ready()).isEqualTo("503 not ready");
+        assertThat(probes.readyOrStale()).isEqualTo("503 not ready");
         assertThat(ConsoleHttp.scrape(gateway)).contains("GATEWAY_BEHIND");
         awaitGrpcHealth(ServingStatus.NOT_SERVING);
     }

@@ -54,7 +54,7 @@ final class ConsoleRoutes {
                         store,
                         stubBackend(),
                         apiTokens -> List.of(
-                                new HealthProbes(() -> true, () -> true),
+                                new HealthProbes(() -> true, () -> true, () -> false),
                                 new MetricsEndpoint(
                                         () -> "",
                                         ScrapeToken.open(scratch, token -> false, new SecureRandom()),

@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProbeRequestsIT extends ConsoleTest {
     private volatile boolean isLive = true;
     private volatile boolean isReady = true;
-    private final HealthProbes probes = new HealthProbes(() -> isLive, () -> isReady);
+    private volatile boolean servesStaleReads;
+    private final HealthProbes probes = new HealthProbes(() -> isLive, () -> isReady, () -> servesStaleReads);
     private RawHttpClient prober;
 
     @Override
@@ -69,6 +70,16 @@ class ProbeRequestsIT extends ConsoleTest {
     void aGatewayThatIsNotReady_isLive() throws IOException {
         isReady = false;
         assertResponse("/livez", 200, "ok\n");
+        assertResponse("/readyz", 503, "not ready\n");
+    }
+
+    @Test
+    void allowStale_alsoPassesAtAGatewayThatServesStaleReads() throws IOException {
+        assertResponse("/readyz?allow-stale", 200, "ok\n");
+        isReady = false;
+        assertResponse("/readyz?allow-stale", 503, "not ready\n");
+        servesStaleReads = true;
+        assertResponse("/readyz?allow-stale", 200, "ok\n");
         assertResponse("/readyz", 503, "not ready\n");
     }
 

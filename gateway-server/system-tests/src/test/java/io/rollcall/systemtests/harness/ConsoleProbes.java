@@ -28,6 +28,10 @@ public final class ConsoleProbes {
         return probe("/readyz");
     }
 
+    public String readyOrStale() throws IOException, InterruptedException {
+        return probe("/readyz?allow-stale");
+    }
+
     private String probe(String path) throws IOException, InterruptedException {
         var response =
                 http.send(HttpRequest.newBuilder(URI.create(consoleUrl + path)).build(), BodyHandlers.ofString());

@@ -25,12 +25,17 @@ public final class HealthProbes implements MonitoringEndpoint {
     /** The readiness probe. Status 503 means that new connections should go to another gateway. */
     private static final String READY = "/readyz";
 
+    /** The query string with which the readiness probe also passes at a stale gateway that still serves reads. */
+    private static final String ALLOW_STALE = "allow-stale";
+
     private final BooleanSupplier isLive;
     private final BooleanSupplier isReady;
+    private final BooleanSupplier servesStaleReads;
 
-    public HealthProbes(BooleanSupplier isLive, BooleanSupplier isReady) {
+    public HealthProbes(BooleanSupplier isLive, BooleanSupplier isReady, BooleanSupplier servesStaleReads) {
         this.isLive = isLive;
         this.isReady = isReady;
+        this.servesStaleReads = servesStaleReads;
     }
 
     @Override
@@ -45,8 +50,12 @@ public final class HealthProbes implements MonitoringEndpoint {
 
     @Override
     public void register(RoutesConfig routes) {
-        register(routes, LIVE, ctx -> respond(ctx, isLive, "not live"));
-        register(routes, READY, ctx -> respond(ctx, isReady, "not ready"));
+        register(routes, LIVE, ctx -> respond(ctx, isLive.getAsBoolean(), "not live"));
+        register(routes, READY, ctx -> respond(ctx, isReady(ctx), "not ready"));
+    }
+
+    private boolean isReady(Context ctx) {
+        return isReady.getAsBoolean() || (ALLOW_STALE.equals(ctx.queryString()) && servesStaleReads.getAsBoolean());
     }
 
     /** Registers the handler for both GET and HEAD, because Javalin's default HEAD handler always returns 200. */
@@ -55,8 +64,7 @@ public final class HealthProbes implements MonitoringEndpoint {
         routes.head(path, handler);
     }
 
-    private static void respond(Context ctx, BooleanSupplier check, String failureText) {
-        boolean isHealthy = check.getAsBoolean();
+    private static void respond(Context ctx, boolean isHealthy, String failureText) {
         ctx.status(isHealthy ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE)
                 .contentType("text/plain; charset=utf-8")
                 .result((isHealthy ? "ok" : failureText) + "\n");

@@ -49,6 +49,14 @@ public final class Readiness {
                 && cluster.audit().isWritable();
     }
 
+    /**
+     * Returns whether the gateway has lost etcd, but still serves reads because no peer is known to have newer state
+     * (R2). While all of etcd is down, no gateway is ready, and these gateways are the best that clients can reach.
+     */
+    public boolean servesStaleReads() {
+        return isServing() && isStale() && !isBehind() && !cluster.isOutdated();
+    }
+
     /** Returns whether this gateway can apply the namespace's writes, or can forward them to the owner. */
     public boolean acceptsWrites(NamespaceRegistry namespace) {
         return !cluster.isIsolated() && (namespace.isOwner() || forwarding.canForward(namespace.name()));
@@ -59,10 +67,9 @@ public final class Readiness {
      */
     public boolean hasCompleteNodeList(NamespaceName namespace) {
         // A gateway that has lost etcd cannot write either, but it serves its last list and reports the age (R2).
-        boolean isStale = !registry.freshness().age().isZero();
         // An in-memory registry is empty after a restart, until the running nodes have had time to register again.
         return isServing()
-                && (isStale || registry.storeHealth().isWritable())
+                && (isStale() || registry.storeHealth().isWritable())
                 && (cluster.isDurable() || sweeper.hasCompleteNodeList(namespace));
     }
 
@@ -75,6 +82,10 @@ public final class Readiness {
         serving.setServerStatus(servesReads);
         serving.setNodeServiceStatus(
                 servesReads && !cluster.isIsolated() && (registry.ownsAnySlot() || forwarding.canForwardAny()));
+    }
+
+    private boolean isStale() {
+        return !registry.freshness().age().isZero();
     }
 
     private boolean isBehind() {

@@ -1,9 +1,8 @@
-package io.rollcall.systemtests.cluster;
+package io.rollcall.systemtests.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.testing.Tool;
-import io.rollcall.systemtests.harness.ChildProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,13 +20,13 @@ import java.util.Map;
  *   254          etcd, on the bridge itself
  * </pre>
  */
-final class TestNetwork implements AutoCloseable {
+public final class TestNetwork implements AutoCloseable {
     private final long pid = ProcessHandle.current().pid();
     private final String bridge = "rc" + pid;
     private final String prefix = "198.18." + pid % 256 + ".";
     private final List<Host> hosts = new ArrayList<>();
 
-    TestNetwork() throws IOException, InterruptedException {
+    public TestNetwork() throws IOException, InterruptedException {
         Tool.requireRoot("creating network namespaces");
         // Give the bridge a fixed MAC address. By default, a bridge borrows the MAC address of an attached interface,
         // so its address could change when a host is disconnected.
@@ -37,15 +36,15 @@ final class TestNetwork implements AutoCloseable {
         }
     }
 
-    String balancerAddress() {
+    public String balancerAddress() {
         return prefix + 253;
     }
 
-    String etcdAddress() {
+    public String etcdAddress() {
         return prefix + 254;
     }
 
-    Host add() throws IOException, InterruptedException {
+    public Host add() throws IOException, InterruptedException {
         Host host = new Host(hosts.size() + 1);
         ip("netns add " + host.name);
         ip("link add " + host.name + " up master " + bridge + " type veth peer name eth0 netns " + host.name);
@@ -60,7 +59,7 @@ final class TestNetwork implements AutoCloseable {
      * A simulated host. When a test cuts the host off from the network, the host's packets are silently dropped and its
      * connections are not reset.
      */
-    final class Host {
+    public final class Host {
         private final String name;
         private final String address;
 
@@ -69,24 +68,24 @@ final class TestNetwork implements AutoCloseable {
             address = prefix + number;
         }
 
-        String address() {
+        public String address() {
             return address;
         }
 
         /** Returns the command prefix that runs a program on this host. */
-        List<String> exec() {
+        public List<String> exec() {
             return List.of(Tool.IP.path(), "netns", "exec", name);
         }
 
-        void cutOff(boolean isCut) throws IOException, InterruptedException {
+        public void cutOff(boolean isCut) throws IOException, InterruptedException {
             ip("link set " + name + (isCut ? " nomaster" : " master " + bridge));
         }
 
-        void cutOffFromEtcd(boolean isCut) throws IOException, InterruptedException {
+        public void cutOffFromEtcd(boolean isCut) throws IOException, InterruptedException {
             cutOffFrom(etcdAddress(), isCut);
         }
 
-        void cutOffFromOtherHosts(boolean isCut) throws IOException, InterruptedException {
+        public void cutOffFromOtherHosts(boolean isCut) throws IOException, InterruptedException {
             for (Host other : hosts) {
                 if (other != this) {
                     cutOffFrom(other.address, isCut);

@@ -1,0 +1,48 @@
+{{/* The settings that the chart derives from its values. Paths are relative to /etc/rollcall. */}}
+{{- define "rollcall.chartSettings" -}}
+host: 0.0.0.0
+port: 8090
+console-port: 8443
+# Use a subdirectory, which the gateway creates as private. The volume's root is accessible to a group or to everyone.
+data-dir: /var/lib/rollcall/data
+tls-certificate: tls/tls.crt
+tls-key: tls/tls.key
+{{- if .Values.adminPasswordSecret }}
+console-admin-password: admin/password
+{{- end }}
+{{- if .Values.metricsTokenSecret }}
+metrics-token: metrics/token
+{{- end }}
+{{- if .Values.etcd.endpoints }}
+store: etcd
+etcd-endpoints: {{ join "," .Values.etcd.endpoints | quote }}
+{{- if .Values.etcd.tlsSecret }}
+etcd-ca: {{ get .Values.config "etcd-ca" | default "etcd/ca.crt" | quote }}
+etcd-certificate: etcd/tls.crt
+etcd-key: etcd/tls.key
+{{- end }}
+peer-port: 8092
+peer-ca: {{ get .Values.config "peer-ca" | default "peer/ca.crt" | quote }}
+peer-certificate: peer/tls.crt
+peer-key: peer/tls.key
+{{- else }}
+store: sqlite
+{{- end }}
+{{- end }}
+
+{{/* The gateway's configuration file. */}}
+{{- define "rollcall.config" -}}
+{{ merge (include "rollcall.chartSettings" . | fromYaml) .Values.config | toYaml }}
+{{- end }}
+
+{{/* A checksum of the settings that a running gateway cannot reload. */}}
+{{- define "rollcall.restartChecksum" -}}
+{{- $settings := .Files.Get "settings.yaml" | fromYaml -}}
+{{- $needRestart := dict -}}
+{{- range $key, $value := include "rollcall.config" . | fromYaml -}}
+  {{- if eq (get $settings $key) "restart" -}}
+    {{- $_ := set $needRestart $key $value -}}
+  {{- end -}}
+{{- end -}}
+{{ toJson $needRestart | sha256sum }}
+{{- end }}

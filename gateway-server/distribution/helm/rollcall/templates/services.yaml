@@ -1,0 +1,56 @@
+{{- $name := include "rollcall.name" . -}}
+{{- $isSingle := le (int .Values.replicas) 1 -}}
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "rollcall.labels" . | nindent 4 }}
+  {{- with .Values.service.annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  type: {{ .Values.service.type }}
+  # Keep routing to a single gateway while it is unready. With a full disk, it still serves reads and heartbeats.
+  publishNotReadyAddresses: {{ $isSingle }}
+  selector:
+    {{- include "rollcall.selectorLabels" . | nindent 4 }}
+  ports:
+    - {name: node, port: 8090, targetPort: node}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-console
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "rollcall.labels" . | nindent 4 }}
+spec:
+  publishNotReadyAddresses: {{ $isSingle }}
+  selector:
+    {{- include "rollcall.selectorLabels" . | nindent 4 }}
+  ports:
+    - {name: console, port: 8443, targetPort: console, appProtocol: https}
+    {{- with get .Values.config "sd-port" }}
+    - {name: sd, port: {{ int . }}, targetPort: sd, appProtocol: https}
+    {{- end }}
+---
+# Gives each pod a DNS name. Prometheus must also scrape a gateway that is not ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}-headless
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "rollcall.labels" . | nindent 4 }}
+    app.kubernetes.io/component: headless
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "rollcall.selectorLabels" . | nindent 4 }}
+  ports:
+    - {name: node, port: 8090, targetPort: node}
+    - {name: console, port: 8443, targetPort: console}

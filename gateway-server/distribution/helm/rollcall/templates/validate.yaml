@@ -1,0 +1,53 @@
+{{- /* Refuses values with which the gateways could not start. This template creates no object. */ -}}
+{{- $errors := list -}}
+{{- $config := .Values.config -}}
+
+{{- if not (regexMatch "^[a-z][a-z0-9-]*$" .Release.Name) -}}
+  {{- $errors = append $errors "The release's name must start with a letter and contain no dots, because it names a Service." -}}
+{{- end -}}
+{{- if not .Values.image.repository -}}
+  {{- $errors = append $errors "image.repository is required. Set it to the repository to which you pushed the image." -}}
+{{- end -}}
+{{- if not .Values.tlsSecret -}}
+  {{- $errors = append $errors "tlsSecret is required. Set it to the Secret with the gateway's tls.crt and tls.key." -}}
+{{- end -}}
+{{- if not (get $config "trust-domain") -}}
+  {{- $errors = append $errors "config.trust-domain is required. Set it to the SPIFFE trust domain of the clients." -}}
+{{- end -}}
+{{- if and .Values.serviceMonitor.enabled (not .Values.metricsTokenSecret) -}}
+  {{- $errors = append $errors "serviceMonitor.enabled requires metricsTokenSecret, from which Prometheus reads the token." -}}
+{{- end -}}
+
+{{- if .Values.etcd.endpoints -}}
+  {{- if not .Values.peerTlsSecret -}}
+    {{- $errors = append $errors "etcd.endpoints requires peerTlsSecret, with which the gateways authenticate each other." -}}
+  {{- end -}}
+  {{- if not (or .Values.etcd.tlsSecret (get $config "etcd-ca")) -}}
+    {{- $errors = append $errors "etcd.endpoints requires etcd.tlsSecret or config.etcd-ca, because the gateways connect to etcd with TLS." -}}
+  {{- end -}}
+{{- else -}}
+  {{- if gt (int .Values.replicas) 1 -}}
+    {{- $errors = append $errors "More than one replica requires etcd.endpoints, because gateways cannot share an SQLite store." -}}
+  {{- end -}}
+  {{- if or .Values.etcd.tlsSecret .Values.peerTlsSecret -}}
+    {{- $errors = append $errors "etcd.tlsSecret and peerTlsSecret require etcd.endpoints." -}}
+  {{- end -}}
+{{- end -}}
+{{- if has (get $config "sd-port" | int) (list (int 8090) (int 8092) (int 8443)) -}}
+  {{- $errors = append $errors "config.sd-port must not be 8090, 8092 or 8443, which are the gateway's other ports." -}}
+{{- end -}}
+
+{{- $settings := .Files.Get "settings.yaml" | fromYaml -}}
+{{- $reserved := list "etcd-endpoints" "peer-port" "advertise-host" "advertise-ports" -}}
+{{- $reserved = concat $reserved (omit (include "rollcall.chartSettings" . | fromYaml) "etcd-ca" "peer-ca" | keys) -}}
+{{- range $key, $_ := omit $config "namespaces" -}}
+  {{- if has $key $reserved -}}
+    {{- $errors = append $errors (printf "config.%s is managed by the chart. Remove it, and see the chart's values.yaml." $key) -}}
+  {{- else if not (hasKey $settings $key) -}}
+    {{- $errors = append $errors (printf "config.%s is not a setting of the gateway. See docs/reference/settings.md." $key) -}}
+  {{- end -}}
+{{- end -}}
+
+{{- if $errors -}}
+  {{- fail (printf "The values are invalid:\n- %s" (join "\n- " $errors)) -}}
+{{- end -}}

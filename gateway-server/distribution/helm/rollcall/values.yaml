@@ -1,0 +1,99 @@
+# See docs/guides/kubernetes.md. The chart creates no credentials. Every Secret and ConfigMap that these values name
+# must exist in the release's Kubernetes namespace.
+
+image:
+  # Required. The repository to which you pushed the gateway's image, such as registry.example.org/rollcall.
+  repository: ""
+  # Defaults to the chart's appVersion. To pin a digest, write TAG@sha256:DIGEST.
+  tag: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# Required. The Secret with the gateway's server certificate (tls.crt) and its key (tls.key).
+tlsSecret: ""
+# The Secret whose key "password" is the first password of the console's administrator. If this value is empty, the
+# gateway writes a one-time password to its volume.
+adminPasswordSecret: ""
+# The Secret whose key "token" is the bearer token for /metrics. If this value is empty, each gateway generates a token.
+metricsTokenSecret: ""
+
+# The gateway's configuration file, as described in docs/reference/settings.md. The chart adds the ports, the store and
+# the paths of the Secrets. An upgrade restarts the pods only if it changes a setting that is not reloadable.
+config:
+  # Required. The SPIFFE trust domain of all clients, such as example.org.
+  trust-domain: ""
+  log-format: json
+  # The tenants. Relative paths name the keys of "files", as in {alpha: {trust-bundle: alpha-ca.pem, ...}}.
+  namespaces: {}
+
+# The ConfigMaps and Secrets whose keys appear as files next to the configuration file, in the format of a projected
+# volume's sources. Changing their content restarts no pod, but changing this list does.
+files: []
+#  - configMap: {name: rollcall-trust}
+#  - secret: {name: rollcall-oidc}
+
+# The number of gateways. More than one gateway requires etcd.
+replicas: 1
+
+etcd:
+  # The host:port of each member. If this list is empty, the registry is stored in SQLite on the gateway's volume.
+  endpoints: []
+  # The Secret with etcd's CA (ca.crt), and the gateways' client certificate (tls.crt, tls.key). To use a password
+  # instead, leave this value empty, and set etcd-ca and etcd-login in "config".
+  tlsSecret: ""
+# Required with etcd. The Secret with the certificate that the gateways present to each other (tls.crt, tls.key), and
+# its CA (ca.crt).
+peerTlsSecret: ""
+
+# The heap is a percentage of the memory limit. 3Gi fits three namespaces with the default quotas. There is no CPU
+# limit, because throttling delays heartbeats.
+resources:
+  requests:
+    cpu: 1
+  limits:
+    memory: 3Gi
+# Additional JVM options.
+javaOptions: ""
+
+# Each gateway's volume, which holds its audit log (up to audit-max-size, 2 GiB by default) and the SQLite store.
+# Kubernetes does not allow an upgrade to change these values.
+persistence:
+  size: 5Gi
+  # Defaults to the cluster's default storage class. Do not use a network file system such as NFS.
+  storageClass: ""
+
+# The Service to which nodes connect. The console has a separate Service, whose type is always ClusterIP.
+service:
+  type: ClusterIP
+  annotations: {}
+
+# A ServiceMonitor for the Prometheus Operator. Requires metricsTokenSecret.
+serviceMonitor:
+  enabled: false
+  labels: {}
+  # By default, Prometheus expects a certificate for the name of the nodes' Service, from the ca.crt in tlsSecret.
+  tlsConfig: {}
+
+# A NetworkPolicy that admits only gateways to the peer port. It does not restrict outgoing connections.
+networkPolicy:
+  enabled: false
+  # The clients that may connect, in the format of a NetworkPolicy's "from". An empty list admits every client.
+  nodePortFrom: []
+  # Also applies to sd-port. Include Prometheus and any ingress controller.
+  consolePortFrom: []
+
+# On OpenShift, which assigns these IDs, set all three to null.
+podSecurityContext:
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+podAnnotations: {}
+podLabels: {}
+priorityClassName: ""
+nodeSelector: {}
+tolerations: []
+# By default, the gateways prefer different machines, and then different zones.
+affinity: {}
+
+# Stops all gateways, and runs one idle pod with the first gateway's volume, in which you can restore a backup.
+maintenance: false

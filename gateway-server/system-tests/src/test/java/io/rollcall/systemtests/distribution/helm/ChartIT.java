@@ -1,0 +1,135 @@
+package io.rollcall.systemtests.distribution.helm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.rollcall.systemtests.distribution.Distribution;
+import io.rollcall.systemtests.harness.Script.Result;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests what Helm renders from the chart, and which values the chart refuses. */
+@Tag("long")
+class ChartIT {
+    private static final String REQUIRED =
+            " --set image.repository=image,tlsSecret=tls,config.trust-domain=example.org";
+    private static final String ETCD =
+            "{etcd: {endpoints: ['etcd:2379'], tlsSecret: etcd}, peerTlsSecret: peer, replicas: 3}";
+
+    private Shell shell;
+
+    @BeforeEach
+    void openShell(@TempDir Path dir) throws IOException {
+        shell = new Shell(dir);
+    }
+
+    @Test
+    void bothForms_passLint_andHaveTheProjectsVersion() throws Exception {
+        for (String values : List.of("{}", ETCD)) {
+            shell.run("helm lint --strict chart" + options(values));
+        }
+        assertThat(render("StatefulSet", "{}").findPath("image").asText()).isEqualTo("image:" + Distribution.VERSION);
+        assertThat(shell.run("helm show chart chart").lines()).contains("version: " + Distribution.VERSION);
+    }
+
+    @Test
+    void severalErrors_areReportedTogether() throws Exception {
+        Result result = shell.attempt("helm template my.release chart");
+        assertThat(result.exit()).isNotZero();
+        assertThat(result.output())
+                .contains("The release's name must")
+                .contains("image.repository is required", "tlsSecret is required", "config.trust-domain is required");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {replicaCount: 2}                              | 'replicaCount' not allowed
+            {etcd: {endpoint: a}}                          | 'endpoint' not allowed
+            {resources: {limits: {memory: null}}}          | missing property 'memory'
+            {config: {etcd-compact: on}}                   | value must be one of 'auto', 'on', 'off'
+            {config: {oidc-roles: [a, b]}}                 | /config/oidc-roles
+            {replicas: 2}                                  | More than one replica requires etcd.endpoints
+            {peerTlsSecret: peer}                          | require etcd.endpoints
+            {etcd: {endpoints: [a], tlsSecret: etcd}}      | requires peerTlsSecret
+            {etcd: {endpoints: [a]}, peerTlsSecret: peer}  | requires etcd.tlsSecret or config.etcd-ca
+            {serviceMonitor: {enabled: true}}              | requires metricsTokenSecret
+            {config: {store: memory}}                      | config.store is managed by the chart
+            {config: {advertise-host: a}}                  | config.advertise-host is managed by the chart
+            {config: {node-timeot: 60s}}                   | config.node-timeot is not a setting
+            {config: {sd-port: 8443}}                      | config.sd-port must not be
+            """, quoteCharacter = '"')
+    void invalidValues_areRefused(String values, String message) throws Exception {
+        Result result = shell.attempt("helm template rollcall chart" + options(values));
+        assertThat(result.exit()).isNotZero();
+        assertThat(result.output()).contains(message);
+    }
+
+    @Test
+    void settings_reachTheConfigurationFileUnchanged() throws Exception {
+        String values = "{config: {quota-nodes: 1000000, peer-ca: both.pem, etcd-compact: 'off', log-format: text,"
+                + " namespaces: {alpha: {require-token-binding: false, quotas: {node-ids: 100000000}}}}}";
+        assertThat(render("ConfigMap", ETCD, values)
+                        .at("/data/gateway.yaml")
+                        .asText()
+                        .lines()
+                        .map(String::strip))
+                .contains("quota-nodes: 1000000", "node-ids: 100000000", "require-token-binding: false")
+                .contains("peer-ca: both.pem", "etcd-compact: \"off\"", "log-format: text");
+    }
+
+    @Test
+    void onlySettingsThatNeedARestart_changeThePods() throws Exception {
+        JsonNode before = render("StatefulSet", "{}");
+        assertThat(render("StatefulSet", "{config: {log-level: debug, quota-nodes: 5, namespaces: {beta: {}}}}"))
+                .isEqualTo(before);
+        assertThat(render("StatefulSet", "{config: {node-timeout: 60s}}").at("/spec/template"))
+                .isNotEqualTo(before.at("/spec/template"));
+    }
+
+    @Test
+    void nodeService_keepsAnUnreadyGateway_onlyIfThereIsNoOther() throws Exception {
+        assertThat(render("Service", "{}").at("/spec/publishNotReadyAddresses")).hasToString("true");
+        assertThat(render("Service", ETCD).at("/spec/publishNotReadyAddresses")).hasToString("false");
+    }
+
+    @Test
+    void networkPolicy_admitsOnlyGatewaysToThePeerPort() throws Exception {
+        String values = "{config: {sd-port: 9443}, networkPolicy: {enabled: true, consolePortFrom: [podSelector: {}]}}";
+        JsonNode gateways = render("StatefulSet", ETCD).at("/spec/selector");
+        assertThat(render("NetworkPolicy", ETCD, values).at("/spec/ingress"))
+                .isEqualTo(new YAMLMapper().readTree("""
+                        - {ports: [port: 8090]}
+                        - {ports: [port: 8443, port: 9443], from: [podSelector: {}]}
+                        - {ports: [port: 8092], from: [podSelector: %s]}
+                        """.formatted(gateways)));
+    }
+
+    /** Returns the first rendered object of the given kind. */
+    private JsonNode render(String kind, String... values) throws Exception {
+        String manifests = shell.run("helm template rollcall chart" + options(values));
+        return new YAMLMapper()
+                .readerFor(JsonNode.class).<JsonNode>readValues(manifests).readAll().stream()
+                        .filter(object -> object.path("kind").asText().equals(kind))
+                        .findFirst()
+                        .orElseThrow();
+    }
+
+    /** Passes the values in files, because Helm reads the numbers in a file as floating-point numbers. */
+    private String options(String... values) throws IOException {
+        StringBuilder options = new StringBuilder(REQUIRED);
+        for (String text : values) {
+            options.append(" -f ")
+                    .append(Files.writeString(Files.createTempFile(shell.directory(), "", ".yaml"), text));
+        }
+        return options.toString();
+    }
+}

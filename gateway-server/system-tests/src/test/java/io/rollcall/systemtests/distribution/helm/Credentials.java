@@ -1,0 +1,96 @@
+package io.rollcall.systemtests.distribution.helm;
+
+import io.rollcall.devcerts.CertificateIssuer;
+import io.rollcall.devcerts.CertificateSpec;
+import io.rollcall.devcerts.CertificateSpec.Purpose;
+import io.rollcall.devcerts.Credential;
+import io.rollcall.devcerts.NamespaceName;
+import io.rollcall.devcerts.TokenIssuer;
+import io.rollcall.server.testing.EtcdProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Writes the credentials that the guide's reader has prepared. Their CAs are not marked as development CAs. */
+final class Credentials {
+    static final String SERVICE_HOST = "rollcall.rollcall.svc";
+
+    private final Path dir;
+    private final Clock clock = Clock.systemUTC();
+    private final Map<String, CertificateIssuer> authorities = new HashMap<>();
+    private final Map<String, TokenIssuer> tokens = new HashMap<>();
+
+    Credentials(Path dir) throws IOException {
+        this.dir = dir;
+        for (String name : List.of("gateway", "etcd", "peer", "alpha", "alpha-next", "beta", "gamma")) {
+            CertificateIssuer ca = CertificateIssuer.selfSigned(
+                    forAYear(CertificateSpec.authority(name).subject("CN=" + name)), clock);
+            authorities.put(name, ca);
+            write(name + "/ca.pem", ca.credential().certificatePem());
+            write(name + "/crl.pem", ca.revocationList());
+            tokens.put(name, TokenIssuer.create(new NamespaceName("tenant"), clock));
+            write(name + "/jwks.json", tokens.get(name).jwks());
+        }
+        issue("gateway", "gateway", server(SERVICE_HOST));
+        issue("etcd", "etcd-server", server(FakeKubelet.ETCD_HOST));
+        issue("etcd", "etcd", CertificateSpec.client("CN=rollcall", "urn:example:rollcall"));
+        issue(
+                "peer",
+                "peer",
+                CertificateSpec.client("CN=peer", "spiffe://example.org/ns/gateway/gateway/rollcall")
+                        .purposes(Purpose.CLIENT_AUTH, Purpose.SERVER_AUTH));
+    }
+
+    private static CertificateSpec server(String host) {
+        return CertificateSpec.server("CN=server").withoutNames().host(host);
+    }
+
+    private CertificateSpec forAYear(CertificateSpec spec) {
+        return spec.validity(clock.instant().minusSeconds(60), clock.instant().plus(Duration.ofDays(365)));
+    }
+
+    private void issue(String ca, String directory, CertificateSpec spec) throws IOException {
+        Credential credential = authorities.get(ca).certificate(forAYear(spec));
+        write(directory + "/cert.pem", credential.certificatePem());
+        write(directory + "/key.pem", credential.keyPem());
+    }
+
+    private void write(String path, String text) throws IOException {
+        Files.createDirectories(dir.resolve(path).getParent());
+        Files.writeString(dir.resolve(path), text);
+    }
+
+    EtcdProcess.Tls etcd() {
+        Path ca = dir.resolve("etcd/ca.pem");
+        return new EtcdProcess.Tls(
+                dir.resolve("etcd-server/cert.pem"),
+                dir.resolve("etcd-server/key.pem"),
+                ca,
+                ca,
+                dir.resolve("etcd/cert.pem"),
+                dir.resolve("etcd/key.pem"));
+    }
+
+    /** Issues a node's certificate from the named CA, and a token from the namespace's issuer. */
+    Node node(String namespace, String ca, int id) {
+        Credential credential = authorities
+                .get(ca)
+                .certificate(CertificateSpec.client("CN=node", "spiffe://example.org/ns/" + namespace + "/node/" + id));
+        TokenIssuer issuer = tokens.get(namespace);
+        String token = issuer.token(issuer.specFor(credential.certificate())
+                .claim("iss", "https://issuer." + namespace + ".example")
+                .expiresAt(clock.instant().plus(Duration.ofMinutes(50))));
+        return new Node(id, credential, token, dir.resolve("gateway/ca.pem"));
+    }
+
+    void revokeInAlpha(Node node) throws IOException {
+        write(
+                "alpha/crl.pem",
+                authorities.get("alpha").revocationList(node.credential().certificate()));
+    }
+}

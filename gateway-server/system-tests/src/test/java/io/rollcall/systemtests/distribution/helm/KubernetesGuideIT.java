@@ -1,0 +1,286 @@
+package io.rollcall.systemtests.distribution.helm;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.rollcall.server.testing.EtcdProcess;
+import io.rollcall.systemtests.harness.Script.Result;
+import io.rollcall.systemtests.harness.TestNetwork;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Follows docs/guides/kubernetes.md with both forms of the chart. A real control plane enforces the "restricted" level
+ * and creates the pods, and a {@link FakeKubelet} runs them.
+ */
+@Tag("long")
+class KubernetesGuideIT {
+    /** The values that the guide does not use. */
+    private static final String OTHER_VALUES = """
+            imagePullSecrets: [name: registry]
+            javaOptions: -Dfirst=1 -Dsecond=2
+            persistence: {size: 10Gi, storageClass: fast}
+            service: {type: LoadBalancer, annotations: {example.org/internal: "true"}}
+            podSecurityContext: {runAsUser: 1000640000, runAsGroup: 1000640000, fsGroup: 1000650000}
+            podAnnotations: {example.org/team: platform}
+            podLabels: {team: platform}
+            priorityClassName: system-cluster-critical
+            nodeSelector: {pool: system}
+            tolerations: [{key: system, operator: Exists}]
+            affinity: {podAntiAffinity: {}}
+            """;
+
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+    @TempDir
+    private Path dir;
+
+    private Shell shell;
+    private TestNetwork network;
+    private ControlPlane api;
+    private FakeKubelet kubelet;
+    private Credentials credentials;
+    private String values = "";
+
+    @BeforeEach
+    void prepareTheInstallation() throws Exception {
+        shell = new Shell(dir);
+        network = closeLater(new TestNetwork());
+        api = closeLater(new ControlPlane(shell));
+        kubelet = closeLater(new FakeKubelet(api, network, dir.resolve("machine")));
+        credentials = new Credentials(dir);
+        follow("Install", 0);
+        follow("Install", 1);
+        values = Guide.blocks("Monitor and restrict access").get(0)
+                + Guide.blocks("Install").get(2);
+    }
+
+    @AfterEach
+    void closeResources() throws Exception {
+        for (AutoCloseable resource : resources) {
+            resource.close();
+        }
+    }
+
+    @Test
+    void oneGateway() throws Exception {
+        // The default resources must fit three namespaces, including the one that is added below.
+        values += Guide.blocks("Add a tenant").get(0).replace("beta-", "alpha-").replace("beta", "gamma");
+        assertThatTheRestrictedLevelIsEnforced();
+        assertThat(follow("Install", 3)).contains(Credentials.SERVICE_HOST + ":8090");
+        Pod pod = kubelet.pod("rollcall-0");
+        Node node = credentials.node("alpha", "alpha", 1);
+        assertThat(node.register(pod)).isEqualTo("registered");
+        assertThatTheConsoleWorksUnderEachName(pod);
+        assertThatTheServiceMonitorCanScrape(pod);
+        run("kubectl -n rollcall wait --for=jsonpath={.status.disruptionsAllowed}=1 --timeout=80s pdb/rollcall");
+        assertThatNoGatewayWarned();
+
+        addATenant(pod);
+        revokeANode(pod, node);
+        node = rotateTheCa(pod, node);
+        assertThat(kubelet.started()).as("changed files restart no pod").containsExactly(pod);
+
+        pod = backUpAndRestore(node, credentials.node("alpha", "alpha-next", 9));
+        assertThat(pod.log()).as("a start with three namespaces").noneMatch(KubernetesGuideIT::isWarning);
+    }
+
+    @Test
+    void severalGateways() throws Exception {
+        EtcdProcess etcd = closeLater(EtcdProcess.startAt(
+                network.etcdAddress(), Files.createDirectory(dir.resolve("etcd-data")), credentials.etcd()));
+        String endpoint = FakeKubelet.ETCD_HOST + ":" + etcd.addresses().get(0).port();
+        follow("Run several gateways", 0);
+        values = Guide.blocks("Run several gateways")
+                        .get(1)
+                        .replace("replicas: 3", "replicas: 2")
+                        .replaceFirst("\\[.*]", "[" + endpoint + "]")
+                + OTHER_VALUES
+                + values.replace("config:\n", "config:\n  sd-port: 9443\n  cluster-grace: 1s\n");
+        assertThatTheRestrictedLevelIsEnforced();
+        follow("Install", 3);
+        Node node = credentials.node("alpha", "alpha", 1);
+        assertThatEachGatewayAcceptsAWrite(node, credentials.node("alpha", "alpha", 2));
+        for (Pod pod : kubelet.started()) {
+            assertThatTheServiceMonitorCanScrape(pod);
+        }
+        assertThatNoGatewayWarned();
+
+        values = values.replace("config:\n", "config:\n  node-timeout: 10m\n");
+        follow("Upgrade", 0);
+        assertThat(kubelet.started()).as("node-timeout needs a restart").hasSize(4);
+        assertThatEachGatewayAcceptsAWrite(
+                credentials.node("alpha", "alpha", 3), credentials.node("alpha", "alpha", 4));
+        assertThat(node.renewsLease(kubelet.pod("rollcall-1"))).isTrue();
+        assertThat(kubelet.started()).flatMap(Pod::log).noneMatch(line -> line.contains("stepped down"));
+
+        backUpAndRestore(node, credentials.node("alpha", "alpha", 9));
+        assertThatTheProbesAllowForAnEtcdOutage(etcd, node);
+    }
+
+    private void assertThatTheRestrictedLevelIsEnforced() throws Exception {
+        String render = "helm template rollcall chart -n rollcall -f values.yaml | ";
+        String apply = "kubectl apply --server-side --dry-run=server --warnings-as-errors -f -";
+        run(render + apply);
+        Result privileged = shell.attempt(render + "sed 's/Escalation: false/Escalation: true/' | " + apply);
+        assertThat(privileged.exit()).isNotZero();
+        assertThat(privileged.output()).contains("would violate PodSecurity \"restricted");
+    }
+
+    /** With {@code kubectl port-forward}, the browser uses the name localhost, which the certificate lacks. */
+    private void assertThatTheConsoleWorksUnderEachName(Pod pod) throws IOException {
+        for (String host : List.of("localhost", "rollcall-console.rollcall.svc")) {
+            assertThat(Https.signIn(pod, host, read("admin-password")))
+                    .startsWith("HTTP/1.1 303")
+                    .contains("Set-Cookie");
+        }
+    }
+
+    private void assertThatTheServiceMonitorCanScrape(Pod pod) throws Exception {
+        JsonNode monitor =
+                new JsonMapper().readTree(run("kubectl -n rollcall get servicemonitor rollcall -o jsonpath={.spec}"));
+        String selector = monitor.at("/selector/matchLabels")
+                .toString()
+                .replaceAll("[{}\"]", "")
+                .replace(":", "%3D");
+        JsonNode services = api.get("services?labelSelector=" + selector).get("items");
+        assertThat(services).as("each pod is scraped once").hasSize(1);
+        assertThat(services.at("/0/metadata/labels")
+                        .path(monitor.get("jobLabel").asText())
+                        .asText())
+                .isEqualTo("rollcall");
+        JsonNode endpoint = monitor.at("/endpoints/0");
+        assertThat(services.at("/0/spec/ports").findValues("name")).contains(endpoint.get("port"));
+        assertThat(pod.port(endpoint.get("port"))).isEqualTo(8443);
+        assertThat(endpoint.path("honorLabels").asBoolean()).isTrue();
+        Path ca = Files.writeString(dir.resolve("scrape-ca.pem"), secret(endpoint.at("/tlsConfig/ca/secret")));
+        String serverName = endpoint.at("/tlsConfig/serverName").asText();
+        assertThat(Https.scrape(pod, ca, serverName, secret(endpoint.at("/authorization/credentials"))))
+                .contains("namespace=\"alpha\"");
+    }
+
+    private String secret(JsonNode selector) throws Exception {
+        JsonNode data = api.get("secrets/" + selector.get("name").asText()).get("data");
+        return new String(data.get(selector.get("key").asText()).binaryValue(), UTF_8);
+    }
+
+    private void assertThatNoGatewayWarned() {
+        for (Pod pod : kubelet.started()) {
+            assertThat(pod.log())
+                    .anyMatch(line -> line.startsWith("{") && line.contains("\"INFO\""))
+                    .noneMatch(KubernetesGuideIT::isWarning);
+        }
+    }
+
+    /** Ignores the warning about a bug in Debian's old etcd, which is unrelated to the chart. */
+    private static boolean isWarning(String line) {
+        return (line.contains("WARN") || line.contains("ERROR")) && !line.contains("may revoke unexpired leases");
+    }
+
+    private void addATenant(Pod pod) throws Exception {
+        Node node = credentials.node("beta", "beta", 1);
+        assertThat(node.isAdmitted(pod)).isFalse();
+        values += Guide.blocks("Add a tenant").get(0);
+        follow("Add a tenant", 1);
+        kubelet.until(() -> node.isAdmitted(pod));
+        assertThat(follow("Add a tenant", 2)).doesNotContainIgnoringCase("warning");
+    }
+
+    private void revokeANode(Pod pod, Node bystander) throws Exception {
+        Node revoked = credentials.node("alpha", "alpha", 2);
+        assertThat(revoked.isAdmitted(pod)).isTrue();
+        credentials.revokeInAlpha(revoked);
+        follow("Revoke a node", 0);
+        kubelet.until(() -> !revoked.isAdmitted(pod));
+        assertThat(bystander.renewsLease(pod)).isTrue();
+    }
+
+    /** Returns the same node with a certificate from the new CA. */
+    private Node rotateTheCa(Pod pod, Node old) throws Exception {
+        Node renewed = credentials.node("alpha", "alpha-next", old.id());
+        follow("Rotate a CA", 0);
+        kubelet.until(() -> renewed.isAdmitted(pod));
+        assertThat(old.renewsLease(pod)).isTrue();
+        follow("Rotate a CA", 1);
+        kubelet.until(() -> !old.isAdmitted(pod));
+        assertThat(renewed.renewsLease(pod)).isTrue();
+        return renewed;
+    }
+
+    /** Returns the first gateway's new pod. */
+    private Pod backUpAndRestore(Node registered, Node later) throws Exception {
+        follow("Back up", 0);
+        later.register(kubelet.pod("rollcall-0"));
+        follow("Restore", 0);
+        follow("Restore", 1);
+        Pod pod = kubelet.pod("rollcall-0");
+        assertThat(registered.list(pod)).contains(registered.id()).doesNotContain(later.id());
+        kubelet.until(() -> registered.renewsLease(pod));
+        return pod;
+    }
+
+    /** Only one gateway owns the namespace, so the other gateway must forward its write. */
+    private void assertThatEachGatewayAcceptsAWrite(Node first, Node second) throws Exception {
+        List<Pod> pods = List.of(kubelet.pod("rollcall-0"), kubelet.pod("rollcall-1"));
+        for (Pod pod : pods) {
+            kubelet.until(() -> scrape(pod).contains("rollcall_cluster_peers{status=\"reachable\"} 1"));
+        }
+        assertThat(first.register(pods.get(0))).isEqualTo("registered");
+        assertThat(second.register(pods.get(1))).isEqualTo("registered");
+        assertThat(scrape(pods.get(0)) + scrape(pods.get(1)))
+                .containsPattern("rollcall_cluster_forwarded_calls_total\\{type=\"write\"} [1-9]");
+    }
+
+    private void assertThatTheProbesAllowForAnEtcdOutage(EtcdProcess etcd, Node node) throws Exception {
+        etcd.members().get(0).kill();
+        Pod running = kubelet.pod("rollcall-0");
+        kubelet.until(() -> !Https.probe("https://" + running.address() + ":8443/readyz"));
+        assertThat(running.passes("readinessProbe"))
+                .as("a running gateway stays in the Service")
+                .isTrue();
+        assertThat(node.list(running)).contains(node.id());
+
+        Pod deleted = kubelet.pod("rollcall-1");
+        run("kubectl -n rollcall delete pod rollcall-1 && kubectl -n rollcall wait --for=create pod/rollcall-1");
+        Pod waiting = kubelet.pod("rollcall-1");
+        assertThat(waiting).isNotSameAs(deleted);
+        kubelet.until(() -> waiting.passes("startupProbe"));
+        assertThat(waiting.passes("livenessProbe")).isTrue();
+        assertThat(waiting.passes("readinessProbe")).isFalse();
+        etcd.members().get(0).start();
+        kubelet.until(() -> waiting.passes("readinessProbe"));
+    }
+
+    private String scrape(Pod pod) throws Exception {
+        return Https.scrape(pod, dir.resolve("gateway/ca.pem"), Credentials.SERVICE_HOST, read("metrics-token"));
+    }
+
+    private String follow(String heading, int block) throws Exception {
+        return run(Guide.function() + Guide.blocks(heading).get(block));
+    }
+
+    private String run(String script) throws Exception {
+        Files.writeString(dir.resolve("values.yaml"), values);
+        return kubelet.during(() -> shell.run(kubelet.execFunction() + script));
+    }
+
+    private String read(String file) throws IOException {
+        return Files.readString(dir.resolve(file)).strip();
+    }
+
+    private <T extends AutoCloseable> T closeLater(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+}
