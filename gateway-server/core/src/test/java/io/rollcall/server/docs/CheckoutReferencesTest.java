@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.server.docs.SourceFiles.SourceFile;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -19,15 +18,13 @@ class CheckoutReferencesTest {
             "(scripts|findings|certs-dev|\\.ci|\\.github|gateway-server/benchmarks|gateway-client/examples/demo)/.*",
             ".*/(src/test|tests)/.*",
             "(.*/)?pom\\.xml",
-            "(CHANGELOG|CONTRIBUTING|SECURITY)\\.md",
+            "(README|CHANGELOG|CONTRIBUTING|SECURITY)\\.md",
             "docs/(getting-started|architecture|guarantees|packaging|performance|threat-model)\\.md"));
-
-    private static final Set<String> EXEMPT = Set.of("README.md", "docs/guides/deployment.md");
 
     @Test
     void messagesConsolePagesAndGuides_doNotReferToTheCheckout() throws IOException {
         List<SourceFile> forOperators = SourceFiles.all().stream()
-                .filter(file -> !FOR_DEVELOPERS.matcher(file.name()).matches() && !EXEMPT.contains(file.name()))
+                .filter(file -> !FOR_DEVELOPERS.matcher(file.name()).matches())
                 .toList();
 
         assertThat(forOperators)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeCredentials;
@@ -35,11 +36,13 @@ public final class MemberNode implements SessionListener, AutoCloseable {
     }
 
     public MemberNode(List<String> targets, Path credentials, NodeDescription node) {
+        this(GatewayClient.builder().targets(targets), credentials, node);
+    }
+
+    /** @param builder a client builder that lacks only the credentials */
+    public MemberNode(GatewayClientBuilder builder, Path credentials, NodeDescription node) {
         this.credentials = credentials;
-        client = GatewayClient.builder()
-                .targets(targets)
-                .credentials(NodeCredentials.fromDirectory(credentials))
-                .build();
+        client = builder.credentials(NodeCredentials.fromDirectory(credentials)).build();
         try {
             session = client.register(node, this);
         } catch (RuntimeException e) {
