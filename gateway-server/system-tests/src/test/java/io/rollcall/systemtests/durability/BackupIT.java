@@ -27,7 +27,6 @@ import java.io.StringWriter;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -185,21 +184,32 @@ class BackupIT {
     @ParameterizedTest
     @CsvSource({"sqlite,sqlite", "sqlite,etcd", "etcd,etcd", "etcd,sqlite"})
     void runningNodes_keepTheirSessions_orRegisterAgain(String from, String to) throws Exception {
-        GatewayBuilder source = gateway("a", from).options("--heartbeat-interval=1s");
+        String[] interval = {"--heartbeat-interval=200ms", "--cluster-lease-ttl=5s"};
+        GatewayBuilder source = gateway("a", from).options(interval);
         String backup = dir.resolve("backup.zip").toString();
         try (InProcessGateway before = source.start();
                 MemberNode early = member(before, 1)) {
             run(0, source, "backup", backup);
             try (MemberNode late = member(before, 2)) {
                 before.shutDown();
-                GatewayBuilder target = gateway("a", to).port(before.port());
+                GatewayBuilder target = gateway("a", to).options(interval).port(before.port());
                 run(0, target, "restore", "--replace", backup);
-                try (InProcessGateway after = target.start()) {
+                try (InProcessGateway after = target.start();
+                        MemberChannel observer = node(after, 3)) {
                     await().until(() -> late.registrations().size() == 2);
-                    MemberNode.awaitHeartbeats(List.of(early), after, Duration.ofSeconds(15));
+                    double restored = lastSeenOfFirstNode(observer);
+                    await("a heartbeat").until(() -> lastSeenOfFirstNode(observer) > restored);
+                    assertThat(early.registrations()).hasSize(1);
                 }
             }
         }
+    }
+
+    private static double lastSeenOfFirstNode(MemberChannel observer) {
+        return stub(observer)
+                .getNodes(GetNodesRequest.getDefaultInstance())
+                .getNodes(0)
+                .getLastSeen();
     }
 
     private static MemberNode member(RunningGateway gateway, int id) {

@@ -38,7 +38,8 @@ final class DatabaseFile {
     DatabaseFile(Path path) {
         this(
                 path,
-                "restore a backup with 'rollcall-gateway restore --replace'. To start with an empty registry instead, in which every cluster is bootstrapped"
+                "restore a backup with 'rollcall-gateway restore --replace' (if you leave a damaged file in place, that"
+                        + " command moves it aside and keeps its readable audit records). To start with an empty registry instead, in which every cluster is bootstrapped"
                         + " again, create an empty file named " + SqliteStore.FILE + DatabaseCreation.SUFFIX
                         + " in the data directory");
     }

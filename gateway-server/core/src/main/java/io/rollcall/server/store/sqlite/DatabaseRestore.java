@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Replaces the content of a data directory's databases with that of a backup. Each database changes in one transaction,
@@ -72,7 +73,8 @@ public final class DatabaseRestore {
         } catch (UnusableDatabaseException e) {
             moveAside(SqliteStore.FILE, e);
         }
-        try (SqliteStore store = SqliteStore.open(directory, random)) {
+        // Logging the store's current id would mislead the operator, because that id is about to be replaced.
+        try (SqliteStore store = SqliteStore.open(directory, random, Schema.current(), Level.DEBUG)) {
             salvageAuditLog(store.database());
             store.database().commit(connection -> {
                 for (String table : Queries.strings(

@@ -16,6 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Stores the registry in an SQLite database, {@value #FILE}. Each batch is one transaction and is durable when
@@ -91,6 +92,11 @@ public final class SqliteStore implements RegistryStore {
     }
 
     static SqliteStore open(Path directory, SecureRandom random, Schema schema) throws IOException {
+        return open(directory, random, schema, Level.INFO);
+    }
+
+    /** @param level the level at which the registry id is logged */
+    static SqliteStore open(Path directory, SecureRandom random, Schema schema, Level level) throws IOException {
         SqliteLibrary.require();
         DatabaseFile file = DatabaseFile.in(directory);
         try {
@@ -112,7 +118,12 @@ public final class SqliteStore implements RegistryStore {
                     session.assignInitialBranches(random);
                     preloaded = null; // the migration above has made the preloaded namespaces stale
                 }
-                log.info("{} the store {} with registry id {}", isNew ? "created" : "opened", file.path(), registryId);
+                log.atLevel(level)
+                        .log(
+                                "{} the store {} with registry id {}",
+                                isNew ? "created" : "opened",
+                                file.path(),
+                                registryId);
                 return new SqliteStore(file, session, registryId, RegistryIds.newBranch(random), preloaded);
             } catch (SQLException | IOException | RuntimeException | Error e) {
                 Sqlite.close(connection, e);
