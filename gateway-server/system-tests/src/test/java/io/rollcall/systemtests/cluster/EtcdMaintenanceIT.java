@@ -104,7 +104,8 @@ class EtcdMaintenanceIT {
                 return true;
             });
             gateway.awaitLogged("alarm cleared (was: etcd has no space left");
-            await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).doesNotContain("type=\"etcd_space\""));
+            await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
+                    .contains("rollcall_alarm{namespace=\"gateway\",type=\"etcd_space\"} 0.0"));
         }
     }
 
