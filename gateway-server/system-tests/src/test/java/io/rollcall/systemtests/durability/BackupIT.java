@@ -52,6 +52,7 @@ class BackupIT {
     }
 
     @Test
+    @Tag("long")
     void etcdToEtcd() throws Exception {
         GatewayBuilder gateway = gateway("a", "etcd");
         backUpAndRestore(gateway, gateway);
