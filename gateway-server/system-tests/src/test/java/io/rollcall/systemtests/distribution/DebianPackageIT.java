@@ -128,7 +128,7 @@ class DebianPackageIT {
         String relation = RELEASE.equals(Distribution.VERSION) ? "le" : "lt";
         sh("dpkg --compare-versions $(dpkg-query -W -f '${Version}' rollcall) " + relation + " " + RELEASE);
         assertThat(sh("stat -c '%U:%G %a' /etc/rollcall /var/lib/rollcall"))
-                .isEqualTo("root:rollcall 750\nrollcall:rollcall 700");
+                .isEqualTo("root:rollcall 2750\nrollcall:rollcall 700");
         assertThat(sh("dpkg --listfiles rollcall").lines())
                 .contains(
                         "/usr/share/man/man1/rollcall-gateway.1.gz",
