@@ -17,6 +17,13 @@ import java.io.IOException;
  * is being written.
  */
 final class LostConnectionInterceptor implements ClientInterceptor {
+    private final Runnable onUnavailable;
+
+    /** @param onUnavailable runs when a call fails with UNAVAILABLE, before the caller is notified */
+    LostConnectionInterceptor(Runnable onUnavailable) {
+        this.onUnavailable = onUnavailable;
+    }
+
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
         return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
@@ -26,7 +33,11 @@ final class LostConnectionInterceptor implements ClientInterceptor {
                         new SimpleForwardingClientCallListener<>(listener) {
                             @Override
                             public void onClose(Status status, Metadata trailers) {
-                                super.onClose(corrected(status), trailers);
+                                Status reported = corrected(status);
+                                if (reported.getCode() == Status.Code.UNAVAILABLE) {
+                                    onUnavailable.run();
+                                }
+                                super.onClose(reported, trailers);
                             }
                         },
                         headers);

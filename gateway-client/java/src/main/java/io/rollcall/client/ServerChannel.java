@@ -22,10 +22,14 @@ final class ServerChannel {
     private static final int MAX_MISSED_DEADLINES = 2;
 
     private final Target target;
-    private final ManagedChannel channel;
     private final Dialer dialer;
     private final AtomicInteger missedDeadlines = new AtomicInteger();
     private final Set<Runnable> streams = ConcurrentHashMap.newKeySet();
+    /** The gRPC channels that were replaced by {@link #reconnect} and may still have calls in flight. */
+    private final Set<ManagedChannel> replaced = ConcurrentHashMap.newKeySet();
+
+    private volatile ManagedChannel channel;
+    private volatile boolean isRetired;
 
     ServerChannel(Target target, Dialer dialer) {
         this.target = target;
@@ -37,19 +41,39 @@ final class ServerChannel {
         return target;
     }
 
+    /** Returns the channel for one call. The result must not be kept, because a failure replaces the channel. */
     Channel channel() {
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            connectAtNextCall();
+        ManagedChannel previous = channel;
+        if (previous.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            reconnect(previous);
         }
-        return ClientInterceptors.intercept(channel, new LostConnectionInterceptor());
+        ManagedChannel current = channel;
+        return ClientInterceptors.intercept(current, new LostConnectionInterceptor(() -> {
+            // A call can fail before its channel has entered the TRANSIENT_FAILURE state.
+            if (current.getState(false) != ConnectivityState.READY) {
+                reconnect(current);
+            }
+        }));
     }
 
     /**
-     * Makes the next call open a new connection immediately. This bypasses gRPC's own reconnect backoff, which grows to
-     * two minutes, so that only the client's retry logic determines the delay.
+     * Makes the next call open a new connection immediately, unless {@code failed} has already been replaced. Calls in
+     * flight continue. This bypasses gRPC's own reconnect backoff, which grows to two minutes, so that only the
+     * client's retry logic determines the delay.
+     *
+     * <p>{@link ManagedChannel#enterIdle} is no substitute. In grpc-java 1.83, each subchannel that it discards keeps
+     * reconnecting for 5 s, so a restarted gateway would receive a connection for every recent failure.
      */
-    private void connectAtNextCall() {
-        channel.enterIdle();
+    private void reconnect(ManagedChannel failed) {
+        synchronized (this) {
+            if (channel != failed || isRetired) {
+                return;
+            }
+            replaced.removeIf(ManagedChannel::isTerminated);
+            replaced.add(failed);
+            channel = dialer.dial(target);
+        }
+        failed.shutdown();
     }
 
     @Nullable
@@ -67,14 +91,9 @@ final class ServerChannel {
     }
 
     void recordFailure(Status.Code code) {
-        // Reset gRPC's reconnect backoff. The channel() method also resets the backoff, but only in the
-        // TRANSIENT_FAILURE state, and a call can fail before the channel has entered that state.
-        if (code == Status.Code.UNAVAILABLE && channel.getState(false) != ConnectivityState.READY) {
-            connectAtNextCall();
-        }
         if (code == Status.Code.DEADLINE_EXCEEDED && missedDeadlines.incrementAndGet() >= MAX_MISSED_DEADLINES) {
             missedDeadlines.set(0);
-            channel.enterIdle();
+            reconnect(channel);
         }
     }
 
@@ -83,7 +102,7 @@ final class ServerChannel {
      * Open streams are canceled, because they have no deadline and would keep the connection open indefinitely.
      */
     void retire() {
-        channel.shutdown();
+        markRetired().shutdown();
         streams.forEach(Runnable::run);
     }
 
@@ -105,11 +124,18 @@ final class ServerChannel {
     }
 
     boolean isRetired() {
-        return channel.isShutdown();
+        return isRetired;
+    }
+
+    /** Prevents further reconnects, and returns the last gRPC channel. */
+    private synchronized ManagedChannel markRetired() {
+        isRetired = true;
+        return channel;
     }
 
     void shutdownNow() {
-        channel.shutdownNow();
+        markRetired().shutdownNow();
+        replaced.forEach(ManagedChannel::shutdownNow);
     }
 
     @Override
