@@ -267,6 +267,20 @@
                   </descriptors>
                 </configuration>
               </execution>
+              <execution>
+                <id>chart</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>single</goal>
+                </goals>
+                <configuration>
+                  <finalName>rollcall-chart-${project.version}</finalName>
+                  <outputDirectory>${dist}</outputDirectory>
+                  <descriptors>
+                    <descriptor>assembly/chart.xml</descriptor>
+                  </descriptors>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
         </plugins>

@@ -55,7 +55,11 @@ class ReleaseFilesIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"rollcall-VERSION.tar.gz, rollcall-VERSION", "rollcall-cli-VERSION.tar.gz, rollcall-cli-VERSION"})
+    @CsvSource({
+        "rollcall-VERSION.tar.gz, rollcall-VERSION",
+        "rollcall-cli-VERSION.tar.gz, rollcall-cli-VERSION",
+        "rollcall-chart-VERSION.tgz, rollcall"
+    })
     void anArchive_hasOneTopDirectory_belongsToRoot_andOnlyItsProgramsAreExecutable(String archive, String top)
             throws Exception {
         List<String> entries = ShellCommand.lines(dir, "tar --numeric-owner -tvzf \"$1\"", released(archive));
@@ -66,6 +70,15 @@ class ReleaseFilesIT {
             assertThat(name).startsWith(top.replace("VERSION", VERSION) + "/");
             assertThat(entry).startsWith(mode + " 0/0 ");
         });
+    }
+
+    @Test
+    void theChartArchive_holdsTheChart() throws Exception {
+        ShellCommand.lines(
+                dir,
+                "tar -xzf \"$1\" && diff -r rollcall \"$2\"",
+                released("rollcall-chart-VERSION.tgz"),
+                Distribution.MODULE.resolve("helm/rollcall"));
     }
 
     @Test
