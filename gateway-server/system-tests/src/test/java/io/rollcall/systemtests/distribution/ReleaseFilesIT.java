@@ -131,18 +131,22 @@ class ReleaseFilesIT {
                 mkdir namespaces && cp -R dev/gateway tls && cp -R dev/alpha namespaces
                 sed "s|issuer: .*|issuer: $2|" "$1/conf/gateway.yaml" >gateway.yaml
                 """, full, certs.namespace("alpha").name().issuer());
-        String serve = "exec \"$1/bin/rollcall-gateway\" serve --config gateway.yaml --data-dir data --dev"
+        String serve = "JAVA_OPTS=-Xlog:class+load:classes"
+                + " exec \"$1/bin/rollcall-gateway\" serve --config gateway.yaml --data-dir data --dev"
                 + " --trust-domain \"$2\" --max-token-lifetime 31d --host localhost --port 0 --console-port 0";
 
         try (ChildProcess gateway = ShellCommand.start(etc, serve, full, DevCerts.TRUST_DOMAIN)) {
             String target = gateway.awaitLine("Gateway ready:").split("[ ,]")[3];
-            // The command "xds" fails unless the gateway serves xDS.
-            String xds = " xds --credentials dev/alpha/operator-admin --target \"$2\"";
-            ShellCommand.lines(etc, "\"$1/bin/rollcall\"" + xds, cli, target);
-            ShellCommand.lines(etc, "\"$JAVA_HOME/bin/java\" -jar \"$1/lib/rollcall.jar\"" + xds, full, target);
+            String nodes = " nodes --credentials dev/alpha/operator-admin --target \"$2\"";
+            ShellCommand.lines(etc, "\"$1/bin/rollcall\"" + nodes, cli, target);
+            ShellCommand.lines(etc, "\"$JAVA_HOME/bin/java\" -jar \"$1/lib/rollcall.jar\"" + nodes, full, target);
 
             assertThat(gateway.terminate()).isZero();
             assertThat(gateway.lines()).noneMatch(line -> line.contains("SLF4J"));
         }
+        assertThat(Files.readAllLines(etc.resolve("classes")))
+                .as("the loaded classes of the xDS service")
+                .filteredOn(line -> line.contains("AggregatedDiscoveryServiceGrpc"))
+                .isNotEmpty();
     }
 }
