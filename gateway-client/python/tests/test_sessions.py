@@ -153,6 +153,11 @@ class SessionTest(GatewayCase):
             replace_token(age=3300, remaining=300)
             eventually(lambda: proxy.calls.count("Heartbeat") > 4, "the expiring token is presented repeatedly")
             self.assertEqual(["registered", f"expires soon: {directory / 'token.jwt'}"], listener.events)
+
+            # A quota that refuses the additional call does not affect the open stream.
+            proxy.refuses_calls = True
+            await_heartbeats(session, 3)
+            proxy.refuses_calls = False
             session.close()
 
     def test_forked_process_can_neither_use_nor_close_the_client(self):
@@ -264,6 +269,7 @@ class _Proxy(grpc.GenericRpcHandler):
     def __init__(self, gateway, files, credentials, responses_per_stream):
         self.calls = []
         self.streams = 0
+        self.refuses_calls = False
         self._responses_per_stream = responses_per_stream
         self._token = (("authorization", f"Bearer {(credentials / 'token.jwt').read_text().strip()}"),)
         server_files = files.certs / "gateway"
@@ -284,6 +290,10 @@ class _Proxy(grpc.GenericRpcHandler):
             # stream again, and those attempts would make the count depend on timing.
             self.streams += self.calls.count("Heartbeat") <= 5
             return grpc.stream_stream_rpc_method_handler(self._keep_alive) if self._responses_per_stream else None
+        if self.refuses_calls:
+            return grpc.unary_unary_rpc_method_handler(
+                lambda _, context: context.abort(grpc.StatusCode.RESOURCE_EXHAUSTED, "too many open calls")
+            )
         return grpc.unary_unary_rpc_method_handler(lambda request, _: self._forward(path, request))
 
     def _keep_alive(self, requests, _):

@@ -145,16 +145,19 @@ class HeartbeatSender:
         is about to expire.
         """
         token = self._calls.connections.token.validity()
-        has_changed = token != self._previous_token
+        presented = self._previous_token
+        has_changed = token != presented
         self._previous_token = token
         if self._stream is not None and (has_changed or (token is not None and token.expires_soon())):
             try:
                 self._call(request, timeout)
             except (GatewayError, CredentialsError) as e:
                 # The stream remains usable for as long as its own token is valid.
-                if isinstance(e, GatewayError) and e.code != "UNAUTHENTICATED":
+                if isinstance(e, GatewayError) and e.code == "RESOURCE_EXHAUSTED":
+                    self._previous_token = presented  # The next heartbeat presents the token again.
+                elif isinstance(e, GatewayError) and e.code != "UNAUTHENTICATED":
                     raise
-                if has_changed:
+                elif has_changed:
                     _log.warning("The new token cannot be used: %s", e)
 
     def _call(self, request: pb.HeartbeatRequest, timeout: float) -> pb.HeartbeatResponse:

@@ -102,7 +102,8 @@ final class HeartbeatSender {
     private void presentTokenIfNeeded(HeartbeatRequest request, Duration timeout) {
         Optional<Validity> token =
                 calls.preferred().token() instanceof BearerToken bearer ? bearer.validity() : Optional.empty();
-        boolean hasChanged = !token.equals(previousToken);
+        Optional<Validity> presented = previousToken;
+        boolean hasChanged = !token.equals(presented);
         previousToken = token;
         if (stream != null
                 && (hasChanged
@@ -112,10 +113,11 @@ final class HeartbeatSender {
                 var unused = sendUnary(request, timeout);
             } catch (GatewayException e) {
                 // The stream remains usable for as long as its own token is valid.
-                if (!e.hasCode(Status.Code.UNAUTHENTICATED)) {
+                if (e.hasCode(Status.Code.RESOURCE_EXHAUSTED)) {
+                    previousToken = presented; // The next heartbeat presents the token again.
+                } else if (!e.hasCode(Status.Code.UNAUTHENTICATED)) {
                     throw e;
-                }
-                if (hasChanged) {
+                } else if (hasChanged) {
                     log.warn("The new token cannot be used: {}", e.getMessage());
                 }
             }

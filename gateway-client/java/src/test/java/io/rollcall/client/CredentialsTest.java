@@ -67,6 +67,7 @@ class CredentialsTest {
 
     private final List<BigInteger> serials = new CopyOnWriteArrayList<>();
     private final List<String> protocols = new CopyOnWriteArrayList<>();
+    private volatile boolean refusesNewCalls;
 
     @BeforeEach
     void start() throws Exception {
@@ -230,6 +231,28 @@ class CredentialsTest {
             assertThat(gateway.heartbeatCount(7))
                     .as("the stream carries all seven heartbeats")
                     .isEqualTo(7 + tokens.size());
+        }
+    }
+
+    @Test
+    void streamingSession_keepsSendingHeartbeats_ifAQuotaRefusesTheCallThatPresentsItsToken() throws Exception {
+        Instant now = Instant.now();
+        ManualScheduler scheduler = new ManualScheduler();
+        try (GatewayClient client = builder().build()) {
+            client.register(
+                    NodeDescription.of("10.0.0.7", 5000),
+                    new RecordingSessionListener(),
+                    Duration.ofSeconds(30),
+                    scheduler,
+                    new Random(1));
+            scheduler.runNext();
+            replace("token.jwt", tokenOf(now.minusSeconds(3300), now.plusSeconds(300)));
+            refusesNewCalls = true;
+            scheduler.runNext();
+            scheduler.runNext();
+            refusesNewCalls = false;
+
+            assertThat(gateway.heartbeatCount(7)).isEqualTo(3);
         }
     }
 
@@ -599,6 +622,10 @@ class CredentialsTest {
                 serials.add(((X509Certificate) session.getPeerCertificates()[0]).getSerialNumber());
             } catch (javax.net.ssl.SSLPeerUnverifiedException e) {
                 throw new IllegalStateException(e);
+            }
+            if (refusesNewCalls) {
+                call.close(Status.RESOURCE_EXHAUSTED, new Metadata());
+                return new ServerCall.Listener<>() {};
             }
             return next.startCall(call, headers);
         }
