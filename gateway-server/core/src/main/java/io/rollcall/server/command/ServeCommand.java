@@ -94,8 +94,8 @@ final class ServeCommand extends Subcommand {
     }
 
     private void start(ConfigSource source, HangUpSignal hangUp) throws IOException {
+        source.logFormat().ifPresent(LogFormat::set);
         GatewayConfig config = source.read();
-        LogFormat.set(config.get(Setting.LOG_FORMAT));
         DataDirectory.requireNotRootForOtherUser(config.get(Setting.DATA_DIR));
         LogLevel.set(config.get(Setting.LOG_LEVEL));
         StartupChecks.applyLimits(config, hangUp.isIgnored()).forEach(log::warn);

@@ -2,6 +2,7 @@ package io.rollcall.server.config;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,5 +20,16 @@ public record ConfigSource(@Nullable Path file, Map<String, String> options) {
     /** @throws ConfigException if the configuration is invalid; the message lists all errors */
     public GatewayConfig read() {
         return ConfigReader.read(file, options);
+    }
+
+    /** Returns the unvalidated value of {@code log-format}, which applies even if other settings are invalid. */
+    public Optional<String> logFormat() {
+        String name = Setting.LOG_FORMAT.name();
+        try {
+            return Optional.ofNullable(options.get(name)).or(() -> Optional.ofNullable(file)
+                    .map(path -> ConfigFile.read(path).root().path(name).textValue()));
+        } catch (ConfigException unreadable) {
+            return Optional.empty(); // read() reports this error.
+        }
     }
 }

@@ -27,6 +27,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a gateway process with {@code log-format: json} writes only JSON to standard error. */
 class JsonLogIT {
@@ -111,6 +113,19 @@ class JsonLogIT {
         }
 
         assertLogged("The gateway cannot start: ", Map.of("level", "ERROR"));
+    }
+
+    @ParameterizedTest(name = "in the file: {0}")
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void anInvalidConfiguration_isLoggedAsJson(boolean isInFile) throws Exception {
+        Path file = Files.writeString(dir.resolve("gateway.yaml"), isInFile ? "log-format: json\n" : "{");
+        try (ChildProcess gateway =
+                jvm().run(List.of("--config=" + file, isInFile ? "--port=x" : "--log-format=json"))) {
+            assertThat(gateway.exitCode()).isEqualTo(2);
+        }
+
+        assertLogged(isInFile ? "port: 'x'" : "invalid YAML", Map.of("level", "ERROR"));
     }
 
     @Test
