@@ -131,6 +131,7 @@ final class AccessAudit implements IdentityListener, RefusalListener {
 
     @Override
     public void connectionLimitReached(String port, String address) {
+        counter(Refusal.TOO_MANY_CONNECTIONS).increment();
         if (limiter.tryAcquire(Kind.CONNECTION, null, Refusal.TOO_MANY_CONNECTIONS.name(), REFUSAL_BUDGET)) {
             trail.enqueue(AuditEvent.of(clock.instant(), Kind.CONNECTION)
                     .with("from", address)

@@ -163,6 +163,12 @@ class AccessAuditTest extends AuditTrailFixture {
     }
 
     @Test
+    void aConnectionBeyondThePortsLimit_isCountedAsARefusal() {
+        audit.connectionLimitReached("node port", "192.0.2.7:4711");
+        assertThat(audit.count(Refusal.TOO_MANY_CONNECTIONS)).isOne();
+    }
+
+    @Test
     void connectionsAndTokens_areLoggedIndividually_upToTheRateLimit() throws Exception {
         audit.connected(NODE_1.withoutToken());
         audit.tokenAccepted(NODE_1);
