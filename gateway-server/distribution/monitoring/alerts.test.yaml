@@ -322,9 +322,9 @@ tests:
     interval: 1m
     input_series:
       - *a-is-up
-      - series: 'rollcall_refusals_total{job="rollcall", instance="a", reason="TOKEN_EXPIRED"}'
+      - series: 'rollcall_refusals_total{job="rollcall", instance="a", reason="TOKEN_UNBOUND"}'
         values: 0+4x30
-      - series: 'rollcall_refusals_total{job="rollcall", instance="b", reason="TOKEN_EXPIRED"}'
+      - series: 'rollcall_refusals_total{job="rollcall", instance="b", reason="TOKEN_UNBOUND"}'
         values: 0+4x30
       - series: 'rollcall_refusals_total{job="rollcall", instance="a", reason="TOKEN_INVALID"}'
         values: 0+1x30
@@ -345,12 +345,25 @@ tests:
       - expr: *firing
         eval_time: 25m
         exp_samples:
-          - labels: '{alertname="RollcallCredentialsRefused", severity="warning", reason="TOKEN_EXPIRED"}'
+          - labels: '{alertname="RollcallCredentialsRefused", severity="warning", reason="TOKEN_UNBOUND"}'
             value: 1
           - labels: '{alertname="RollcallCredentialsRefused", severity="warning", reason="certificate_expired"}'
             value: 1
           - labels: '{alertname="RollcallQuotaReached", severity="warning", reason="TOO_MANY_NODES"}'
             value: 1
+
+  - name: streams that outlive a renewed credential, and the old CA of a rotation, cause no alert
+    interval: 1m
+    input_series:
+      - *a-is-up
+      - series: 'rollcall_refusals_total{job="rollcall", instance="a", reason="TOKEN_EXPIRED"}'
+        values: 0+400x30
+      - series: 'rollcall_refusals_total{job="rollcall", instance="a", reason="CERTIFICATE_REQUIRED"}'
+        values: 0+30x30
+      - series: 'rollcall_alarm{job="rollcall", instance="a", namespace="alpha", type="ca_expired"}'
+        values: 1x30
+    promql_expr_test:
+      - {expr: *firing, eval_time: 25m, exp_samples: []}
 
   - name: slots lose their owner during a takeover, and later for longer
     interval: 1m

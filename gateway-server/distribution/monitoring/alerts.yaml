@@ -70,6 +70,7 @@ groups:
           runbook: docs/guides/runbook.md#rollcallfiledescriptorslow
 
   # RollcallAlarm covers every type that the other two alarm rules do not name, including types of later versions.
+  # The exception is ca_expired, which RollcallAllCasExpired replaces.
   - name: rollcall-alarms
     rules:
       - alert: RollcallCriticalAlarm
@@ -90,7 +91,7 @@ groups:
           count by (job, namespace, type) (rollcall_alarm{
             job="rollcall",
             type!~"audit_log|certificate_expired|direct_memory|no_namespace_served|open_files|shared_thread|etcd_rolled_back|etcd_space|unfit_owner",
-            type!~"expires_soon|node_credentials"
+            type!~"expires_soon|node_credentials|ca_expired"
           } == 1)
         for: 5m
         labels:
@@ -158,12 +159,13 @@ groups:
           summary: '{{ $labels.namespace }} has active nodes, but has lost its leader.'
           runbook: docs/guides/runbook.md#rollcallnoleader
 
-      # Handshake failures that a port scanner causes, such as certificate_missing, are not counted.
+      # Handshake failures that a port scanner causes, such as certificate_missing, are not counted. Neither are
+      # TOKEN_EXPIRED and CERTIFICATE_REQUIRED, with which the gateway closes streams even after a timely renewal.
       - alert: RollcallCredentialsRefused
         expr: |
           sum by (job, reason) (
             rate(rollcall_refusals_total{
-              job="rollcall", reason=~"TOKEN_.*|CERTIFICATE_REQUIRED|CREDENTIAL_REVOKED|KEYS_UNAVAILABLE"
+              job="rollcall", reason=~"TOKEN_.*|CREDENTIAL_REVOKED|KEYS_UNAVAILABLE", reason!="TOKEN_EXPIRED"
             }[5m])
             or
             rate(rollcall_handshake_failures_total{

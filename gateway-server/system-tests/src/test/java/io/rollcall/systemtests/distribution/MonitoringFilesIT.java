@@ -11,6 +11,7 @@ import io.rollcall.systemtests.harness.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -87,7 +88,8 @@ class MonitoringFilesIT {
         List<JsonNode> rules = MonitoringFiles.rules();
         Map<String, String> runbook = runbook();
 
-        for (AlarmType alarm : AlarmType.values()) {
+        // One expired CA is harmless, and RollcallAllCasExpired reports the last one.
+        for (AlarmType alarm : EnumSet.complementOf(EnumSet.of(AlarmType.CA_EXPIRED))) {
             String type = alarm.name().toLowerCase(Locale.ROOT);
             List<JsonNode> matching =
                     rules.stream().filter(rule -> selectsAlarm(rule, type)).toList();
