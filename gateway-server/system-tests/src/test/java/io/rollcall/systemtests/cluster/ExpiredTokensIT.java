@@ -76,7 +76,7 @@ class ExpiredTokensIT {
                 awaitMetric(gateway, overdue + " 3.0");
                 writeToken(alpha, 3, Instant.now().plus(Duration.ofMinutes(10)));
                 awaitMetric(gateway, overdue + " 2.0");
-                gateway.awaitLogged("is overdue for renewal");
+                gateway.awaitLogged("overdue for renewal");
 
                 for (int node = 1; node <= 2; node++) {
                     String path = "/api/v1/namespaces/alpha/nodes/" + node;

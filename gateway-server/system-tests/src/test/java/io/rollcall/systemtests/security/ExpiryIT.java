@@ -13,6 +13,7 @@ import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.LongLivedClient;
 import io.rollcall.systemtests.harness.TenantFiles;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,6 +90,31 @@ class ExpiryIT {
             await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
                     .doesNotContain("\"alpha\"")
                     .contains("namespace=\"beta\",setting=\"trust-bundle\""));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theOptionalFiles_haveTheirOwnSeries(@TempDir Path dir) throws Exception {
+        TenantFiles files = new TenantFiles(dir);
+        TenantFiles.write(
+                files.yaml,
+                files.original(files.yaml)
+                        .replace("jwks: alpha/jwks.json", "jwks: https://localhost:1\n    jwks-ca: gateway/ca.pem"));
+        Path peerCrl = Files.writeString(
+                dir.resolve("peer-crl.pem"), files.certs.serverIssuer().revocationList());
+        try (InProcessGateway gateway = files.gateway(dir)
+                .onEtcd()
+                .options(
+                        "--peer-port=0",
+                        "--peer-crl=" + peerCrl,
+                        "--oidc-issuer=https://localhost:1",
+                        "--oidc-ca=" + files.bundle)
+                .start()) {
+            assertThat(ConsoleHttp.scrape(gateway))
+                    .containsPattern("rollcall_ca_expiry_seconds.*\"alpha\",setting=\"jwks-ca\"} [1-9]")
+                    .containsPattern("rollcall_ca_expiry_seconds.*\"gateway\",setting=\"oidc-ca\"} [1-9]")
+                    .containsPattern("rollcall_crl_expiry_seconds.*\"gateway\",setting=\"peer-crl\"} [1-9]");
         }
     }
 

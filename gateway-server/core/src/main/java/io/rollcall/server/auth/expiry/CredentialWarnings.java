@@ -76,8 +76,7 @@ final class CredentialWarnings {
     private void updateAlarm(List<NodeExpiry> expiries, long now) {
         String problem = expiries.stream()
                 .filter(expiry -> !expiry.overdue().isEmpty())
-                .map(expiry -> "the " + expiry.type().label() + " of " + Lockout.name(expiry.overdue())
-                        + " is overdue for renewal")
+                .map(CredentialWarnings::describe)
                 .collect(Collectors.joining(", and "));
         if (problem.isEmpty()) {
             clearAlarm();
@@ -89,6 +88,11 @@ final class CredentialWarnings {
                         "renew these credentials or their CA, or repair the job that renews them")) {
             nextAlarm = now + ALARM_INTERVAL_NANOS;
         }
+    }
+
+    private static String describe(NodeExpiry expiry) {
+        String form = expiry.overdue().size() == 1 ? "the %s of %s is" : "the %ss of %s are";
+        return form.formatted(expiry.type().label(), Lockout.name(expiry.overdue())) + " overdue for renewal";
     }
 
     void clearAlarm() {

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  * @param namespace empty if the file belongs to the gateway itself
  * @param setting the name of the setting that points to the file
  * @param lifetime the lifetime of the certificate or CRL that determines how long the file is usable
- * @param authorities the CAs in the file, or an empty list for the other kinds
+ * @param authorities the CAs in the file, but at most the {@value #MAX_CAS} that expire last. Empty for the other
+ *     kinds.
  */
 public record ExpiringFile(
         Kind kind,
@@ -25,6 +26,9 @@ public record ExpiringFile(
         String setting,
         Lifetime lifetime,
         List<CertificateInfo> authorities) {
+
+    /** Bounds the number of metric series. A trust bundle has the same limit, but a tenant's jwks-ca has none. */
+    private static final int MAX_CAS = 100;
 
     public enum Kind {
         /** A certificate chain that the gateway presents. It is usable until its first certificate expires. */
@@ -46,10 +50,13 @@ public record ExpiringFile(
 
     /** Returns an empty stream if there are no CAs. */
     static Stream<ExpiringFile> ofBundle(Optional<NamespaceName> namespace, String setting, List<CertificateInfo> cas) {
-        return cas.stream()
-                .max(Comparator.comparing(CertificateInfo::notAfter))
-                .map(last -> new ExpiringFile(Kind.CA, namespace, setting, last.lifetime(), cas))
-                .stream();
+        List<CertificateInfo> latest = cas.stream()
+                .sorted(Comparator.comparing(CertificateInfo::notAfter).reversed())
+                .limit(MAX_CAS)
+                .toList();
+        return latest.stream()
+                .limit(1)
+                .map(last -> new ExpiringFile(Kind.CA, namespace, setting, last.lifetime(), latest));
     }
 
     /** @param namespace empty for the CAs and CRLs of the peer gateways */

@@ -111,6 +111,15 @@ class FileExpiryTest {
     }
 
     @Test
+    void aLargeBundle_isReducedToTheCasThatExpireLast() {
+        List<CertificateInfo> cas =
+                IntStream.rangeClosed(1, 2_000).mapToObj(FileExpiryTest::info).toList();
+
+        assertThat(ExpiringFile.ofBundle(Optional.empty(), "jwks-ca", cas).flatMap(file -> file.authorities().stream()))
+                .containsExactlyInAnyOrderElementsOf(cas.subList(1_900, 2_000));
+    }
+
+    @Test
     void theEtcdFiles_areReadAgain_andAnUnusableFileChangesNothing() throws IOException {
         Path certificate = Files.writeString(dir.resolve("etcd.pem"), pem(10));
         Path ca = Files.writeString(dir.resolve("etcd-ca.pem"), pem(100));

@@ -215,7 +215,7 @@ class NodeCredentialMonitorTest {
                 .last()
                 .extracting(Lockout::describe)
                 .isEqualTo("node 1 failed; likely cause: token expired");
-        assertThat(problems(ALPHA)).containsExactly("the token of nodes 1, 2, 3 is overdue for renewal");
+        assertThat(problems(ALPHA)).containsExactly("the tokens of nodes 1, 2, 3 are overdue for renewal");
 
         assertThat(refused.commit(state -> state.recover(2))).isEmpty();
         assertThat(streaming.commit(state -> state.forget(1))).isEmpty();
@@ -343,7 +343,7 @@ class NodeCredentialMonitorTest {
         assertThat(problems(ALPHA)).containsExactly("the token of node 1 is overdue for renewal");
         assertThat(problems(BETA)).hasSize(1);
         at(670);
-        assertThat(problems(ALPHA)).containsExactly("the token of nodes 1, 2, 3 is overdue for renewal");
+        assertThat(problems(ALPHA)).containsExactly("the tokens of nodes 1, 2, 3 are overdue for renewal");
 
         monitor.end(ALPHA);
         assertThat(problems(ALPHA)).isEmpty();
