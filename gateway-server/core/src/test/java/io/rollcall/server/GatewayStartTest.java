@@ -151,6 +151,16 @@ class GatewayStartTest {
         }
     }
 
+    @Test
+    void d3_aDeletedConsoleDatabase_isAlsoDetectedIfTheMetricsTokenIsConfigured(@TempDir Path secrets)
+            throws Exception {
+        Path token = Files.writeString(secrets.resolve("token"), "t".repeat(32));
+        GatewayConfig config = config("metrics-token", token.toString());
+        Gateway.start(config).close();
+        Files.delete(dataDir.resolve("console.db"));
+        assertThatThrownBy(() -> Gateway.start(config).close()).hasMessageContaining("console.db is missing");
+    }
+
     @Tag("long")
     @Test
     void nodePortInUse_releasesAllResources() throws Exception {

@@ -17,9 +17,11 @@ public final class LostDatabases {
      * Must be called before the audit log is opened, because the audit log shows that the directory has been used.
      *
      * @param hasRegistry whether the registry is stored in the directory, rather than in memory
+     * @param generatesMetricsToken false if the token is configured, so that its file is absent from a used directory
      * @throws IOException if a database has been lost; the message explains what to do
      */
-    public static void requireNone(Path directory, boolean hasRegistry) throws IOException {
+    public static void requireNone(Path directory, boolean hasRegistry, boolean generatesMetricsToken)
+            throws IOException {
         boolean hasAuditLog = Files.exists(directory.resolve(AuditDatabase.HEAD_FILE))
                 || Files.exists(directory.resolve(AuditDatabase.FILE))
                 || hasAuditFiles(directory.resolve("audit"));
@@ -28,8 +30,9 @@ public final class LostDatabases {
         }
         // Neither file is sufficient evidence. Builds without a console also wrote an audit log, and an operator
         // may put the console's metrics token into a new directory.
-        SqliteConsoleStore.requireNotLost(
-                directory, hasAuditLog && Files.exists(directory.resolve(DataDirectory.METRICS_TOKEN_FILE)));
+        boolean hasMetricsToken =
+                !generatesMetricsToken || Files.exists(directory.resolve(DataDirectory.METRICS_TOKEN_FILE));
+        SqliteConsoleStore.requireNotLost(directory, hasAuditLog && hasMetricsToken);
     }
 
     /** Returns whether an earlier version has left its audit log, which consisted of files. */
