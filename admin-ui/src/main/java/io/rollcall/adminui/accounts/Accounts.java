@@ -137,9 +137,9 @@ public final class Accounts {
 
     /** Returns whether the password is the user's current one-time password. */
     public boolean isOneTimePassword(String name, String password) {
-        return find(name)
-                .filter(account -> OneTimePassword.matches(password, account.password()))
-                .isPresent();
+        // Hash the password even for an unknown name, so that the response time does not reveal which accounts exist.
+        return OneTimePassword.matches(
+                password, find(name).map(Account::password).orElse(""));
     }
 
     /**

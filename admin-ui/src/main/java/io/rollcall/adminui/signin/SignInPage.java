@@ -90,7 +90,8 @@ public final class SignInPage {
         }
         Optional<Account> account;
         try {
-            account = accounts.verify(user, password, limiter.isKnown(client));
+            // The queue for unknown clients depends on the limiter, so an exempt attempt uses its account's own share.
+            account = accounts.verify(user, password, hasOneTimePassword || limiter.isKnown(client));
         } catch (PasswordHasher.BusyException e) {
             if (!hasOneTimePassword) {
                 limiter.refund(client);
