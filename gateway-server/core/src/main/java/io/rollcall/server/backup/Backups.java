@@ -12,7 +12,7 @@ import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.etcd.EtcdRegistry;
-import io.rollcall.server.store.sqlite.AuditDatabase;
+import io.rollcall.server.store.etcd.SeenRevision;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,15 +26,13 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Consumer;
 
 /**
  * Backs up and restores a gateway's store. A backup has every kind of console record except for those of signed-in
  * browsers, so a new kind needs no change here. Each method returns a report for the operator. Not thread-safe.
  */
 public final class Backups implements Closeable {
-    private static final Logger log = LoggerFactory.getLogger(Backups.class);
     private static final List<Kind> EXCLUDED = List.of(Kind.SESSION, Kind.COOKIE_KEY);
 
     private final BackupStore store;
@@ -52,12 +50,14 @@ public final class Backups implements Closeable {
         this.random = random;
     }
 
-    /** Returns an instance for the SQLite store in a data directory. */
-    public static Backups of(Path dataDir, Clock clock, SecureRandom random) {
-        if (Files.exists(dataDir.resolve(AuditDatabase.FILE))) {
-            log.warn(
-                    "{} has also been used with another store than sqlite; if the registry is now in etcd, pass --config instead of --data-dir",
-                    dataDir);
+    /**
+     * Returns an instance for the SQLite store in a data directory.
+     *
+     * @throws IOException if the directory's gateway may be using etcd, and would then ignore the SQLite store
+     */
+    public static Backups of(Path dataDir, Clock clock, SecureRandom random) throws IOException {
+        if (SeenRevision.hasUsedEtcd(dataDir)) {
+            throw new IOException(dataDir + " has been used with etcd; add --config, which selects the store");
         }
         return new Backups(new SqliteBackupStore(dataDir, random), dataDir, true, clock, random);
     }
@@ -126,19 +126,22 @@ public final class Backups implements Closeable {
      * Verifies a backup, and then atomically restores it under a new registry id.
      *
      * @param replace whether the store may already have data
+     * @param warnings receives the revocations that the restore undoes. It is called before the store changes, because
+     *     they cannot be determined again after an interruption.
      * @throws io.rollcall.server.store.UnfinishedException if the restore may have taken effect despite the failure
      * @throws IOException if nothing was restored; the message explains what to do
      */
-    public String restore(Path file, boolean replace) throws IOException {
-        return restore(BackupArchive.read(file), replace);
+    public String restore(Path file, boolean replace, Consumer<String> warnings) throws IOException {
+        return restore(BackupArchive.read(file), replace, warnings);
     }
 
-    /** Like {@link #restore(Path, boolean)}, but reads the backup from standard input. */
-    public String restore(InputStream standardInput, boolean replace) throws IOException {
-        return restore(BackupArchive.read(standardInput, "standard input"), replace);
+    /** Like {@link #restore(Path, boolean, Consumer)}, but reads the backup from standard input. */
+    public String restore(InputStream standardInput, boolean replace, Consumer<String> warnings) throws IOException {
+        return restore(BackupArchive.read(standardInput, "standard input"), replace, warnings);
     }
 
-    private String restore(BackupArchive.Verified verified, boolean replace) throws IOException {
+    private String restore(BackupArchive.Verified verified, boolean replace, Consumer<String> warnings)
+            throws IOException {
         BackupContent backup = verified.content();
         if (!usesGeneratedToken) {
             backup = new BackupContent(backup.time(), backup.store(), Optional.empty());
@@ -151,6 +154,7 @@ public final class Backups implements Closeable {
                 throw new IOException(
                         store.name() + " already has data; to replace that data, add --replace\n" + consequences);
             }
+            warnings.accept(consequences);
             RestoreRecord record = new RestoreRecord(
                     RegistryIds.newId(random),
                     existing.map(BackupStore.Existing::registry).orElse(""),
@@ -162,7 +166,7 @@ public final class Backups implements Closeable {
             return "Restored the backup"
                     + backup.time().map(time -> " of " + time).orElse("") + " into " + store.name()
                     + ": " + backup.summary() + "\nThe new registry id is " + record.registry()
-                    + ". Gateways can start now.\n" + consequences;
+                    + ". Gateways can start now.";
         }
     }
 

@@ -24,10 +24,12 @@ final class UndoneRevocations {
                     + " changed passwords and roles, and deleted accounts and API tokens. The audit log lists them.";
         }
         List<String> undone = list(existing.get(), backup);
-        return undone.isEmpty()
-                ? "No certificate block, account or API token was revoked or changed after the backup."
-                : "Warning: the restore undoes these changes, which were made after the backup. Repeat them in the"
+        String found = undone.isEmpty()
+                ? "The restore undoes no revocation in the store's current data."
+                : "Warning: the restore undoes these changes in the store's current data. Repeat them in the"
                         + " console:\n  " + String.join("\n  ", undone);
+        return found + "\nIf the store was recreated or restored after the backup was made, use the audit log instead"
+                + " to find the revocations.";
     }
 
     private static List<String> list(List<ConsoleRecord> existing, List<ConsoleRecord> backup) throws IOException {

@@ -47,8 +47,8 @@ final class RestoreCommand extends Subcommand {
         try (Backups backups = BackupCommand.open(config)) {
             out().println(
                             isStreamed
-                                    ? backups.restore(System.in, replace)
-                                    : backups.restore(file.toAbsolutePath(), replace));
+                                    ? backups.restore(System.in, replace, out()::println)
+                                    : backups.restore(file.toAbsolutePath(), replace, out()::println));
         } catch (UnfinishedException e) {
             // The usual prefix would wrongly state that the store is unchanged.
             throw new CommandFailure(ExitCode.FAILED, String.valueOf(e.getMessage()), e);

@@ -62,7 +62,7 @@ class EtcdBackupTest {
     }
 
     private String restore(Etcd client, BackupContent backup, boolean replace) throws IOException {
-        return backups(client).restore(new ByteArrayInputStream(SampleData.archive(backup)), replace);
+        return backups(client).restore(new ByteArrayInputStream(SampleData.archive(backup)), replace, warning -> {});
     }
 
     private Backups backups(Etcd client) {
@@ -115,6 +115,9 @@ class EtcdBackupTest {
                     .hasMessageContaining("the connection was lost")
                     .isInstanceOf(failing < COMMIT ? EtcdException.class : UnfinishedException.class);
             assertThat(start(etcd)).as("failure at %d", failing).isEqualTo(State.of(failing > COMMIT ? NEW : OLD));
+            if (failing != COMMIT) { // A commit whose response was lost may still need its batches.
+                assertThat(stagedKeys()).as("failure at %d", failing).isZero();
+            }
         }
         restore(failingAt(TRANSACTIONS + 1), NEW, true);
     }
@@ -138,6 +141,7 @@ class EtcdBackupTest {
                 .hasMessageContainingAll("add --replace", "certificate beta/node/1/1f was blocked");
         Etcd overtaken = before("txn", COMMIT - 1, () -> put(keys.idLock("a1")));
         assertThatThrownBy(() -> restore(overtaken, NEW, true)).hasMessageContainingAll("a1", "stop all gateways");
+        assertThat(stagedKeys()).isZero();
         assertThat(start(etcd)).isEqualTo(State.of(OLD));
     }
 
@@ -164,7 +168,7 @@ class EtcdBackupTest {
     @Test
     void aBackupOfAnEarlierVersion_keepsTheConsoleRecords_andEndsTheSessions() throws IOException {
         restore(etcd, OLD, false);
-        backups(etcd).restore(SampleData.registryOnlyBackup(dir.resolve("backup.db")), true);
+        backups(etcd).restore(SampleData.registryOnlyBackup(dir.resolve("backup.db")), true, warning -> {});
         assertThat(start(etcd)).isEqualTo(SampleData.newRegistryWithOldRecords());
     }
 

@@ -12,6 +12,8 @@ import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.UnfinishedException;
+import io.rollcall.server.store.etcd.SeenRevision;
+import io.rollcall.server.store.etcd.StoreInternals;
 import io.rollcall.server.store.sqlite.DatabaseRestore;
 import io.rollcall.server.store.sqlite.Queries;
 import io.rollcall.server.store.sqlite.SqliteConsoleStore;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests backups of a data directory, and restores into one. */
 class SqliteBackupTest {
     private final SecureRandom random = new SecureRandom();
+    private final StringBuilder warnings = new StringBuilder();
 
     @TempDir
     private Path dir;
@@ -45,12 +48,12 @@ class SqliteBackupTest {
         return data;
     }
 
-    private Backups backups(Path data) {
+    private Backups backups(Path data) throws IOException {
         return Backups.of(data, SampleData.CLOCK, random);
     }
 
-    private String restore(Path data, boolean replace) throws IOException {
-        return backups(data).restore(new ByteArrayInputStream(SampleData.archive(NEW)), replace);
+    private void restore(Path data, boolean replace) throws IOException {
+        backups(data).restore(new ByteArrayInputStream(SampleData.archive(NEW)), replace, warnings::append);
     }
 
     /** Opens the directory in the same order as a gateway. */
@@ -93,11 +96,21 @@ class SqliteBackupTest {
     }
 
     @Test
+    void theStoreThatAGatewayLeftForEtcd_isNotUsedWithoutAConfiguration() throws IOException {
+        Path data = withOldState("data");
+        SeenRevision seen = SeenRevision.in(data, random); // a start that was refused, because etcd had no registry
+        backups(data).backUp(new ByteArrayOutputStream());
+
+        StoreInternals.useRegistry(seen, "in-etcd");
+        assertThatThrownBy(() -> backups(data)).hasMessageContainingAll("used with etcd", "--config");
+    }
+
+    @Test
     void aMetricsTokenThatTheOperatorManages_isNeitherSavedNorRestored() throws IOException {
         Path data = withOldState("data");
         Backups backups = new Backups(new SqliteBackupStore(data, random), data, false, SampleData.CLOCK, random);
         assertThat(backups.backUp(new ByteArrayOutputStream())).endsWith("no metrics token");
-        backups.restore(new ByteArrayInputStream(SampleData.archive(NEW)), true);
+        backups.restore(new ByteArrayInputStream(SampleData.archive(NEW)), true, warnings::append);
         assertThat(start(data).token()).isEqualTo(OLD.metricsToken());
     }
 
@@ -119,7 +132,8 @@ class SqliteBackupTest {
                 .hasMessageContainingAll(undone);
         assertThat(start(data)).isEqualTo(State.of(OLD));
 
-        assertThat(restore(data, true)).contains(undone);
+        restore(data, true);
+        assertThat(warnings).contains(undone);
         assertThat(start(data)).isEqualTo(State.of(NEW));
     }
 
@@ -148,6 +162,7 @@ class SqliteBackupTest {
         Path data = withOldState("data");
         Path obstacle = Files.createDirectories(data.resolve("metrics-token.unfinished/obstacle"));
         assertThatThrownBy(() -> restore(data, true)).isInstanceOf(UnfinishedException.class);
+        assertThat(warnings).as("the list that a second attempt cannot make").contains("beta/node/1/1f was blocked");
         assertThatThrownBy(() -> start(data)).isInstanceOf(IOException.class);
         assertThatThrownBy(() -> backups(data).backUp(dir.resolve("mixed"))).hasMessageContaining("has not finished");
 
@@ -158,8 +173,8 @@ class SqliteBackupTest {
     @Test
     void aBackupOfAnEarlierVersion_keepsTheConsoleRecords_andEndsTheSessions() throws IOException {
         Path data = withOldState("data");
-        assertThat(backups(data).restore(SampleData.registryOnlyBackup(dir.resolve("backup.db")), true))
-                .contains("has only the registry", "are kept");
+        backups(data).restore(SampleData.registryOnlyBackup(dir.resolve("backup.db")), true, warnings::append);
+        assertThat(warnings).contains("has only the registry", "are kept");
         assertThat(start(data)).isEqualTo(SampleData.newRegistryWithOldRecords());
     }
 
@@ -167,7 +182,7 @@ class SqliteBackupTest {
     void d3_aBackupOfAnEarlierVersion_doesNotReplaceDamagedConsoleRecordsWithNone() throws IOException {
         Path data = withOldState("data");
         Path console = Files.writeString(data.resolve("console.db"), "damaged");
-        backups(data).restore(SampleData.registryOnlyBackup(dir.resolve("backup.db")), true);
+        backups(data).restore(SampleData.registryOnlyBackup(dir.resolve("backup.db")), true, warnings::append);
         assertThat(console).hasContent("damaged");
     }
 

@@ -87,14 +87,13 @@ public final class EtcdRestore {
                 .addCompare(Requests.hasModRevision(keys.meta(), meta.getModRevision()))
                 .addCompare(Requests.hasModRevision(keys.restoreMarker(), marker.getModRevision()))
                 .build();
-        // Discard the batches of restores that were never committed.
-        require(ifUnchanged.toBuilder().addSuccess(Requests.deleteAll(keys.allStaged())));
-        int number = 0;
-        for (TxnRequest batch : batches(content, record)) {
-            require(ifUnchanged.toBuilder()
-                    .addSuccess(Requests.put(keys.staged(record.registry(), number++), batch.toByteString(), 0)));
+        try {
+            stage(ifUnchanged, content, record);
+            requireNoGateway();
+        } catch (IOException e) {
+            discardStaged(record);
+            throw e;
         }
-        requireNoGateway();
         try {
             require(commit(ifUnchanged, content, record));
             complete();
@@ -104,6 +103,30 @@ public final class EtcdRestore {
                     e,
                     "A gateway that starts now uses either all of the old data or all of the backup. Run the restore"
                             + " again with --replace");
+        }
+    }
+
+    private void stage(TxnRequest ifUnchanged, StoreContent content, RestoreRecord record) throws IOException {
+        // Discard the batches of restores that were never committed.
+        require(ifUnchanged.toBuilder().addSuccess(Requests.deleteAll(keys.allStaged())));
+        int number = 0;
+        for (TxnRequest batch : batches(content, record)) {
+            require(ifUnchanged.toBuilder()
+                    .addSuccess(Requests.put(keys.staged(record.registry(), number++), batch.toByteString(), 0)));
+        }
+    }
+
+    /** The batches may have filled etcd, and compaction cannot free their space while they exist. */
+    private void discardStaged(RestoreRecord record) {
+        try {
+            etcd.txn(TxnRequest.newBuilder()
+                    .addSuccess(Requests.deleteAll(keys.staged(record.registry())))
+                    .build());
+        } catch (EtcdException e) {
+            log.warn(
+                    "the keys under {} remain until the next restore: {}",
+                    keys.allStaged().toStringUtf8(),
+                    e.getMessage());
         }
     }
 

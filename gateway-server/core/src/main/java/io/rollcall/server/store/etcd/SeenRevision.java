@@ -57,6 +57,12 @@ public final class SeenRevision {
                 file, read(file, ROW), Files.exists(keysFile) ? read(keysFile, KEYS_ROW) : SeenKeys.NONE);
     }
 
+    /** Returns whether the directory's gateway has ever used a registry in etcd. Changes nothing. */
+    public static boolean hasUsedEtcd(Path directory) throws IOException {
+        Path file = directory.resolve(FILE);
+        return Files.exists(file) && !read(file, ROW).registry().isEmpty();
+    }
+
     private static <T> T read(Path file, Row<T> row) throws IOException {
         try {
             return ChecksummedValue.read(

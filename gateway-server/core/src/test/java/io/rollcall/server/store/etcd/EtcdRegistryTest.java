@@ -2,9 +2,12 @@ package io.rollcall.server.store.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.TxnRequest;
+import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.ConsoleStore.Kind;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
 import io.rollcall.server.namespace.NamespaceName;
@@ -121,6 +124,30 @@ class EtcdRegistryTest {
     void d3_aCommittedRestoreWhoseBatchesWereDeleted_isRefused() throws Exception {
         SharedEtcd.get().ctl("put", keys.restoreMarker().toStringUtf8(), "0123");
         assertThatThrownBy(() -> startGateway(etcd)).hasMessageContainingAll("cannot be completed", "restore/0123/");
+    }
+
+    @Test
+    void d3_aRunningGatewayThatARestoreOverlooked_stopsWriting_andNeedsOnlyARestart() throws IOException {
+        try (EtcdStoreFixture gateway = new EtcdStoreFixture(etcd, keys.prefix(), dir).awaitOwnership()) {
+            // The lease expires while a gateway is paused or cut off from etcd.
+            gateway.crash();
+            etcd.revoke(
+                    etcd.range(Requests.all(keys.idLock("")).build()).getKvs(0).getLease());
+            restore(Map.of());
+
+            ScriptedNamespace alpha = new ScriptedNamespace("alpha").startAs(gateway.branch());
+            assertThatThrownBy(() ->
+                            gateway.store.commit(List.of(alpha.register(1, 1).take())))
+                    .isInstanceOf(IOException.class);
+            await().until(gateway.store::isRolledBack);
+            RollbackDetector detector = gateway.store.rollbackDetector();
+            EtcdConsoleStore console = new EtcdConsoleStore(etcd, keys, gateway.store.freshness(), detector);
+            assertThatThrownBy(() -> console.commit(List.of(new Change(Kind.ACCOUNT, "ana", null, "{}"))))
+                    .isInstanceOf(RolledBackException.class);
+            detector.markRegistry();
+            detector.save(gateway.store.appliedRevision());
+        }
+        assertThat(startGateway(etcd)).isEmpty();
     }
 
     @Test

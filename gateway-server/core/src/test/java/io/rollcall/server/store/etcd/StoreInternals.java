@@ -63,6 +63,11 @@ public final class StoreInternals {
         new EtcdRestore(etcd, keys).run(new StoreContent(namespaces, Optional.empty()), record);
     }
 
+    /** Records in the data directory that its gateway uses the registry. */
+    public static void useRegistry(SeenRevision seen, String registry) throws IOException {
+        seen.update(registry, 1);
+    }
+
     public static EtcdClient client(EtcdProcess etcd) {
         return EtcdStoreTest.client(etcd);
     }
