@@ -43,11 +43,17 @@ launch() {
     ANSI_X3.4-1968 | *' '*) export LC_ALL=C.UTF-8 ;;
   esac
 
+  # A JVM that cannot read its working directory, as after "sudo -u" in root's home, stays in /tmp/hsperfdata_USER after
+  # it has created its performance counters there. A backup with a relative path would be written to that directory, and
+  # the next JVM would delete it as a stale file.
+  counters=
+  [ -r . ] || counters=-XX:+PerfDisableSharedMem
+
   options=$1 jar=$2
   shift 2
   set -f # JAVA_OPTS is split into words, but an option such as -Xlog:gc* must not be expanded as a file name pattern.
   # shellcheck disable=SC2086
-  exec "$java" "@$options" ${collector:-} ${JAVA_OPTS:-} -jar "$home/lib/$jar" "$@"
+  exec "$java" "@$options" ${collector:-} $counters ${JAVA_OPTS:-} -jar "$home/lib/$jar" "$@"
 }
 
 # run_server JAR ARGUMENT...: runs a program with the gateway's JVM options.
