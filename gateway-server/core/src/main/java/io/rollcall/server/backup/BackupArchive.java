@@ -86,8 +86,12 @@ final class BackupArchive {
 
     /** Reads a backup, or the {@code registry.db} of a stopped gateway together with its write-ahead log. */
     static Verified read(Path file) throws IOException {
-        if (!Files.exists(file) || Files.isDirectory(file)) {
+        if (Files.notExists(file) || Files.isDirectory(file)) {
             throw new IOException(file + " is not a file; specify a file that 'rollcall-gateway backup' wrote");
+        }
+        if (!Files.isReadable(file)) {
+            throw new IOException(file + " cannot be read by this user; check the permissions of the file and its"
+                    + " directory, or specify - and redirect standard input from the file");
         }
         try (InputStream in = Files.newInputStream(file)) {
             boolean isDatabase = Files.isRegularFile(file) && startsWith(head(file), SQLITE_START);

@@ -56,6 +56,16 @@ class BackupArchiveTest {
         }
     }
 
+    /** Root can read any file, so a link to itself stands in for a file of another user. */
+    @Test
+    void anInaccessibleFile_isNotReportedAsMissing(@TempDir Path dir) throws IOException {
+        Path file = dir.resolve("backup.zip");
+        assertThatThrownBy(() -> BackupArchive.read(file)).hasMessageContaining("is not a file");
+
+        Files.createSymbolicLink(file, file);
+        assertThatThrownBy(() -> BackupArchive.read(file)).hasMessageContaining("cannot be read by this user");
+    }
+
     /** Existing backups have these names, so this test must not be adapted to a change of the format. */
     @Test
     void theFirstFormat_isReadable_andANewerOneIsRefused(@TempDir Path dir) throws IOException {
