@@ -24,4 +24,4 @@ namespaces:
     trust-bundle: namespaces/alpha/ca.pem  # The CAs that issue the tenant's client certificates.
     # crl: namespaces/alpha/crl.pem        # The certificates that those CAs have revoked.
     jwks: namespaces/alpha/jwks.json       # The public keys that verify the tenant's tokens: a file or an HTTPS URL.
-    issuer: https://issuer.alpha.example.org
+    issuer: https://issuer.alpha.example

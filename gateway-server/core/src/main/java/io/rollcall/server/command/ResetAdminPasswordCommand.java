@@ -27,7 +27,7 @@ import picocli.CommandLine.Mixin;
         },
         footer = {
             "  sudo -u rollcall rollcall-gateway reset-admin-password --config /etc/rollcall/gateway.yaml",
-            "  kubectl exec POD -- rollcall-gateway reset-admin-password --data-dir /var/lib/rollcall"
+            "  kubectl exec POD -- rollcall-gateway reset-admin-password --config /etc/rollcall/gateway.yaml"
         })
 final class ResetAdminPasswordCommand extends Subcommand {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 final class OperatorShell {
     private static final List<String> UTILITIES =
-            List.of("sh", "cat", "date", "gzip", "install", "ln", "mkdir", "mv", "readlink", "sed", "tar");
+            List.of("sh", "cat", "date", "gzip", "install", "ln", "mkdir", "mv", "readlink", "rmdir", "sed", "tar");
     private static final boolean IS_ROOT = new UnixSystem().getUid() == 0;
     private static final String NOBODY = "65534";
 

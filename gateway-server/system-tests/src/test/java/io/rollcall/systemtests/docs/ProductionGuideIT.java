@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -96,7 +97,22 @@ class ProductionGuideIT {
                 .as("the node kept its session throughout")
                 .hasSize(1));
         assertThat(afterBackup.registrations()).hasSize(2);
-        assertThat(blocks.keySet()).filteredOn(name -> !executed.contains(name)).containsExactly("debian");
+        assertThat(blocks.keySet()).filteredOn(name -> !executed.contains(name)).containsOnly("debian", "user");
+    }
+
+    /** With "sudo -u rollcall" in root's home directory, a backup must not end up in another directory. */
+    @Test
+    @Tag("long")
+    void aCommand_staysInAWorkingDirectoryThatItCannotRead() throws Exception {
+        run("install");
+
+        String properties = shell.run("""
+                mkdir -m 100 ~/private
+                cd ~/private
+                JAVA_OPTS=-XshowSettings:properties rollcall-gateway version
+                """);
+
+        assertThat(properties).containsPattern("user.dir = .*/private");
     }
 
     private void installAndStart() throws Exception {
@@ -159,7 +175,7 @@ class ProductionGuideIT {
     private void upgrade() throws Exception {
         Path copy = shell.home().resolve("rollcall-NEW");
         Files.createSymbolicLink(copy, Path.of(root + "/opt/rollcall/current"));
-        shell.run("tar -chf - -C ~ rollcall-NEW | gzip -1 > rollcall-NEW.tar.gz");
+        shell.run("tar -chf - -C ~ rollcall-NEW | gzip -1 > ~/rollcall-NEW.tar.gz");
         run("upgrade");
         restart();
         assertThat(ProcessHandle.of(gateway.pid())

@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -45,13 +46,13 @@ class IdentityDocumentIT {
         run(script("sh"), workDir);
 
         // Create a second tenant with the same commands. The revoked tenant is then not the last one in the file.
-        Path otherDir = Files.createDirectory(dir.resolve("other"));
-        run(script("sh").replace("alpha", "beta"), otherDir);
-        Files.move(otherDir.resolve("beta"), workDir.resolve("beta"));
-        String otherConfig = Files.readString(otherDir.resolve("gateway.yaml"));
+        String steps = script("sh");
+        String addTenant = steps.substring(steps.indexOf("sh pki.sh tenant"), steps.indexOf("cat > gateway.yaml"));
+        run(addTenant.replace("alpha", "beta"), workDir);
+        String config = Files.readString(workDir.resolve("gateway.yaml"));
         Files.writeString(
                 workDir.resolve("gateway.yaml"),
-                otherConfig.substring(otherConfig.indexOf("  beta:")),
+                config.substring(config.indexOf("  alpha:")).replace("alpha", "beta"),
                 StandardOpenOption.APPEND);
 
         try (InProcessGateway gateway = GatewayBuilder.in(dir)
@@ -59,7 +60,7 @@ class IdentityDocumentIT {
                         .options("--config", workDir.resolve("gateway.yaml").toString())
                         .start();
                 GatewayClient alpha = client(gateway, workDir.resolve("alpha/node-1"));
-                GatewayClient beta = client(gateway, workDir.resolve("beta/node-1"));
+                GatewayClient beta = client(gateway, workDir.resolve("beta/operator"));
                 NodeSession session = alpha.register(NodeDescription.of("10.0.0.7", 5000))) {
             assertThat(session.nodeId()).isEqualTo(1);
             assertThat(session.isBootstrap()).isTrue();
@@ -70,6 +71,18 @@ class IdentityDocumentIT {
             assertThatCode(beta::nodes).doesNotThrowAnyException();
             assertThat(gateway.log()).noneMatch(line -> line.contains("beta: ") && line.contains(" WARN "));
         }
+
+        run(script("sh rotate"), workDir);
+        assertThat(filesOfTheProductionGuide()).isNotEmpty().allSatisfy(file -> assertThat(workDir.resolve(file))
+                .exists());
+    }
+
+    private static List<String> filesOfTheProductionGuide() throws IOException {
+        return Pattern.compile("~/credentials/([\\w/.]+)")
+                .matcher(Files.readString(DOCUMENT.resolveSibling("production.md")))
+                .results()
+                .map(path -> path.group(1))
+                .toList();
     }
 
     private static GatewayClient client(InProcessGateway gateway, Path credentials) throws Exception {
@@ -89,7 +102,7 @@ class IdentityDocumentIT {
     }
 
     private static void run(String script, Path directory) throws IOException, InterruptedException {
-        Process shell = new ProcessBuilder("sh", "-c", script)
+        Process shell = new ProcessBuilder("sh", "-ec", script)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
