@@ -79,6 +79,11 @@ final class ConfigOptions {
         return source().read();
     }
 
+    /** Returns whether the arguments specify neither a file nor a setting. */
+    boolean isEmpty() {
+        return file == null && source().options().isEmpty();
+    }
+
     /** Returns whether the arguments specify at most a data directory, which is not a complete configuration. */
     boolean isDataDirOnly() {
         return file == null
