@@ -158,8 +158,9 @@ public record RevocationList(
     }
 
     /**
-     * Refuses to replace the active CRL of a trusted CA with an older or unverified CRL, which would undo revocations.
-     * An older CRL is tolerated if the file also contains a CRL that is at least as recent as the active CRL.
+     * Refuses to undo revocations by replacing the active CRL of a trusted CA with an older or unverified CRL, or with
+     * the CRLs of only other CAs. An older CRL is tolerated if the file also contains a CRL that is at least as recent
+     * as the active CRL.
      *
      * @param bundle the trust bundle that these CRLs were loaded with
      */
@@ -171,6 +172,14 @@ public record RevocationList(
                 throw new IllegalArgumentException(name(source, unverified.get(0))
                         + "is not signed by a CA in the trust bundle, and the CRL of '" + previous.issuer()
                         + "' is missing; use a CRL from that CA");
+            }
+            boolean isOmitted = !crls.isEmpty()
+                    && crls.stream().noneMatch(crl -> crl.signer().equals(previous.signer()));
+            boolean hasRevoked =
+                    !active.serials.getOrDefault(previous.issuer(), Set.of()).isEmpty();
+            if (isOmitted && hasRevoked && previous.isSignerIn(bundle)) {
+                throw new IllegalArgumentException(source + " lacks the CRL of '" + previous.issuer()
+                        + "', whose revoked certificates would be accepted again; add that CRL, or remove the CA");
             }
             if (!successors.isEmpty() && successors.stream().allMatch(crl -> crl.isOlderThan(previous))) {
                 throw new IllegalArgumentException(name(source, previous.issuer()) + "is older ("

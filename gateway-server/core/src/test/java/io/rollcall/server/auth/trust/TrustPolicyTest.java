@@ -281,6 +281,19 @@ class TrustPolicyTest {
     }
 
     @Test
+    void i3_aFileThatOmitsTheRevocationsOfATrustedCa_isRejected_untilThatCaIsRemoved() throws Exception {
+        writeCrls(first.revocationList(issuedByFirst) + second.revocationList());
+        load();
+        writeCrls(second.revocationList());
+        assertLoadFails("lacks the CRL of 'CN=Rollcall development CA alpha");
+        assertRefused(issuedByFirst, "revoked");
+
+        writeBundle(second);
+        load();
+        assertThat(active.revocations().crls()).hasSize(1);
+    }
+
+    @Test
     void i3_crlsWithoutNumbers_areComparedByDate() throws Exception {
         clock.advance(Duration.ofHours(1));
         writeCrls(first.numberedRevocationList(7, issuedByFirst));
