@@ -2,8 +2,10 @@ package io.rollcall.systemtests.process;
 
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.WatchListener;
+import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
+import io.rollcall.devcerts.TokenSpec;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.MemberNode;
 import io.rollcall.systemtests.harness.NodeCalls;
@@ -12,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -26,6 +29,9 @@ final class ChurningNodes implements AutoCloseable {
     private static final int WATCHER_RATIO = 99;
     /** After this many joins, one additional node registers and disconnects without leaving, like a crashed node. */
     private static final int CRASH_RATIO = 11;
+
+    /** Longer than a node runs, and short enough for the gateway's token cache to reach a steady state early. */
+    private static final Duration TOKEN_LIFETIME = Duration.ofMinutes(8);
 
     private final RunningGateway gateway;
     private final Path directory;
@@ -87,13 +93,22 @@ final class ChurningNodes implements AutoCloseable {
     }
 
     private void crash(DevNamespace namespace, int id) throws IOException, InterruptedException {
-        try (MemberChannel channel = new MemberChannel(gateway, namespace.mint(namespace.nodeSpec(id)))) {
+        try (MemberChannel channel = new MemberChannel(gateway, mint(namespace, id))) {
             NodeCalls.register(channel, id, joins);
         }
     }
 
+    private static DevCredentials mint(DevNamespace namespace, int id) {
+        Credential credential = namespace.issuer().certificate(namespace.nodeSpec(id));
+        TokenSpec token = namespace
+                .tokens()
+                .specFor(credential.certificate())
+                .expiresAt(Instant.now().plus(TOKEN_LIFETIME));
+        return new DevCredentials(credential, namespace.tokens().token(token));
+    }
+
     private Path issue(DevNamespace namespace, int id) throws IOException {
-        DevCredentials credentials = namespace.mint(namespace.nodeSpec(id));
+        DevCredentials credentials = mint(namespace, id);
         Path files = Files.createDirectories(directory.resolve("node-" + id));
         Files.writeString(files.resolve("cert.pem"), credentials.credential().certificatePem());
         Files.writeString(files.resolve("key.pem"), credentials.credential().keyPem());

@@ -2,9 +2,12 @@ package io.rollcall.server.auth.token;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Expiry;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -41,15 +44,28 @@ public final class TokenCache {
     private record CacheKey(String thumbprint, String header) {}
 
     private final LongAdder verifications = new LongAdder();
+
+    /** The time of the latest lookup, in milliseconds since the epoch. It is the cache's clock. */
+    private volatile long lastLookupMillis;
+
+    // Without expiry, the cache would fill up with the tokens that nodes have replaced, which looks like a memory leak.
     private final Cache<CacheKey, VerifiedToken> cache = Caffeine.newBuilder()
             .maximumWeight(CACHE_CHARS)
             .weigher((CacheKey key, VerifiedToken token) -> key.header.length())
+            .expireAfter(Expiry.writing((CacheKey key, VerifiedToken token) ->
+                    Duration.ofMillis(token.validUntilMillis() - lastLookupMillis)))
+            .ticker(() -> TimeUnit.MILLISECONDS.toNanos(lastLookupMillis))
             .executor(Runnable::run)
             .build();
 
     /** Returns the number of full token verifications since startup. Cache hits are not counted. */
     public long verifications() {
         return verifications.sum();
+    }
+
+    /** Returns the number of tokens in the shared cache. */
+    long size() {
+        return cache.estimatedSize();
     }
 
     /**
@@ -97,6 +113,7 @@ public final class TokenCache {
         if (token.trim().length() < token.length()) {
             throw TokenVerifier.malformed("has leading or trailing whitespace or control characters");
         }
+        lastLookupMillis = now;
         CacheKey key = new CacheKey(presenter.thumbprint(), header);
         VerifiedToken cached = cache.getIfPresent(key);
         if (cached != null && cached.isValidFor(header, policy.generation(), now)) {

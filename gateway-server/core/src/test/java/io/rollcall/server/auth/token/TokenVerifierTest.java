@@ -94,6 +94,17 @@ class TokenVerifierTest {
         return verify("Bearer " + alpha.tokens().token(spec), now);
     }
 
+    @Test
+    void expiredTokens_leaveTheCache_whenOtherTokensAreVerified() {
+        verify(validSpec.expiresAt(NOW.plusSeconds(60)), NOW);
+        verify(validSpec.expiresAt(NOW.plusSeconds(600)), NOW);
+        assertThat(tokens.size()).isEqualTo(2);
+
+        verify(validSpec.expiresAt(NOW.plusSeconds(900)), NOW.plusSeconds(300));
+
+        assertThat(tokens.size()).isEqualTo(2);
+    }
+
     private void assertRefused(Refusal expected, String message, TokenSpec spec, Instant now) {
         assertThatThrownBy(() -> verify(spec, now))
                 .isInstanceOfSatisfying(RefusedException.class, refused -> assertThat(refused.refusal())
