@@ -20,6 +20,7 @@ import io.rollcall.server.ops.health.ServingState;
 import io.rollcall.server.ops.health.StartupChecks;
 import io.rollcall.server.ops.logging.WarningCapture;
 import io.rollcall.server.ops.system.Problems;
+import io.rollcall.server.ops.watchdog.SharedTimer;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.sqlite.SqliteLibrary;
 import io.rollcall.server.transport.ServerCertificate;
@@ -34,8 +35,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceConfigurationError;
 import java.util.SortedMap;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,8 +54,7 @@ public final class ConfigCheck {
     private final Alarms alarms;
 
     /** Discards all tasks, so that the loaded components do nothing in the background, such as fetching keys. */
-    private final ScheduledExecutorService idle =
-            new ScheduledThreadPoolExecutor(0, new ThreadPoolExecutor.DiscardPolicy());
+    private final SharedTimer idle = new SharedTimer("check-config");
 
     // These two lists stay empty if their files cannot be loaded.
     private List<CertificateInfo> serverChain = List.of();
@@ -66,6 +64,7 @@ public final class ConfigCheck {
         this.config = config;
         this.clock = clock;
         this.alarms = new Alarms(clock, namespace -> {});
+        idle.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         idle.shutdown();
     }
 
