@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class AbsentGatewayIT {
     private static final String PEER_PORT = "--peer-port=0";
-    private static final String ALARM = "type=\"gateway_missing\"";
+    private static final String ALARM = "type=\"gateway_missing\"} 1.0";
 
     @TempDir
     private Path dir;

@@ -164,7 +164,8 @@ class AnyGatewayIT {
             assertThat(heartbeat(unary, 1, 11).getStatus()).isEqualTo("acknowledged");
             assertThat(register(unregistered, 2, 22).getIsBootstrap()).isFalse();
             assertAcknowledged(stream);
-            await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(other)).contains("type=\"gateway_missing\""));
+            await().untilAsserted(
+                            () -> assertThat(ConsoleHttp.scrape(other)).contains("type=\"gateway_missing\"} 1.0"));
             Metrics.awaitValue(other, Metrics.FAILOVERS, RunningGateway.SLOTS);
             assertThat(Metrics.value(other, Metrics.HANDOVERS)).isZero();
 

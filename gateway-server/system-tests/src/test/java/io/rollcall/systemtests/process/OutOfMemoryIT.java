@@ -215,7 +215,7 @@ class OutOfMemoryIT {
             }
             DevCredentials credentials = gateway.certs().namespace("alpha").node(1);
             List<RawHttp2> unread = new ArrayList<>();
-            while (!ConsoleHttp.scrape(gateway).contains("type=\"direct_memory\"")) {
+            while (!ConsoleHttp.scrape(gateway).contains("type=\"direct_memory\"} 1.0")) {
                 assertThat(unread).as("connections needed to fill 24 MiB").hasSizeLessThan(20);
                 unread.add(leaveUnread(new RawHttp2(gateway, credentials).begin(), credentials));
             }

@@ -68,7 +68,7 @@ class LargeTrustBundleIT {
             handshake(gateway, unknown, console);
 
             TenantFiles.write(files.bundle, files.original(files.bundle) + authorities(499));
-            await().until(() -> ConsoleHttp.scrape(gateway).contains("type=\"trust_policy\""));
+            await().until(() -> ConsoleHttp.scrape(gateway).contains("type=\"trust_policy\"} 1.0"));
             gateway.awaitLogged("contains 500 CAs (expected: at most 100)");
             handshake(gateway, unknown, console);
 
