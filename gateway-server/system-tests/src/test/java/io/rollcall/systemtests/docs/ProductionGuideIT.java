@@ -83,6 +83,14 @@ class ProductionGuideIT {
     }
 
     @Test
+    void anOperatorWithOnlyAJre_canInstallAGatewayAndMakeABackup() throws Exception {
+        installAndStart();
+        join("alpha", 1);
+        assertThat(run("backup")).contains("1 node,");
+    }
+
+    @Test
+    @Tag("long")
     void anOperatorWithOnlyAJre_canFollowTheGuide() throws Exception {
         installAndStart();
         MemberNode alpha = join("alpha", 1);
