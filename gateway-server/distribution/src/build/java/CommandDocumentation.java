@@ -41,8 +41,7 @@ final class CommandDocumentation {
                 .replaceAll("(?m)^(== .*):$", "$1")
                 // List each subcommand by the name of its page, as git(1) does.
                 .replaceAll("xref:([a-z-]+)\\.adoc\\[[^]]*]", "*$1*(1)")
-                // For some options, picocli writes *--name*_=VALUE_, in which AsciiDoc does not recognize the bold
-                // text.
+                // For some options, picocli writes *--name*_=VALUE_, whose bold text AsciiDoc does not recognize.
                 .replace("*_=", "*=_");
     }
 }

@@ -16,6 +16,12 @@ import java.util.Objects;
 final class Comparison {
     static final int ROUNDS = 6;
 
+    /**
+     * How often to warm up the servers in turn. After only one pass, the server that came first is not yet fully
+     * optimized, and can appear to need twice the CPU time of an identical server.
+     */
+    static final int WARM_UP_PASSES = 2;
+
     /** A suffix for a table's title that explains how the values were aggregated. */
     static final String TITLE_SUFFIX =
             " (medians of " + ROUNDS + " rounds; each ratio is followed by its range over those rounds)";

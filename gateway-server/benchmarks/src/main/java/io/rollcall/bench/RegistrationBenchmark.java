@@ -87,8 +87,10 @@ final class RegistrationBenchmark {
                 Nodes nodes = closer.register(Nodes.withoutTokens(certs, etcd.port(), MAX_IN_FLIGHT));
                 targets.put(Etcd.NAME, new Target(etcd, nodes, new Etcd()));
             }
-            for (Target target : targets.values()) {
-                run(target, MAX_IN_FLIGHT, target.server.warmUpTime(WARM_UP));
+            for (int pass = 0; pass < Comparison.WARM_UP_PASSES; pass++) {
+                for (Target target : targets.values()) {
+                    run(target, MAX_IN_FLIGHT, target.server.warmUpTime(WARM_UP));
+                }
             }
             // First measure with one registration in flight at a time. This also warms up the servers for the more
             // important measurement, which uses concurrent registrations.
