@@ -28,7 +28,8 @@ class WireTest {
      * request acts on. A caller may set these fields to the id of any node in the namespace.
      */
     private static final List<String> NON_SUBJECT_NODE_IDS =
-            List.of("GetNodesRequest.requesting_node_id", "UpdateLeaderRequest.leader_id");
+            List.of("GetNodesRequest.requesting_node_id", "GetNodesRequest.excluded_node_id", "UpdateLeaderRequest.leader_id",
+ "RemoveNodeRequest.explicit_node_id");
 
     @Test
     void wireFormat_matchesTheGoldenFile() throws IOException {

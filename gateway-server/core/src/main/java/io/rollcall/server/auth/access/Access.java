@@ -31,7 +31,7 @@ final class Access {
 
     private static boolean permits(Permission permission, boolean isNode) {
         return switch (permission) {
-            case CERTIFICATE_HOLDER, MEMBER_OR_OPERATOR, NODE_ITSELF_OR_OPERATOR -> true;
+            case CERTIFICATE_HOLDER, ANY_IDENTITY, NODE_ITSELF_OR_OPERATOR -> true;
             case NODE_ITSELF, ANY_NODE -> isNode;
             case OPERATOR -> !isNode;
             case PERMISSION_UNSPECIFIED, UNRECOGNIZED -> false;

@@ -65,9 +65,9 @@ public final class MethodPermissions {
             "grpc.health.v1.Health/List",
             Permission.CERTIFICATE_HOLDER,
             "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
-            Permission.MEMBER_OR_OPERATOR,
+            Permission.ANY_IDENTITY,
             "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo",
-            Permission.MEMBER_OR_OPERATOR);
+            Permission.ANY_IDENTITY);
 
     /** The discovery APIs (aggregated xDS and http_sd), whose clients may be unable to send a token. */
     private static final List<String> DISCOVERY_METHODS =
@@ -112,8 +112,8 @@ public final class MethodPermissions {
 
     MethodPermissions(ServiceDescriptor service) {
         STANDARD_METHODS.forEach((name, permission) -> byFullName.put(name, new Rule(permission, null)));
-        DISCOVERY_METHODS.forEach(name ->
-                byFullName.put(name, new Rule(Permission.MEMBER_OR_OPERATOR, null, RequiredCredentials.DISCOVERY)));
+        DISCOVERY_METHODS.forEach(
+                name -> byFullName.put(name, new Rule(Permission.ANY_IDENTITY, null, RequiredCredentials.DISCOVERY)));
         for (MethodDescriptor method : service.getMethods()) {
             Permission permission = method.getOptions().getExtension(GatewayProto.permission);
             if (permission == Permission.PERMISSION_UNSPECIFIED) {
