@@ -140,6 +140,11 @@
       </dependency>
       <dependency>
         <groupId>io.rollcall</groupId>
+        <artifactId>rollcall-issuer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rollcall</groupId>
         <artifactId>rollcall-records</artifactId>
         <version>${project.version}</version>
       </dependency>

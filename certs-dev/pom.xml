@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-common</artifactId>
+      <artifactId>rollcall-issuer</artifactId>
     </dependency>
     <dependency>
       <groupId>org.bouncycastle</groupId>

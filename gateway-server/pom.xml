@@ -16,6 +16,7 @@
     <module>internal-proto</module>
     <module>https</module>
     <module>records</module>
+    <module>issuer</module>
     <module>core</module>
     <module>xds</module>
   </modules>

@@ -51,6 +51,10 @@
     </dependency>
     <dependency>
       <groupId>io.rollcall</groupId>
+      <artifactId>rollcall-issuer</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rollcall</groupId>
       <artifactId>rollcall-admin-ui</artifactId>
     </dependency>
     <dependency>

@@ -1,5 +1,10 @@
 package io.rollcall.devcerts;
 
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.Credential;
+import io.rollcall.issuer.Keys;
+import io.rollcall.issuer.PemText;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -95,7 +100,7 @@ final class CredentialFiles {
 
     private static boolean hasNames(CertificateSpec spec, X509Certificate certificate) {
         try {
-            byte[] expected = CertificateSigner.names(spec).getEncoded(ASN1Encoding.DER);
+            byte[] expected = spec.alternativeNames().getEncoded(ASN1Encoding.DER);
             byte[] found = certificate.getExtensionValue(Extension.subjectAlternativeName.getId());
             return Arrays.equals(found, new DEROctetString(expected).getEncoded());
         } catch (IOException e) {
@@ -106,9 +111,9 @@ final class CredentialFiles {
     private Credential read(String certificateText, String keyText) {
         String currentFile = key;
         try {
-            ECPrivateKey privateKey = Pem.key(keyText);
+            ECPrivateKey privateKey = PemText.key(keyText);
             currentFile = certificate;
-            return new Credential(privateKey, Pem.certificate(certificateText));
+            return new Credential(privateKey, PemText.certificate(certificateText));
         } catch (GeneralSecurityException e) {
             throw new DevCertsException(
                     output.path(currentFile) + " is damaged (" + e.getMessage()

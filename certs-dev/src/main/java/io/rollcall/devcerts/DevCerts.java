@@ -1,5 +1,9 @@
 package io.rollcall.devcerts;
 
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.Credential;
+import io.rollcall.issuer.PemText;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -44,6 +48,9 @@ public final class DevCerts {
      */
     public static final String DEVELOPMENT_MARK = "Rollcall development";
 
+    /** The maximum length of a common name (ub-common-name in RFC 5280). */
+    private static final int MAX_COMMON_NAME_LENGTH = 64;
+
     /** The trust domain of all development SPIFFE IDs. */
     public static final String TRUST_DOMAIN = "rollcall.dev";
 
@@ -56,6 +63,16 @@ public final class DevCerts {
     private DevCerts(Path dir, Clock clock) {
         this.dir = dir.toAbsolutePath().normalize();
         this.clock = clock;
+    }
+
+    /**
+     * Returns a spec for a development CA that may sign only leaf certificates. The subject has the
+     * {@link #DEVELOPMENT_MARK} and includes {@code name}, truncated if necessary.
+     */
+    public static CertificateSpec authoritySpec(String name) {
+        String commonName = "Rollcall development CA " + name;
+        return CertificateSpec.authority("OU=" + DEVELOPMENT_MARK + ",CN="
+                + commonName.substring(0, Math.min(commonName.length(), MAX_COMMON_NAME_LENGTH)));
     }
 
     /**
@@ -149,7 +166,7 @@ public final class DevCerts {
         NavigableMap<NamespaceName, NavigableSet<Integer>> nodes = plan(output, issuers, ranges);
 
         CertificateIssuer server = issuers.renewCa(NamespaceName.RESERVED);
-        output.writePublic("gateway/ca.pem", Pem.of(server.authority()));
+        output.writePublic("gateway/ca.pem", PemText.of(server.authority()));
         serverFiles(output).renew(CertificateSpec.server("CN=Rollcall development gateway"), server, clock);
         new CredentialFiles(output, "gateway/peer/").renew(peer("dev"), server, clock);
         nodes.forEach((name, ids) -> new DevNamespace(

@@ -1,5 +1,7 @@
 package io.rollcall.devcerts;
 
+import io.rollcall.issuer.Credential;
+
 /**
  * The credentials with which a node or an operator calls the gateway.
  *

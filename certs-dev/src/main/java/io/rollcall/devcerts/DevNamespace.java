@@ -4,12 +4,16 @@ import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.crypto.ECDSAVerifier;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.Credential;
+import io.rollcall.issuer.PemText;
+import io.rollcall.issuer.TokenSigner;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.text.ParseException;
 import java.time.Clock;
 import java.util.Date;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -107,7 +111,7 @@ public final class DevNamespace {
      * Files that are already up to date are left unchanged.
      */
     void renew(NavigableSet<Integer> nodes) {
-        output.writePublic(name + "/ca.pem", Pem.of(issuer.authority()));
+        output.writePublic(name + "/ca.pem", PemText.of(issuer.authority()));
         output.writePublic(name + "/jwks.json", tokens.jwks());
         renew(operator(name), operatorSpec(OPERATOR));
         for (int id : nodes) {
@@ -155,7 +159,7 @@ public final class DevNamespace {
             return jwt.verify(new ECDSAVerifier(tokens.publicKey()))
                     && expiresAt != null
                     && CredentialFiles.isValidBeyondRenewalMargin(expiresAt.toInstant(), clock)
-                    && Map.of("x5t#S256", Credential.thumbprint(certificate)).equals(claims.getClaim("cnf"));
+                    && TokenSigner.confirmation(certificate).equals(claims.getClaim("cnf"));
         } catch (ParseException | JOSEException e) {
             return false; // The file does not contain a token from this issuer.
         }

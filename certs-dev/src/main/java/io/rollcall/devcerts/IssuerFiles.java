@@ -1,5 +1,10 @@
 package io.rollcall.devcerts;
 
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.Credential;
+import io.rollcall.issuer.Keys;
+import io.rollcall.issuer.PemText;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.interfaces.ECPrivateKey;
@@ -47,7 +52,7 @@ final class IssuerFiles {
     CertificateIssuer renewCa(String name) {
         CredentialFiles files = files(name);
         Credential existing = files.loadIfPresent();
-        CertificateSpec spec = CertificateSpec.authority(name);
+        CertificateSpec spec = DevCerts.authoritySpec(name);
         if (existing != null && CredentialFiles.matches(existing)) {
             if (CredentialFiles.isValidBeyondRenewalMargin(
                     existing.certificate().getNotAfter().toInstant(), clock)) {
@@ -67,7 +72,7 @@ final class IssuerFiles {
     TokenIssuer loadOrCreateTokenIssuer(NamespaceName namespace) {
         @Nullable String text = output.read(tokenFile(namespace));
         if (text == null) {
-            text = Pem.of(Keys.generate().getPrivate());
+            text = PemText.of(Keys.generate().getPrivate());
             output.writePrivate(tokenFile(namespace), text);
         }
         return TokenIssuer.of(namespace, tokenKey(namespace, text), clock);
@@ -75,7 +80,7 @@ final class IssuerFiles {
 
     private ECPrivateKey tokenKey(NamespaceName namespace, String text) {
         try {
-            return Pem.key(text);
+            return PemText.key(text);
         } catch (GeneralSecurityException e) {
             throw new DevCertsException(
                     output.path(tokenFile(namespace)) + " is damaged (" + e.getMessage()

@@ -5,16 +5,15 @@ import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSObject;
-import com.nimbusds.jose.JWSSigner;
 import com.nimbusds.jose.Payload;
 import com.nimbusds.jose.PlainHeader;
 import com.nimbusds.jose.PlainObject;
-import com.nimbusds.jose.crypto.ECDSASigner;
-import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWKSet;
-import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.util.Base64URL;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.Keys;
+import io.rollcall.issuer.TokenSigner;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -22,6 +21,7 @@ import java.security.interfaces.ECPrivateKey;
 import java.text.ParseException;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,10 +32,10 @@ public final class TokenIssuer {
     private static final int URI_NAME = 6; // The type code of a URI in getSubjectAlternativeNames().
 
     private final NamespaceName namespace;
-    private final ECKey key;
+    private final TokenSigner key;
     private final Clock clock;
 
-    private TokenIssuer(NamespaceName namespace, ECKey key, Clock clock) {
+    private TokenIssuer(NamespaceName namespace, TokenSigner key, Clock clock) {
         this.namespace = namespace;
         this.key = key;
         this.clock = clock;
@@ -47,24 +47,14 @@ public final class TokenIssuer {
     }
 
     static TokenIssuer of(NamespaceName namespace, ECPrivateKey key, Clock clock) {
-        try {
-            ECKey jwk = new ECKey.Builder(Curve.P_256, Keys.publicOf(key))
-                    .privateKey(key)
-                    .keyUse(KeyUse.SIGNATURE)
-                    .algorithm(JWSAlgorithm.ES256)
-                    .keyIDFromThumbprint() // The key ID is the key's JWK thumbprint (RFC 7638).
-                    .build();
-            return new TokenIssuer(namespace, jwk, clock);
-        } catch (JOSEException e) {
-            throw new IllegalStateException("This JDK does not support SHA-256", e);
-        }
+        return new TokenIssuer(namespace, new TokenSigner(key), clock);
     }
 
     /**
      * Returns the public key that verifies this issuer's tokens. The returned key includes the key ID ({@code kid}).
      */
     public ECKey publicKey() {
-        return key.toPublicJWK();
+        return key.publicKey();
     }
 
     /** Returns the JWKS to publish (RFC 7517), which contains only the public key. */
@@ -80,11 +70,11 @@ public final class TokenIssuer {
      * @throws IllegalArgumentException if the certificate has no URI SAN
      */
     public TokenSpec specFor(X509Certificate certificate) {
-        Instant now = CertificateIssuer.now(clock);
+        Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         Instant defaultExpiry = now.plus(CertificateIssuer.LIFETIME);
         Instant certificateExpiry = certificate.getNotAfter().toInstant();
         return TokenSpec.empty()
-                .header("kid", key.getKeyID())
+                .header("kid", publicKey().getKeyID())
                 .claim("iss", namespace.issuer())
                 .subject(uri(certificate))
                 .audience(DevCerts.AUDIENCE)
@@ -103,7 +93,7 @@ public final class TokenIssuer {
                 return new PlainObject(PlainHeader.parse(header), payload).serialize();
             }
             JWSObject token = new JWSObject(JWSHeader.parse(header), payload);
-            token.sign(spec.signer == null ? signer() : spec.signer);
+            token.sign(spec.signer == null ? key.signer() : spec.signer);
             return token.serialize();
         } catch (JOSEException | ParseException e) {
             throw new IllegalArgumentException("Cannot create the token: " + e.getMessage(), e);
@@ -118,14 +108,10 @@ public final class TokenIssuer {
         String input = Base64URL.encode(header) + "." + Base64URL.encode(claims);
         try {
             JWSHeader es256 = new JWSHeader(JWSAlgorithm.ES256);
-            return input + "." + signer().sign(es256, input.getBytes(StandardCharsets.US_ASCII));
+            return input + "." + key.signer().sign(es256, input.getBytes(StandardCharsets.US_ASCII));
         } catch (JOSEException e) {
             throw new IllegalArgumentException("Cannot sign the token: " + e.getMessage(), e);
         }
-    }
-
-    private JWSSigner signer() throws JOSEException {
-        return new ECDSASigner(key);
     }
 
     private static String uri(X509Certificate certificate) {

@@ -2,6 +2,7 @@ package io.rollcall.devcerts;
 
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSSigner;
+import io.rollcall.issuer.TokenSigner;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -57,7 +58,7 @@ public final class TokenSpec {
      * certificate (RFC 8705 §3.1).
      */
     public TokenSpec boundTo(X509Certificate certificate) {
-        return claim("cnf", Map.of("x5t#S256", Credential.thumbprint(certificate)));
+        return claim("cnf", TokenSigner.confirmation(certificate));
     }
 
     /** Removes the confirmation claim ({@code cnf}), so that the token is not bound to a certificate. */

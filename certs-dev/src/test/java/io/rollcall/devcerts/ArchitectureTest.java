@@ -9,8 +9,8 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /**
- * Verifies that dev-certs shares only its PEM parsing code with the gateway and the client. The code that issues
- * credentials must stay independent of the code that validates them.
+ * Verifies that dev-certs shares only the issuer module with the gateway. The code that issues credentials must stay
+ * independent of the code that validates them.
  */
 @AnalyzeClasses(packages = "io.rollcall.devcerts", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
@@ -29,6 +29,6 @@ class ArchitectureTest {
                     "com.nimbusds..",
                     "picocli..",
                     "org.jspecify..",
-                    "io.rollcall.pem..",
+                    "io.rollcall.issuer..",
                     "io.rollcall.devcerts..");
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.issuer.Keys;
+import io.rollcall.issuer.PemText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -224,7 +226,7 @@ class DevCertsTest {
     void aRunInterruptedBetweenKeyAndCertificate_isRepaired() throws Exception {
         certs.issue(ALPHA);
         Files.writeString(
-                dir.resolve("alpha/node-1/key.pem"), Pem.of(Keys.generate().getPrivate()));
+                dir.resolve("alpha/node-1/key.pem"), PemText.of(Keys.generate().getPrivate()));
         Files.delete(dir.resolve("alpha/node-2/cert.pem"));
 
         assertThat(certs.issue(ALPHA)).hasSize(6);
@@ -272,7 +274,7 @@ class DevCertsTest {
 
         KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
         rsa.initialize(1024); // Only the key type matters, and a short key is generated faster.
-        Files.writeString(key, Pem.of(rsa.generateKeyPair().getPrivate()));
+        Files.writeString(key, PemText.of(rsa.generateKeyPair().getPrivate()));
         assertThatThrownBy(() -> certs.issue(ALPHA))
                 .isInstanceOf(DevCertsException.class)
                 .hasMessageContaining("alpha/node-1/key.pem is damaged (the private key is not an EC key)");
@@ -421,7 +423,7 @@ class DevCertsTest {
     }
 
     private X509Certificate published(String name) throws Exception {
-        return Pem.certificate(Files.readString(dir.resolve(name)));
+        return PemText.certificate(Files.readString(dir.resolve(name)));
     }
 
     private String mode(String name) {

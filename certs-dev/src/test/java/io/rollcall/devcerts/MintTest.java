@@ -9,9 +9,13 @@ import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.proc.BadJOSEException;
 import com.nimbusds.jwt.JWTParser;
 import com.nimbusds.jwt.SignedJWT;
-import io.rollcall.devcerts.CertificateSpec.KeyUse;
-import io.rollcall.devcerts.CertificateSpec.Purpose;
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.CertificateSpec.KeyUse;
+import io.rollcall.issuer.CertificateSpec.Purpose;
+import io.rollcall.issuer.Credential;
+import io.rollcall.issuer.Keys;
 import java.nio.file.Path;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.X509Certificate;
@@ -100,7 +104,7 @@ class MintTest {
 
     @Test
     void aDifferentCaWithTheSameName_isNotTrusted() {
-        CertificateIssuer impostor = CertificateIssuer.selfSigned(CertificateSpec.authority("alpha"), clock);
+        CertificateIssuer impostor = CertificateIssuer.selfSigned(DevCerts.authoritySpec("alpha"), clock);
         X509Certificate certificate = impostor.certificate(alpha.nodeSpec(7)).certificate();
 
         assertThat(certificate.getIssuerX500Principal())
@@ -120,7 +124,7 @@ class MintTest {
 
     @Test
     void anIntermediateCa_isRefusedIfItExceedsThePathLength() throws Exception {
-        CertificateSpec ca = CertificateSpec.authority("upper");
+        CertificateSpec ca = DevCerts.authoritySpec("upper");
 
         assertThat(validateChainBelow(ca.asAuthority(1))).isNull();
         assertThat(validateChainBelow(ca)).hasMessageContaining("pathLenConstraint");
@@ -239,9 +243,9 @@ class MintTest {
         // The JDK does not enforce the path length constraint of a trust anchor, so the CA under test must not be the
         // anchor. Create a separate root CA as the anchor, and make the CA under test an intermediate below that root.
         CertificateIssuer top =
-                CertificateIssuer.selfSigned(CertificateSpec.authority("top").asAuthority(5), clock);
+                CertificateIssuer.selfSigned(DevCerts.authoritySpec("top").asAuthority(5), clock);
         CertificateIssuer upper = CertificateIssuer.of(top.certificate(ca), clock);
-        CertificateIssuer lower = CertificateIssuer.of(upper.certificate(CertificateSpec.authority("lower")), clock);
+        CertificateIssuer lower = CertificateIssuer.of(upper.certificate(DevCerts.authoritySpec("lower")), clock);
         X509Certificate leaf = lower.certificate(alpha.nodeSpec(7)).certificate();
         try {
             Verifiers.path(top.authority(), clock.instant(), leaf, lower.authority(), upper.authority());

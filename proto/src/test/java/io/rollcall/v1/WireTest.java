@@ -27,9 +27,11 @@ class WireTest {
      * The request fields that hold a node id but do not have the {@code subject} option, which marks the node that a
      * request acts on. A caller may set these fields to the id of any node in the namespace.
      */
-    private static final List<String> NON_SUBJECT_NODE_IDS =
-            List.of("GetNodesRequest.requesting_node_id", "GetNodesRequest.excluded_node_id", "UpdateLeaderRequest.leader_id",
- "RemoveNodeRequest.explicit_node_id");
+    private static final List<String> NON_SUBJECT_NODE_IDS = List.of(
+            "GetNodesRequest.requesting_node_id",
+            "GetNodesRequest.excluded_node_id",
+            "UpdateLeaderRequest.leader_id",
+            "RemoveNodeRequest.explicit_node_id");
 
     @Test
     void wireFormat_matchesTheGoldenFile() throws IOException {

@@ -1,7 +1,8 @@
 package io.rollcall.server.testing;
 
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
+import io.rollcall.devcerts.DevCerts;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +85,7 @@ public enum BadFile {
         @Override
         public void applyTo(Path bundle, Path crl, Path jwks) throws IOException {
             CertificateIssuer foreign =
-                    CertificateIssuer.selfSigned(CertificateSpec.authority("foreign"), Clock.systemUTC());
+                    CertificateIssuer.selfSigned(DevCerts.authoritySpec("foreign"), Clock.systemUTC());
             Files.writeString(crl, foreign.revocationList());
         }
     };
@@ -121,7 +122,7 @@ public enum BadFile {
 
     /** Returns a PEM-encoded CA certificate that expired in 2001. */
     public static String expiredCaPem() {
-        CertificateSpec expired = CertificateSpec.authority("outdated")
+        CertificateSpec expired = DevCerts.authoritySpec("outdated")
                 .validity(Instant.parse("2000-01-01T00:00:00Z"), Instant.parse("2001-01-01T00:00:00Z"));
         return CertificateIssuer.selfSigned(expired, Clock.systemUTC())
                 .credential()

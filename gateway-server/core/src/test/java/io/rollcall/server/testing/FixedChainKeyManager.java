@@ -1,6 +1,6 @@
 package io.rollcall.server.testing;
 
-import io.rollcall.devcerts.Credential;
+import io.rollcall.issuer.Credential;
 import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;

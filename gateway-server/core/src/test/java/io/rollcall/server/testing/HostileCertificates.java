@@ -1,12 +1,12 @@
 package io.rollcall.server.testing;
 
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
-import io.rollcall.devcerts.CertificateSpec.KeyUse;
-import io.rollcall.devcerts.CertificateSpec.Purpose;
-import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.CertificateSpec.KeyUse;
+import io.rollcall.issuer.CertificateSpec.Purpose;
+import io.rollcall.issuer.Credential;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
@@ -179,19 +179,19 @@ public final class HostileCertificates {
     }
 
     private Stream<Case> chains() {
-        CertificateSpec authority = CertificateSpec.authority("alpha");
+        CertificateSpec authority = DevCerts.authoritySpec("alpha");
         CertificateIssuer sameNameCa = CertificateIssuer.selfSigned(authority, clock);
         CertificateIssuer betaIntermediate =
-                CertificateIssuer.of(beta.issuer().certificate(CertificateSpec.authority("middle")), clock);
+                CertificateIssuer.of(beta.issuer().certificate(DevCerts.authoritySpec("middle")), clock);
         Credential nodeCredential = alpha.issuer().certificate(validSpec);
         CertificateIssuer nodeAsIssuer = CertificateIssuer.of(nodeCredential, clock);
         X509Certificate alphaCa = alpha.issuer().authority();
         X509Certificate betaCa = beta.issuer().authority();
         X509Certificate unrelated = sameNameCa.authority();
         CertificateIssuer tooDeep =
-                CertificateIssuer.of(alpha.issuer().certificate(CertificateSpec.authority("deep")), clock);
+                CertificateIssuer.of(alpha.issuer().certificate(DevCerts.authoritySpec("deep")), clock);
         CertificateIssuer weak = CertificateIssuer.of(
-                alpha.issuer().certificate(CertificateSpec.authority("weak").signedBy("SHA1withECDSA")), clock);
+                alpha.issuer().certificate(DevCerts.authoritySpec("weak").signedBy("SHA1withECDSA")), clock);
         X509Certificate oversized =
                 sameNameCa.certificate(withManyNames(validSpec)).certificate();
         return Stream.of(

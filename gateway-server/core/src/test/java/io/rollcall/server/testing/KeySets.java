@@ -11,9 +11,9 @@ import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.util.JSONObjectUtils;
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
+import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.TokenSpec;
+import io.rollcall.issuer.CertificateIssuer;
 import java.security.KeyPair;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
@@ -224,7 +224,7 @@ public final class KeySets {
         try {
             KeyPair keys = pair instanceof RSAKey rsa ? rsa.toKeyPair() : ((ECKey) pair).toKeyPair();
             X509Certificate certificate = CertificateIssuer.selfSigned(
-                            CertificateSpec.authority("tokens").keys(keys), Clock.systemUTC())
+                            DevCerts.authoritySpec("tokens").keys(keys), Clock.systemUTC())
                     .authority();
             key.put("x5c", List.of(Base64.getEncoder().encodeToString(certificate.getEncoded())));
             return key;

@@ -10,7 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.rollcall.devcerts.Credential;
+import io.rollcall.issuer.Credential;
 import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.testing.TestNodePort;

@@ -17,10 +17,10 @@ import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.stub.StreamObserver;
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
+import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.TokenSpec;
+import io.rollcall.issuer.CertificateIssuer;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.testing.TestNodePort;
 import io.rollcall.v1.GatewayServiceGrpc;
@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
  * of waiting for its timer.
  */
 class EndpointRevocationTest extends EndpointTestBase {
-    private final CertificateIssuer otherCa = CertificateIssuer.selfSigned(CertificateSpec.authority("alpha"), clock);
+    private final CertificateIssuer otherCa = CertificateIssuer.selfSigned(DevCerts.authoritySpec("alpha"), clock);
     private String bundle;
     private String keys;
 

@@ -2,8 +2,8 @@ package io.rollcall.server.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.TokenSpec;
+import io.rollcall.issuer.Credential;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.testing.TestNodePort;
 import io.rollcall.v1.GatewayServiceGrpc;

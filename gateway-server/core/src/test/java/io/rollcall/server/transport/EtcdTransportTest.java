@@ -3,9 +3,10 @@ package io.rollcall.server.transport;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
-import io.rollcall.devcerts.Credential;
+import io.rollcall.devcerts.DevCerts;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.Credential;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.testing.RsaKeys;
 import java.io.IOException;
@@ -29,7 +30,7 @@ class EtcdTransportTest {
     /** kubeadm and cfssl write RSA keys in this format. */
     @Test
     void aPkcs1Key_isAccepted_ifItBelongsToTheCertificate() throws IOException {
-        CertificateIssuer ca = CertificateIssuer.selfSigned(CertificateSpec.authority("etcd"), Clock.systemUTC());
+        CertificateIssuer ca = CertificateIssuer.selfSigned(DevCerts.authoritySpec("etcd"), Clock.systemUTC());
         Credential client = ca.certificate(CertificateSpec.client("CN=gateway", "spiffe://example.org/gateway")
                 .keys(RsaKeys.generate(2048)));
         StringWriter pkcs1 = new StringWriter();

@@ -3,14 +3,14 @@ package io.rollcall.server.transport;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ServerTransportFilter;
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
-import io.rollcall.devcerts.CertificateSpec.KeyUse;
-import io.rollcall.devcerts.CertificateSpec.Purpose;
-import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.CertificateSpec.KeyUse;
+import io.rollcall.issuer.CertificateSpec.Purpose;
+import io.rollcall.issuer.Credential;
 import io.rollcall.server.auth.NoopIdentityListener;
 import io.rollcall.server.auth.trust.ClientTrustManager;
 import io.rollcall.server.auth.trust.TestTrustPolicies;
@@ -124,7 +124,7 @@ class GrpcEndpointTest {
      */
     @Test
     void aCertificateWithoutServerUsage_isRefused() throws Exception {
-        CertificateIssuer root = CertificateIssuer.selfSigned(CertificateSpec.authority("x"), clock);
+        CertificateIssuer root = CertificateIssuer.selfSigned(DevCerts.authoritySpec("x"), clock);
         CertificateSpec server = CertificateSpec.server("CN=gateway");
         Path encryptionOnly = writePemFiles("encrypts", root.certificate(server.keyUses(KeyUse.KEY_ENCIPHERMENT)));
         assertRefused(
@@ -148,11 +148,9 @@ class GrpcEndpointTest {
     void aWeakLeafOrIntermediate_isRefusedWithTheReason() throws Exception {
         CertificateSpec server = CertificateSpec.server("CN=gateway");
         CertificateIssuer root = CertificateIssuer.selfSigned(
-                CertificateSpec.authority("x").subject("CN=root").asAuthority(1).signedBy("SHA1withECDSA"), clock);
+                DevCerts.authoritySpec("x").subject("CN=root").asAuthority(1).signedBy("SHA1withECDSA"), clock);
         CertificateIssuer weak = CertificateIssuer.of(
-                root.certificate(
-                        CertificateSpec.authority("x").subject("CN=weak").signedBy("SHA1withECDSA")),
-                clock);
+                root.certificate(DevCerts.authoritySpec("x").subject("CN=weak").signedBy("SHA1withECDSA")), clock);
         Path shortKey = writePemFiles("short", root.certificate(server.keys(RsaKeys.generate(1024))));
         assertRefused(
                 shortKey,

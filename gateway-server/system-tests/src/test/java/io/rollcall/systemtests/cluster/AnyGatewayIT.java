@@ -16,11 +16,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.Credential;
 import io.rollcall.server.auth.cert.PemFile;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.testing.SharedEtcd;

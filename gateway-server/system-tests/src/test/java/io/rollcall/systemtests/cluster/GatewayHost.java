@@ -2,9 +2,9 @@ package io.rollcall.systemtests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.devcerts.CertificateSpec;
-import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.Credential;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayJvm;

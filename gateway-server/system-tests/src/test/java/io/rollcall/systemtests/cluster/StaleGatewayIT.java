@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
+import io.rollcall.issuer.Credential;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.testing.FakeFreshness;

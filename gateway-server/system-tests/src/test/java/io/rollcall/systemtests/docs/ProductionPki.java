@@ -1,10 +1,11 @@
 package io.rollcall.systemtests.docs;
 
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
-import io.rollcall.devcerts.Credential;
+import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NamespaceName;
 import io.rollcall.devcerts.TokenIssuer;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.Credential;
 import io.rollcall.systemtests.harness.TenantFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,8 +96,7 @@ final class ProductionPki {
     }
 
     private CertificateIssuer newAuthority(String name) {
-        CertificateSpec spec =
-                CertificateSpec.authority(name).subject("O=Example,CN=" + name + " " + System.nanoTime());
+        CertificateSpec spec = DevCerts.authoritySpec(name).subject("O=Example,CN=" + name + " " + System.nanoTime());
         return CertificateIssuer.selfSigned(spec.validity(yesterday(), inAYear()), clock);
     }
 

@@ -1,7 +1,7 @@
 package io.rollcall.systemtests.harness;
 
-import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCredentials;
+import io.rollcall.issuer.Credential;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,11 +1,10 @@
 package io.rollcall.systemtests.harness;
 
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
-import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.Credential;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,6 +124,6 @@ public final class TenantFiles {
 
     /** Returns a new self-signed CA with the given name, for another tenant or an unrelated party. */
     public static CertificateIssuer newAuthority(String name) {
-        return CertificateIssuer.selfSigned(CertificateSpec.authority(name), Clock.systemUTC());
+        return CertificateIssuer.selfSigned(DevCerts.authoritySpec(name), Clock.systemUTC());
     }
 }

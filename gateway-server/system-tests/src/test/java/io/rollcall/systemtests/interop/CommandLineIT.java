@@ -9,12 +9,12 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.rollcall.cli.Main;
 import io.rollcall.client.testing.FakeGateway;
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
-import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.Credential;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -474,7 +474,7 @@ class CommandLineIT {
     @Test
     void controlCharactersFromAServer_doNotReachTheTerminal() throws Exception {
         Credential server = CertificateIssuer.selfSigned(
-                        CertificateSpec.authority("x\u001b[1m\u009b\u202e\nok    y"), Clock.systemUTC())
+                        DevCerts.authoritySpec("x\u001b[1m\u009b\u202e\nok    y"), Clock.systemUTC())
                 .certificate(CertificateSpec.server("CN=gateway"));
         try (FakeGateway untrusted = serve(server)) {
             Path node = node("alpha", 4);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.rollcall.devcerts.CertificateSpec;
+import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.server.command.Main;
 import io.rollcall.server.config.ConfigException;
 import io.rollcall.systemtests.harness.GatewayBuilder;

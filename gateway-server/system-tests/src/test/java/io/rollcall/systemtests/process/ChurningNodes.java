@@ -2,10 +2,10 @@ package io.rollcall.systemtests.process;
 
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.WatchListener;
-import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.TokenSpec;
+import io.rollcall.issuer.Credential;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.MemberNode;
 import io.rollcall.systemtests.harness.NodeCalls;

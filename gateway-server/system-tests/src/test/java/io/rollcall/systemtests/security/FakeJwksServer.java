@@ -3,7 +3,7 @@ package io.rollcall.systemtests.security;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.rollcall.devcerts.Credential;
+import io.rollcall.issuer.Credential;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

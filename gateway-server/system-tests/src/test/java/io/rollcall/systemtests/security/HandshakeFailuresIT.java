@@ -6,10 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.StatusRuntimeException;
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
-import io.rollcall.devcerts.Credential;
+import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.Credential;
 import io.rollcall.server.testing.FixedChainKeyManager;
 import io.rollcall.server.testing.MangledCertificate;
 import io.rollcall.server.testing.RsaKeys;
@@ -117,7 +118,7 @@ class HandshakeFailuresIT {
                 CertificateSpec.client("CN=x", alpha.name().node(3).replace("alpha", "gamma"));
         CertificateIssuer untrustedCa = TenantFiles.newAuthority();
         CertificateIssuer intermediate =
-                CertificateIssuer.of(alpha.issuer().certificate(CertificateSpec.authority("deep")), Clock.systemUTC());
+                CertificateIssuer.of(alpha.issuer().certificate(DevCerts.authoritySpec("deep")), Clock.systemUTC());
         return Stream.of(
                 leafOnly("expired", alpha.issuer().certificate(expired), CERTIFICATE_EXPIRED, "CERTIFICATE_EXPIRED"),
                 leafOnly(

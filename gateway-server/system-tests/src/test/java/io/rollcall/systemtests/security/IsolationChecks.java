@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Message;
 import io.grpc.Status;
-import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.TokenSpec;
+import io.rollcall.issuer.Credential;
 import io.rollcall.systemtests.harness.AnyCall;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.MemberChannel;

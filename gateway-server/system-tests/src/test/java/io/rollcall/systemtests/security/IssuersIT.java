@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.StatusRuntimeException;
-import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.TokenSpec;
+import io.rollcall.issuer.Credential;
 import io.rollcall.server.testing.HostileTokens;
 import io.rollcall.server.testing.IssuerProfile;
 import io.rollcall.server.testing.TestNodePort;

@@ -3,9 +3,9 @@ package io.rollcall.systemtests.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
-import io.rollcall.devcerts.Credential;
+import io.rollcall.devcerts.DevCerts;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.Credential;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.ConsoleProbes;
 import io.rollcall.systemtests.harness.GatewayProcess;
@@ -137,6 +137,6 @@ class LargeTrustBundleIT {
         KeyPairGenerator keys = KeyPairGenerator.getInstance("EC");
         keys.initialize(new ECGenParameterSpec("secp521r1"));
         return CertificateIssuer.selfSigned(
-                CertificateSpec.authority("alpha").keys(keys.generateKeyPair()), Clock.systemUTC());
+                DevCerts.authoritySpec("alpha").keys(keys.generateKeyPair()), Clock.systemUTC());
     }
 }

@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
-import io.rollcall.devcerts.Credential;
+import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.Credential;
 import io.rollcall.server.testing.RsaKeys;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.TenantFiles;
@@ -59,9 +60,9 @@ class RealWorldPemIT {
         Clock clock = Clock.systemUTC();
         TenantFiles tenantFiles = new TenantFiles(dir);
         CertificateIssuer root = CertificateIssuer.selfSigned(
-                CertificateSpec.authority("x").subject("CN=root").asAuthority(1), clock);
+                DevCerts.authoritySpec("x").subject("CN=root").asAuthority(1), clock);
         CertificateIssuer intermediate = CertificateIssuer.of(
-                root.certificate(CertificateSpec.authority("x").subject("CN=middle")), clock);
+                root.certificate(DevCerts.authoritySpec("x").subject("CN=middle")), clock);
         KeyPair serverKeys = RsaKeys.generate(2048);
         Credential server =
                 intermediate.certificate(CertificateSpec.server("CN=gateway").keys(serverKeys));

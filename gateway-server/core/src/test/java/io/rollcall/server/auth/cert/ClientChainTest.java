@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
-import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.Credential;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.auth.trust.ClientTrustManager;
 import io.rollcall.server.auth.trust.TestTrustPolicies;
@@ -86,7 +86,7 @@ class ClientChainTest {
     }
 
     private static CertificateSpec ca(String name) {
-        return CertificateSpec.authority(name).subject("CN=" + name);
+        return DevCerts.authoritySpec(name).subject("CN=" + name);
     }
 
     private static CertificateIssuer intermediateCa(CertificateIssuer issuer, CertificateSpec spec) {

@@ -2,11 +2,10 @@ package io.rollcall.server.auth.expiry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.issuer.CertificateIssuer;
 import io.rollcall.server.auth.cert.CertificateInfo;
 import io.rollcall.server.auth.trust.TestTrustPolicies;
 import io.rollcall.server.auth.trust.TrustPolicies;
@@ -53,7 +52,7 @@ class FileExpiryTest {
     private String pem(int... days) {
         return IntStream.of(days)
                 .mapToObj(end -> CertificateIssuer.selfSigned(
-                                CertificateSpec.authority("ca-" + end).validity(NOW, day(end)), clock)
+                                DevCerts.authoritySpec("ca-" + end).validity(NOW, day(end)), clock)
                         .credential()
                         .certificatePem())
                 .collect(Collectors.joining());

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
-import io.rollcall.devcerts.CertificateSpec.KeyUse;
-import io.rollcall.devcerts.CertificateSpec.Purpose;
-import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.CertificateSpec.KeyUse;
+import io.rollcall.issuer.CertificateSpec.Purpose;
+import io.rollcall.issuer.Credential;
 import io.rollcall.server.auth.cert.CertificateRefusedException;
 import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.config.ConfigReader;
@@ -53,7 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientTrustManagerTest {
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
-    private static final CertificateSpec CA = CertificateSpec.authority("alpha");
+    private static final CertificateSpec CA = DevCerts.authoritySpec("alpha");
 
     @TempDir
     private static Path directory;
@@ -209,7 +209,7 @@ class ClientTrustManagerTest {
     void aChain_mayIncludeAnIntermediateAndTheRoot() throws Exception {
         CertificateIssuer root = CertificateIssuer.selfSigned(CA.asAuthority(1), clock);
         CertificateIssuer intermediate =
-                CertificateIssuer.of(root.certificate(CertificateSpec.authority("middle")), clock);
+                CertificateIssuer.of(root.certificate(DevCerts.authoritySpec("middle")), clock);
         X509Certificate node = intermediate.certificate(alpha.nodeSpec(1)).certificate();
         ClientTrustManager rootTrust = load(true, bundle(root.credential()));
 

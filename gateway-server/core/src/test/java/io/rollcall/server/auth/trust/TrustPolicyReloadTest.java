@@ -4,11 +4,10 @@ import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.issuer.CertificateIssuer;
 import io.rollcall.server.auth.NoopIdentityListener;
 import io.rollcall.server.config.ConfigSource;
 import io.rollcall.server.namespace.NamespaceName;
@@ -239,7 +238,7 @@ class TrustPolicyReloadTest {
     @Test
     void anActiveCaThatExpires_raisesAnAlarm_evenIfItIsTheLast() throws IOException {
         CertificateIssuer second = CertificateIssuer.selfSigned(
-                CertificateSpec.authority("second").validity(NOW, NOW.plus(Duration.ofDays(5))), clock);
+                DevCerts.authoritySpec("second").validity(NOW, NOW.plus(Duration.ofDays(5))), clock);
         Files.writeString(
                 bundle, validContents.get(bundle) + second.credential().certificatePem());
         start();

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.server.auth.cert.TrustMaterial;
 import io.rollcall.server.auth.cert.ValidPath;
 import io.rollcall.server.config.ConfigReader;
@@ -84,7 +84,7 @@ class TrustPolicyTest {
                 false);
         first = certs.namespace("alpha").issuer();
         CertificateSpec another =
-                CertificateSpec.authority("alpha").subject("CN=second").validity(NOW, NOW.plus(Duration.ofDays(5)));
+                DevCerts.authoritySpec("alpha").subject("CN=second").validity(NOW, NOW.plus(Duration.ofDays(5)));
         second = CertificateIssuer.selfSigned(another, clock);
         issuedByFirst = certs.namespace("alpha").node(1).credential().certificate();
         issuedBySecond =
@@ -154,9 +154,9 @@ class TrustPolicyTest {
     @Test
     void aRevokedIntermediateCa_isNotTrusted_evenIfItIsInTheBundle() throws Exception {
         CertificateIssuer root =
-                CertificateIssuer.selfSigned(CertificateSpec.authority("root").asAuthority(1), clock);
+                CertificateIssuer.selfSigned(DevCerts.authoritySpec("root").asAuthority(1), clock);
         CertificateIssuer intermediate =
-                CertificateIssuer.of(root.certificate(CertificateSpec.authority("middle")), clock);
+                CertificateIssuer.of(root.certificate(DevCerts.authoritySpec("middle")), clock);
         X509Certificate node = intermediate
                 .certificate(CertificateSpec.client("CN=x", "spiffe://x/ns/alpha/node/1"))
                 .certificate();
@@ -177,10 +177,10 @@ class TrustPolicyTest {
 
     @Test
     void i3_aCrlFromAnUntrustedCa_isRejected_evenWithTheSameName() throws Exception {
-        CertificateIssuer foreign = CertificateIssuer.selfSigned(CertificateSpec.authority("beta"), clock);
+        CertificateIssuer foreign = CertificateIssuer.selfSigned(DevCerts.authoritySpec("beta"), clock);
         writeCrls(foreign.revocationList());
         assertLoadFails(crl + ": the CRL issued by 'CN=Rollcall development CA beta");
-        CertificateIssuer sameNameCa = CertificateIssuer.selfSigned(CertificateSpec.authority("alpha"), clock);
+        CertificateIssuer sameNameCa = CertificateIssuer.selfSigned(DevCerts.authoritySpec("alpha"), clock);
         writeCrls(sameNameCa.revocationList());
         assertLoadFails("is not signed by a CA in the trust bundle");
     }
@@ -314,7 +314,7 @@ class TrustPolicyTest {
         assertRefused(issuedByFirst, "revoked");
 
         // A CA that is recreated with the same name and new keys restarts its CRL numbers.
-        CertificateIssuer recreated = CertificateIssuer.selfSigned(CertificateSpec.authority("alpha"), clock);
+        CertificateIssuer recreated = CertificateIssuer.selfSigned(DevCerts.authoritySpec("alpha"), clock);
         writeBundle(recreated, second);
         writeCrls(recreated.numberedRevocationList(1));
         load();
@@ -396,7 +396,7 @@ class TrustPolicyTest {
 
     @Test
     void i3_aCaReplacedByOneOfTheSameName_isRetired_despiteItsCrl() throws Exception {
-        CertificateIssuer recreated = CertificateIssuer.selfSigned(CertificateSpec.authority("alpha"), clock);
+        CertificateIssuer recreated = CertificateIssuer.selfSigned(DevCerts.authoritySpec("alpha"), clock);
         X509Certificate node = recreated
                 .certificate(CertificateSpec.client("CN=x", "spiffe://x/ns/alpha/node/1"))
                 .certificate();
@@ -410,9 +410,9 @@ class TrustPolicyTest {
     @Test
     void i2_theCrlOfARemovedIntermediateCa_staysInEffect() throws Exception {
         CertificateIssuer root =
-                CertificateIssuer.selfSigned(CertificateSpec.authority("root").asAuthority(1), clock);
+                CertificateIssuer.selfSigned(DevCerts.authoritySpec("root").asAuthority(1), clock);
         CertificateIssuer intermediate =
-                CertificateIssuer.of(root.certificate(CertificateSpec.authority("middle")), clock);
+                CertificateIssuer.of(root.certificate(DevCerts.authoritySpec("middle")), clock);
         X509Certificate node = intermediate
                 .certificate(CertificateSpec.client("CN=x", "spiffe://x/ns/alpha/node/1"))
                 .certificate();
@@ -428,9 +428,9 @@ class TrustPolicyTest {
     @Test
     void i2_theCrlOfARemovedIntermediateCa_staysInEffect_ifItsSuccessorHasTheSameName() throws Exception {
         CertificateIssuer root =
-                CertificateIssuer.selfSigned(CertificateSpec.authority("root").asAuthority(1), clock);
-        CertificateIssuer old = CertificateIssuer.of(root.certificate(CertificateSpec.authority("middle")), clock);
-        CertificateIssuer rekeyed = CertificateIssuer.of(root.certificate(CertificateSpec.authority("middle")), clock);
+                CertificateIssuer.selfSigned(DevCerts.authoritySpec("root").asAuthority(1), clock);
+        CertificateIssuer old = CertificateIssuer.of(root.certificate(DevCerts.authoritySpec("middle")), clock);
+        CertificateIssuer rekeyed = CertificateIssuer.of(root.certificate(DevCerts.authoritySpec("middle")), clock);
         X509Certificate node = old.certificate(CertificateSpec.client("CN=x", "spiffe://x/ns/alpha/node/1"))
                 .certificate();
         X509Certificate[] chain = {node, old.authority()};
@@ -451,7 +451,7 @@ class TrustPolicyTest {
         assertLoadFails("contains 101 CRLs (expected: at most 100)");
 
         writeCrls(buildCrl(withoutKeyIdentifier -> {}));
-        writeBundle(Stream.generate(() -> CertificateIssuer.selfSigned(CertificateSpec.authority("alpha"), clock))
+        writeBundle(Stream.generate(() -> CertificateIssuer.selfSigned(DevCerts.authoritySpec("alpha"), clock))
                 .limit(5)
                 .toArray(CertificateIssuer[]::new));
         assertLoadFails("matches 5 CAs by name (expected: at most 4); issue the CRL with an authority key identifier");

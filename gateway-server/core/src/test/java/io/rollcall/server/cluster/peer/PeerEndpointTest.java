@@ -13,11 +13,10 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
-import io.rollcall.devcerts.Credential;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.Credential;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.cluster.forward.ForwardedCallerInterceptor;
@@ -198,7 +197,7 @@ class PeerEndpointTest {
                 .as("a certificate without a SPIFFE ID")
                 .isEqualTo(Status.Code.UNAVAILABLE);
         CertificateIssuer unrelatedCa =
-                CertificateIssuer.selfSigned(CertificateSpec.authority("unrelated"), Clock.systemUTC());
+                CertificateIssuer.selfSigned(DevCerts.authoritySpec("unrelated"), Clock.systemUTC());
         assertThat(callStatus(channelWith(unrelatedCa.certificate(DevCerts.peer("dev")))))
                 .isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(callStatus(channelWith(certs.namespace("alpha").issuer().certificate(DevCerts.peer("dev")))))

@@ -2,13 +2,13 @@ package io.rollcall.server.cluster.trust;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.devcerts.CertificateIssuer;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
+import io.rollcall.issuer.CertificateIssuer;
 import io.rollcall.server.auth.cert.TrustMaterial;
 import io.rollcall.server.auth.trust.TestTrustPolicies;
 import io.rollcall.server.auth.trust.TrustDigests.Kind;

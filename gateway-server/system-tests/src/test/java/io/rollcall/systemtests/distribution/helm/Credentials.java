@@ -1,11 +1,12 @@
 package io.rollcall.systemtests.distribution.helm;
 
-import io.rollcall.devcerts.CertificateIssuer;
-import io.rollcall.devcerts.CertificateSpec;
-import io.rollcall.devcerts.CertificateSpec.Purpose;
-import io.rollcall.devcerts.Credential;
+import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NamespaceName;
 import io.rollcall.devcerts.TokenIssuer;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.CertificateSpec.Purpose;
+import io.rollcall.issuer.Credential;
 import io.rollcall.server.testing.EtcdProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ final class Credentials {
         this.dir = dir;
         for (String name : List.of("gateway", "etcd", "peer", "alpha", "alpha-next", "beta", "gamma")) {
             CertificateIssuer ca = CertificateIssuer.selfSigned(
-                    forAYear(CertificateSpec.authority(name).subject("CN=" + name)), clock);
+                    forAYear(DevCerts.authoritySpec(name).subject("CN=" + name)), clock);
             authorities.put(name, ca);
             write(name + "/ca.pem", ca.credential().certificatePem());
             write(name + "/crl.pem", ca.revocationList());

@@ -6,7 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import io.rollcall.devcerts.Credential;
+import io.rollcall.issuer.Credential;
 import io.rollcall.systemtests.harness.JvmSetup;
 import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.v1.GatewayServiceGrpc;

@@ -1,5 +1,6 @@
-package io.rollcall.devcerts;
+package io.rollcall.issuer;
 
+import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -12,12 +13,12 @@ import java.security.interfaces.ECPrivateKey;
 import java.util.Base64;
 
 /** Encodes and decodes PEM text (RFC 7468) that contains a single block. */
-final class Pem {
+public final class PemText {
     private static final Base64.Encoder ENCODER = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
-    private Pem() {}
+    private PemText() {}
 
-    static String of(X509Certificate certificate) {
+    public static String of(X509Certificate certificate) {
         try {
             return block("CERTIFICATE", certificate.getEncoded());
         } catch (CertificateEncodingException e) {
@@ -26,7 +27,7 @@ final class Pem {
     }
 
     /** Formats a private key as PKCS#8. */
-    static String of(PrivateKey key) {
+    public static String of(PrivateKey key) {
         return block("PRIVATE KEY", key.getEncoded());
     }
 
@@ -34,17 +35,17 @@ final class Pem {
         return "-----BEGIN " + label + "-----\n" + ENCODER.encodeToString(der) + "\n-----END " + label + "-----\n";
     }
 
-    static X509Certificate certificate(String pem) throws GeneralSecurityException {
+    public static X509Certificate certificate(String pem) throws GeneralSecurityException {
         try {
-            return io.rollcall.pem.Pem.certificates(bytes(pem)).get(0);
+            return Pem.certificates(bytes(pem)).get(0);
         } catch (PemException e) {
             throw new CertificateException(e.getMessage(), e);
         }
     }
 
-    static ECPrivateKey key(String pem) throws GeneralSecurityException {
+    public static ECPrivateKey key(String pem) throws GeneralSecurityException {
         try {
-            if (io.rollcall.pem.Pem.privateKey(bytes(pem)) instanceof ECPrivateKey key) {
+            if (Pem.privateKey(bytes(pem)) instanceof ECPrivateKey key) {
                 return key;
             }
         } catch (PemException e) {

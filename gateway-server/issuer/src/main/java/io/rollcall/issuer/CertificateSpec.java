@@ -1,4 +1,4 @@
-package io.rollcall.devcerts;
+package io.rollcall.issuer;
 
 import java.security.KeyPair;
 import java.time.Instant;
@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.jspecify.annotations.Nullable;
 
@@ -15,10 +16,6 @@ import org.jspecify.annotations.Nullable;
  * Describes a certificate to issue. Start with {@link #client}, {@link #server} or {@link #authority} and adjust the
  * result; every method returns a modified copy. Nothing is validated, so that tests can create certificates that the
  * gateway must refuse.
- *
- * <pre>{@code
- * issuer.certificate(alpha.nodeSpec(7).uri("spiffe://rollcall.dev/ns/beta/node/7"));   // adds a second URI SAN
- * }</pre>
  */
 public final class CertificateSpec {
     /** The supported key usage bits (RFC 5280 §4.2.1.3). */
@@ -47,12 +44,6 @@ public final class CertificateSpec {
             this.oid = oid;
         }
     }
-
-    /**
-     * The maximum length of a common name (ub-common-name in RFC 5280). A CA's common name includes the namespace name,
-     * which can be long, so the common name is truncated to this length.
-     */
-    private static final int MAX_COMMON_NAME_LENGTH = 64;
 
     String subject;
     List<GeneralName> names = List.of();
@@ -97,16 +88,16 @@ public final class CertificateSpec {
         return leaf.host("localhost").address("127.0.0.1").address("::1");
     }
 
-    /**
-     * Returns a spec for a CA certificate that may sign only leaf certificates. The certificate's subject identifies a
-     * development CA and includes {@code name}, truncated if necessary.
-     */
-    public static CertificateSpec authority(String name) {
-        String commonName = "Rollcall development CA " + name;
-        return new CertificateSpec("OU=" + DevCerts.DEVELOPMENT_MARK + ",CN="
-                        + commonName.substring(0, Math.min(commonName.length(), MAX_COMMON_NAME_LENGTH)))
+    /** Returns a spec for a CA certificate that may sign only leaf certificates. */
+    public static CertificateSpec authority(String subject) {
+        return new CertificateSpec(subject)
                 .keyUses(KeyUse.KEY_CERT_SIGN, KeyUse.CRL_SIGN)
                 .asAuthority(0);
+    }
+
+    /** Returns the value of the subject alternative name extension. */
+    public GeneralNames alternativeNames() {
+        return new GeneralNames(names.toArray(GeneralName[]::new));
     }
 
     /** Sets the subject, as an X.500 name with the most general part first, such as {@code O=alpha,CN=node-7}. */

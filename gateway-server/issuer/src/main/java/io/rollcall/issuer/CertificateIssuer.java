@@ -1,6 +1,7 @@
-package io.rollcall.devcerts;
+package io.rollcall.issuer;
 
 import java.security.KeyPair;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import java.time.temporal.ChronoUnit;
  * to allow for clock skew. Thread-safe.
  */
 public final class CertificateIssuer {
-    /** The default lifetime of certificates and tokens. */
+    /** The default lifetime of certificates. */
     public static final Duration LIFETIME = Duration.ofDays(30);
 
     private static final Duration BACKDATE = Duration.ofMinutes(1);
@@ -48,10 +49,13 @@ public final class CertificateIssuer {
     /** Issues a certificate for {@code spec}. Generates a new key pair unless the spec provides one. */
     public Credential certificate(CertificateSpec spec) {
         KeyPair keys = spec.keys == null ? Keys.generate() : spec.keys;
+        return new Credential(keys.getPrivate(), certify(spec, keys.getPublic()));
+    }
+
+    /** Issues a certificate for a public key whose private key stays with its holder. */
+    public X509Certificate certify(CertificateSpec spec, PublicKey key) {
         Validity validity = Validity.of(spec, clock, authority().getNotAfter().toInstant());
-        X509Certificate certificate =
-                CertificateSigner.of(authority).sign(spec, keys.getPublic(), validity.notBefore, validity.notAfter);
-        return new Credential(keys.getPrivate(), certificate);
+        return CertificateSigner.of(authority).sign(spec, key, validity.notBefore, validity.notAfter);
     }
 
     /**
@@ -78,7 +82,7 @@ public final class CertificateIssuer {
     }
 
     /** Returns the current time truncated to seconds, which is the precision of certificates and tokens. */
-    static Instant now(Clock clock) {
+    private static Instant now(Clock clock) {
         return clock.instant().truncatedTo(ChronoUnit.SECONDS);
     }
 

@@ -1,4 +1,4 @@
-package io.rollcall.devcerts;
+package io.rollcall.issuer;
 
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -13,13 +13,13 @@ import org.bouncycastle.crypto.ec.CustomNamedCurves;
 import org.bouncycastle.math.ec.ECPoint;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 
-/** Creates EC keys on the P-256 curve, the only key type that dev-certs generates. */
-final class Keys {
+/** Creates EC keys on the P-256 curve, the only key type that Rollcall generates. */
+public final class Keys {
     private static final X9ECParameters P256 = CustomNamedCurves.getByName("P-256");
 
     private Keys() {}
 
-    static KeyPair generate() {
+    public static KeyPair generate() {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));
@@ -33,7 +33,7 @@ final class Keys {
      * Derives the public key from a private key. This is necessary because the PKCS#8 files that the JDK writes do not
      * include the public key. Storing the public key in a separate file would risk the two files getting out of sync.
      */
-    static ECPublicKey publicOf(ECPrivateKey key) {
+    public static ECPublicKey publicOf(ECPrivateKey key) {
         ECPoint point =
                 new FixedPointCombMultiplier().multiply(P256.getG(), key.getS()).normalize();
         java.security.spec.ECPoint w = new java.security.spec.ECPoint(

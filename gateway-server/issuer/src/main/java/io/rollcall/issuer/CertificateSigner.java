@@ -1,4 +1,4 @@
-package io.rollcall.devcerts;
+package io.rollcall.issuer;
 
 import java.io.IOException;
 import java.math.BigInteger;
@@ -19,7 +19,6 @@ import org.bouncycastle.asn1.x509.CRLReason;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.GeneralSubtree;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
@@ -94,7 +93,7 @@ final class CertificateSigner {
             if (number != null) {
                 builder.addExtension(Extension.cRLNumber, false, new CRLNumber(BigInteger.valueOf(number)));
             }
-            return Pem.block("X509 CRL", builder.build(signer(null)).getEncoded());
+            return PemText.block("X509 CRL", builder.build(signer(null)).getEncoded());
         } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
             throw new IllegalArgumentException("Cannot create the CRL: " + e.getMessage(), e);
         }
@@ -129,7 +128,7 @@ final class CertificateSigner {
             builder.addExtension(Extension.nameConstraints, true, new NameConstraints(permittedSubtrees(spec), null));
         }
         if (!spec.names.isEmpty()) {
-            builder.addExtension(Extension.subjectAlternativeName, false, names(spec));
+            builder.addExtension(Extension.subjectAlternativeName, false, spec.alternativeNames());
         }
     }
 
@@ -137,10 +136,6 @@ final class CertificateSigner {
         return spec.permittedUris.stream()
                 .map(host -> new GeneralSubtree(new GeneralName(GeneralName.uniformResourceIdentifier, host)))
                 .toArray(GeneralSubtree[]::new);
-    }
-
-    static GeneralNames names(CertificateSpec spec) {
-        return new GeneralNames(spec.names.toArray(GeneralName[]::new));
     }
 
     private ContentSigner signer(@Nullable String requested) throws OperatorCreationException {

@@ -1,4 +1,4 @@
-package io.rollcall.devcerts;
+package io.rollcall.issuer;
 
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -15,12 +15,12 @@ import java.util.Base64;
 public record Credential(PrivateKey key, X509Certificate certificate) {
     /** Returns the key as PEM (PKCS#8). */
     public String keyPem() {
-        return Pem.of(key);
+        return PemText.of(key);
     }
 
     /** Returns the certificate as PEM, without the issuer's certificate. */
     public String certificatePem() {
-        return Pem.of(certificate);
+        return PemText.of(certificate);
     }
 
     /**
@@ -31,7 +31,8 @@ public record Credential(PrivateKey key, X509Certificate certificate) {
         return thumbprint(certificate);
     }
 
-    static String thumbprint(X509Certificate certificate) {
+    /** Like {@link #thumbprint()}, for any certificate. */
+    public static String thumbprint(X509Certificate certificate) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
             return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
