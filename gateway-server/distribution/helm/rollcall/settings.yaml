@@ -57,6 +57,11 @@ reset-window: restart
 keepalive-min-time: restart
 keepalive-interval: restart
 keepalive-timeout: restart
+master-key: restart
+enroll-port: restart
+public-addresses: reload
+enroll-addresses: reload
+tls-ca: restart
 console-url: restart
 console-admin-password: restart
 metrics-token: restart

@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the console's records: accounts, API tokens, sessions, certificate blocks and quota overrides. The gateway
- * implements this interface on top of its storage engine.
+ * Stores the console's records: accounts, API tokens, sessions, certificate blocks, quota overrides and the state of
+ * enrollment. The gateway implements this interface on top of its storage engine.
  *
  * <p>Each record has a kind, a key and a JSON value:
  *
@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  *   CERTIFICATE_BLOCK   alpha/node/3/1f2e3d  ─▶ {"by": "anna", "because": "stolen", …}
  *   QUOTA_CHANGE        alpha/quota-nodes    ─▶ {"value": "500", "by": "anna", …}
  *   COOKIE_KEY          oidc                 ─▶ {"secret": …}
+ *   MANAGED_NAMESPACE   alpha                ─▶ {"id": "k3…", "authorities": …}
+ *   JOIN_TOKEN          alpha/k3…/TOKEN-ID   ─▶ {"secret_hash": …, "uses": 1, …}
+ *   ENROLLED_IDENTITY   alpha/k3…/node/3     ─▶ {"key": FINGERPRINT, …}
+ *   ENROLLED_KEY        alpha/k3…/FINGERPRINT ─▶ {"identity": …, "join_token": TOKEN-ID}
  * </pre>
  *
  * <p>Records are JSON that the storage engines treat as opaque, so a new kind of record needs no engine change.
@@ -42,7 +46,11 @@ public interface ConsoleStore {
         SESSION,
         CERTIFICATE_BLOCK,
         QUOTA_CHANGE,
-        COOKIE_KEY
+        COOKIE_KEY,
+        MANAGED_NAMESPACE,
+        JOIN_TOKEN,
+        ENROLLED_IDENTITY,
+        ENROLLED_KEY
     }
 
     /**

@@ -176,7 +176,7 @@ public final class StoredRecords<T> {
         List<Change> changes = new ArrayList<>(others);
         changes.add(new Change(kind, key, cachedJson(key), json));
         if (!store.commit(changes)) {
-            reload(key);
+            refresh(key);
             throw new WriteConflictException();
         }
         aheadOfNotifications.add(key);
@@ -204,7 +204,22 @@ public final class StoredRecords<T> {
         return true;
     }
 
-    private void reload(String key) throws IOException {
+    /**
+     * Returns a change for the {@code others} of another cache's {@link #replace}. Call {@link #refresh} afterwards,
+     * whether or not the write succeeded.
+     *
+     * @throws WriteConflictException if the record is no longer {@code expected}
+     */
+    public Change change(String key, @Nullable T expected, @Nullable T value) throws WriteConflictException {
+        Cached<T> cached = byKey.get(key);
+        if (!Objects.equals(expected, cached == null ? null : cached.value())) {
+            throw new WriteConflictException();
+        }
+        return new Change(kind, key, cached == null ? null : cached.json(), value == null ? null : toJson(value));
+    }
+
+    /** Reads a record from the store, without waiting for the notification of another gateway's change. */
+    public synchronized void refresh(String key) throws IOException {
         String latest = store.get(kind, key);
         if (!Objects.equals(latest, cachedJson(key))) {
             aheadOfNotifications.add(key);

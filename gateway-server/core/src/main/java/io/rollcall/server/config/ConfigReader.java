@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.net.Host;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.system.OpenFiles;
+import io.rollcall.text.Durations;
 import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -89,6 +90,7 @@ public final class ConfigReader {
             }
         });
         checkPorts();
+        checkEnrollment();
         checkEtcd();
         checkPeers();
         checkAdvertisedAddress();
@@ -102,7 +104,12 @@ public final class ConfigReader {
 
     private void checkPorts() {
         Map<Object, Setting<?>> users = new HashMap<>();
-        for (Setting<?> setting : List.of(Setting.PORT, Setting.CONSOLE_PORT, Setting.SD_PORT, Setting.PEER_PORT)) {
+        List<Setting<?>> ports =
+                new ArrayList<>(List.of(Setting.PORT, Setting.CONSOLE_PORT, Setting.SD_PORT, Setting.PEER_PORT));
+        if (hasMasterKey()) {
+            ports.add(Setting.ENROLL_PORT);
+        }
+        for (Setting<?> setting : ports) {
             Object value = values.get(setting);
             Object port = value instanceof Optional<?> optional ? optional.orElse(null) : value;
             Setting<?> other = port == null || port.equals(0) ? null : users.putIfAbsent(port, setting);
@@ -110,6 +117,24 @@ public final class ConfigReader {
                 problems.add(setting + ": " + port + " is also the value of " + other + " (expected: different ports)");
             }
         }
+    }
+
+    private void checkEnrollment() {
+        checkIfParsed(Setting.MASTER_KEY, Setting.PUBLIC_ADDRESSES, (key, addresses) -> {
+            if (key.isPresent() && addresses.isEmpty()) {
+                problems.add("public-addresses: missing (master-key is set, so list the host names at which nodes"
+                        + " reach the gateways)");
+            }
+        });
+        checkIfParsed(Setting.MASTER_KEY, Setting.TLS_CA, (key, ca) -> {
+            if (key.isPresent() && ca.isEmpty()) {
+                problems.add("tls-ca: missing (master-key is set, and nodes that enroll need the gateway's CA)");
+            }
+        });
+    }
+
+    private boolean hasMasterKey() {
+        return values.get(Setting.MASTER_KEY) instanceof Optional<?> file && file.isPresent();
     }
 
     private void checkEtcd() {
@@ -200,7 +225,8 @@ public final class ConfigReader {
     private List<NamespaceConfig> namespaces() {
         List<NamespaceConfig> found = new ArrayList<>();
         JsonNode tree = file.root().path(NAMESPACES);
-        if (!tree.isObject()) {
+        // A gateway with a master key may have only managed namespaces.
+        if (!tree.isObject() && !(tree.isMissingNode() && hasMasterKey())) {
             problems.add("namespaces: missing (expected: a map of namespace names, each with trust-bundle, jwks and"
                     + " issuer; use {} for no namespaces)");
         }

@@ -48,6 +48,7 @@ public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces,
     /** Returns the configured files that hold a private key, a password or a token. */
     public List<Path> secretFiles() {
         Stream<Path> optional = Stream.of(
+                        Setting.MASTER_KEY,
                         Setting.PEER_KEY,
                         Setting.ETCD_KEY,
                         Setting.ETCD_LOGIN,

@@ -1,9 +1,11 @@
 package io.rollcall.server.config;
 
+import io.rollcall.join.JoinToken;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
 import io.rollcall.net.Network;
 import io.rollcall.server.ops.system.UserPath;
+import io.rollcall.text.Durations;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -95,9 +97,9 @@ public final class Setting<T> {
             "proxy-protocol-ports",
             ReloadMode.AT_START,
             "node",
-            (text, directory) -> list(text, port -> oneOf(port, List.of("node", "console", "sd"))),
-            "Comma-separated ports to which proxy-protocol-from applies: node, console and sd. List a port only if the"
-                    + " load balancers add a header to every client connection that they forward to it.",
+            (text, directory) -> list(text, port -> oneOf(port, List.of("node", "console", "sd", "enroll"))),
+            "Comma-separated ports to which proxy-protocol-from applies: node, console, sd and enroll. List a port only"
+                    + " if the load balancers add a header to every client connection that they forward to it.",
             "LIST");
 
     public static final Setting<Path> DATA_DIR = path(
@@ -434,6 +436,41 @@ public final class Setting<T> {
             "1s",
             "10m",
             "Time to wait for the response to a keepalive ping before closing the connection.");
+
+    /** The value is empty if the gateway issues no credentials. */
+    public static final Setting<Optional<Path>> MASTER_KEY = optionalPath(
+            "master-key",
+            "Path to the file with the key that encrypts the CAs of managed namespaces. All gateways of a gateway"
+                    + " cluster need the same key. Enrollment is disabled if not set.");
+
+    public static final Setting<Integer> ENROLL_PORT = number(
+            "enroll-port",
+            ReloadMode.AT_START,
+            Integer.toString(JoinToken.DEFAULT_PORT),
+            0,
+            65535,
+            "HTTPS port on which nodes enroll and renew their credentials. Open only if master-key is set. Use 0 to"
+                    + " pick a free port.");
+    public static final Setting<List<PublicAddress>> PUBLIC_ADDRESSES = new Setting<>(
+            "public-addresses",
+            ReloadMode.LIVE,
+            "",
+            (text, directory) -> list(text, PublicAddress::parse),
+            "Comma-separated addresses at which nodes reach the gateways, each as HOST or HOST:PORT. Nodes receive"
+                    + " them with their credentials. Required if master-key is set.",
+            "LIST");
+    public static final Setting<List<PublicAddress>> ENROLL_ADDRESSES = new Setting<>(
+            "enroll-addresses",
+            ReloadMode.LIVE,
+            "",
+            (text, directory) -> list(text, PublicAddress::parse),
+            "Comma-separated addresses at which nodes reach the enrollment port, each as HOST or HOST:PORT. Defaults"
+                    + " to the hosts of public-addresses, with enroll-port.",
+            "LIST");
+    public static final Setting<Optional<Path>> TLS_CA = optionalPath(
+            "tls-ca",
+            "Path to the PEM file with the CA certificates that verify the gateway's certificate. Nodes receive them"
+                    + " when they enroll. The file is reloaded when it changes. Required if master-key is set.");
 
     /** The value is empty if browsers connect directly to the console port. */
     public static final Setting<Optional<URI>> CONSOLE_URL = new Setting<>(

@@ -21,12 +21,15 @@ public enum SettingGroup {
             "TLS and authentication",
             Setting.TLS_CERTIFICATE,
             Setting.TLS_KEY,
+            Setting.TLS_CA,
             Setting.TLS_MIN_VERSION,
             Setting.TRUST_DOMAIN,
             Setting.AUDIENCE,
             Setting.MAX_TOKEN_LIFETIME,
             Setting.JWKS_REFRESH,
             Setting.JWKS_OUTAGE_TOLERANCE),
+    ENROLLMENT(
+            "Enrollment", Setting.MASTER_KEY, Setting.ENROLL_PORT, Setting.PUBLIC_ADDRESSES, Setting.ENROLL_ADDRESSES),
     FAILURE_DETECTION(
             "Failure detection",
             Setting.HEARTBEAT_INTERVAL,

@@ -45,7 +45,9 @@ class SettingTest {
                         "audience",
                         "max-token-lifetime",
                         "jwks-refresh",
-                        "jwks-outage-tolerance");
+                        "jwks-outage-tolerance",
+                        "public-addresses",
+                        "enroll-addresses");
         assertThat(Setting.quotas()).hasSize(11).allMatch(Setting::isReloadable);
     }
 

@@ -1,4 +1,4 @@
-package io.rollcall.server.config;
+package io.rollcall.text;
 
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /**
  * Parses and formats durations such as {@code 250ms}, {@code 4s}, {@code 5m}, {@code 1h}, {@code 30d} and {@code 1.5s}.
  */
-final class Durations {
+public final class Durations {
     private static final Pattern FORMAT = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,3})?)(ms|s|m|h|d)");
     private static final Map<String, Long> MILLIS =
             Map.of("ms", 1L, "s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
@@ -17,7 +17,7 @@ final class Durations {
     private Durations() {}
 
     /** @throws IllegalArgumentException if the text is not a duration; the message describes the expected format */
-    static Duration parse(String text) {
+    public static Duration parse(String text) {
         Matcher matcher = FORMAT.matcher(text);
         if (!matcher.matches()) {
             throw new IllegalArgumentException("expected a duration such as 4s, 5m or 30d");
@@ -26,7 +26,8 @@ final class Durations {
         return Duration.ofMillis(new BigDecimal(matcher.group(1)).multiply(unit).longValue());
     }
 
-    static String format(Duration duration) {
+    /** Formats a duration in the largest unit that divides it evenly. */
+    public static String format(Duration duration) {
         long millis = duration.toMillis();
         for (String unit : new String[] {"d", "h", "m", "s"}) {
             long size = MILLIS.getOrDefault(unit, 1L);

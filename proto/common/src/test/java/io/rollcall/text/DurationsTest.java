@@ -1,4 +1,4 @@
-package io.rollcall.server.config;
+package io.rollcall.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

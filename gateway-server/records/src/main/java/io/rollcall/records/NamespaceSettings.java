@@ -1,0 +1,30 @@
+package io.rollcall.records;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an administrator can configure in a {@link ManagedNamespace}, apart from its quotas.
+ *
+ * @param credentialLifetime the lifetime of the certificates and tokens that the gateway issues, in whole seconds from
+ *     30 s to 7 days
+ * @param certificateOnlyDiscovery whether xDS and http_sd accept a client certificate without a token
+ * @param kubernetes the rule by which pods enroll, or null if they cannot
+ */
+public record NamespaceSettings(
+        Duration credentialLifetime,
+        boolean certificateOnlyDiscovery,
+        @Nullable KubernetesRule kubernetes) {
+    public static final Duration MAX_CREDENTIAL_LIFETIME = Duration.ofDays(7);
+    private static final Duration MIN_CREDENTIAL_LIFETIME = Duration.ofSeconds(30);
+    public static final NamespaceSettings DEFAULT = new NamespaceSettings(Duration.ofHours(1), false, null);
+
+    /** @throws IllegalArgumentException if the lifetime is out of range */
+    public NamespaceSettings {
+        if (credentialLifetime.compareTo(MIN_CREDENTIAL_LIFETIME) < 0
+                || credentialLifetime.compareTo(MAX_CREDENTIAL_LIFETIME) > 0
+                || credentialLifetime.toNanosPart() != 0) {
+            throw new IllegalArgumentException("invalid credential lifetime (expected: 30s to 7d, in whole seconds)");
+        }
+    }
+}
