@@ -147,7 +147,7 @@ groups:
       - alert: RollcallNoLeader
         expr: |
           max by (job, namespace) (
-            rollcall_leader_id{job="rollcall"} == 0
+            rollcall_leader_id{job="rollcall"} == -1
             and rollcall_term{job="rollcall"} > 0
             and ignoring (status) rollcall_nodes{job="rollcall", status="active"} > 0
             unless on (instance) rollcall_cluster_replica_lag_seconds{job="rollcall"} > 0

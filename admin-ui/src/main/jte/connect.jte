@@ -16,7 +16,7 @@
             <span class="field"><label for="connect-namespace">Namespace</label>
             <select id="connect-namespace" name="namespace" hx-preserve="true">@for(var name : model.namespaces())<option selected="${name.equals(model.namespace())}">${name}</option>@endfor</select></span>
             <span class="field"><label for="connect-node">Node ID</label>
-            <input class="id" id="connect-node" type="number" name="node" min="1" max="2147483647" value="${model.node()}" hx-preserve="true"></span>
+            <input class="id" id="connect-node" type="number" name="node" min="0" max="2147483647" value="${model.node()}" hx-preserve="true"></span>
             <input type="hidden" name="language" value="${Parameters.enumValue(model.language())}">
             <noscript><button class="button" type="submit">Show</button></noscript>
         </form>

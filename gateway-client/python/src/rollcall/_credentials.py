@@ -17,7 +17,7 @@ from ._errors import CredentialsError
 
 _SPIFFE = re.compile(
     r"spiffe://(?P<domain>[A-Za-z0-9._-]+)/ns/(?P<namespace>[a-z0-9-]+)"
-    r"/(?:node/(?P<node>[1-9][0-9]*)|operator/(?P<operator>[A-Za-z0-9._-]+))"
+    r"/(?:node/(?P<node>0|[1-9][0-9]*)|(?:operator|reader)/[A-Za-z0-9._-]+)"
 )
 _log = logging.getLogger("rollcall")
 _MAX_FILE_BYTES = 1 << 20
@@ -31,7 +31,7 @@ _MAX_WARNING_PERIOD = timedelta(days=1)
 
 @dataclass(frozen=True)
 class Identity:
-    """The node or operator that a certificate identifies, with the namespace. ``node_id`` is None for an operator."""
+    """The node, operator or reader that a certificate identifies. ``node_id`` is None unless it is a node."""
 
     uri: str
     namespace: str
@@ -223,7 +223,7 @@ def _identity(path: Path, certificate: Certificate) -> Identity:
             return Identity(uri, match["namespace"], int(match["node"]) if match["node"] else None)
     raise CredentialsError(
         f"{path} has no valid SPIFFE ID among its URI SANs: {', '.join(certificate.uris) or 'none'}"
-        " (expected: spiffe://DOMAIN/ns/NAMESPACE/node/ID or .../operator/NAME)"
+        " (expected: spiffe://DOMAIN/ns/NAMESPACE/node/ID, .../operator/NAME or .../reader/NAME)"
     )
 
 

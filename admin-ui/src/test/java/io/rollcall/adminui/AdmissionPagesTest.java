@@ -169,7 +169,7 @@ class AdmissionPagesTest extends ConsoleTest {
         MemberCertificate certificate = new MemberCertificate("alpha/operator/ana", "00:AF:01");
         assertThat(certificate).isEqualTo(new MemberCertificate("alpha/operator/ana", "af01"));
         assertThat(certificate.namespace()).isEqualTo("alpha");
-        for (String bad : List.of("", "alpha", "alpha/node/0", "alpha/node/7/x", "Alpha/node/7")) {
+        for (String bad : List.of("", "alpha", "alpha/node/00", "alpha/node/7/x", "Alpha/node/7")) {
             assertThatThrownBy(() -> new MemberCertificate(bad, "af01")).isInstanceOf(IllegalArgumentException.class);
         }
     }

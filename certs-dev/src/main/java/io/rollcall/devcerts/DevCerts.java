@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * DIR/alpha/ca.pem jwks.json               a namespace's trust bundle and public signing keys
  * DIR/alpha/node-1/cert.pem key.pem token.jwt
  * DIR/alpha/operator-admin/cert.pem key.pem token.jwt
+ * DIR/alpha/reader-monitor/cert.pem key.pem token.jwt
  * </pre>
  *
  * <p>To create the files, call {@code DevCerts.in(dir).issue(NodeRange.parse("alpha:1-5"))}. Tests can also create

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A namespace in a directory of development certificates. Provides the namespace's CA and token issuer, and the
- * credential files for its nodes and operator.
+ * credential files for its nodes, operator and reader.
  *
  * <p>Reads are not synchronized with renewal. If another process is renewing the files, a read can return the new key
  * together with the old certificate.
@@ -30,7 +30,10 @@ public final class DevNamespace {
     /** The name of the operator identity for which dev-certs issues credentials in every namespace. */
     public static final String OPERATOR = "admin";
 
-    private static final Pattern NODE_DIRECTORY = Pattern.compile("node-([1-9][0-9]{0,9})");
+    /** The name of the reader identity for which dev-certs issues credentials in every namespace. */
+    public static final String READER = "monitor";
+
+    private static final Pattern NODE_DIRECTORY = Pattern.compile("node-(0|[1-9][0-9]{0,9})");
 
     private final OutputDirectory output;
     private final NamespaceName name;
@@ -72,6 +75,11 @@ public final class DevNamespace {
         return CertificateSpec.client("O=" + name + ",CN=operator-" + operator, name.operator(operator));
     }
 
+    /** Returns the default certificate spec for a reader. */
+    public CertificateSpec readerSpec(String reader) {
+        return CertificateSpec.client("O=" + name + ",CN=reader-" + reader, name.reader(reader));
+    }
+
     /** Issues a certificate and a matching token without writing any files. */
     public DevCredentials mint(CertificateSpec spec) {
         Credential credential = issuer.certificate(spec);
@@ -86,6 +94,11 @@ public final class DevNamespace {
     /** Returns the directory that contains the operator's certificate, key and token. */
     public Path operatorDirectory() {
         return output.path(operator(name));
+    }
+
+    /** Returns the directory that contains the reader's certificate, key and token. */
+    public Path readerDirectory() {
+        return output.path(reader(name));
     }
 
     /**
@@ -107,13 +120,14 @@ public final class DevNamespace {
     }
 
     /**
-     * Writes this namespace's trust bundle and JWKS. Also writes credentials for the operator and for the given nodes.
-     * Files that are already up to date are left unchanged.
+     * Writes this namespace's trust bundle and JWKS. Also writes credentials for the operator, the reader and the given
+     * nodes. Files that are already up to date are left unchanged.
      */
     void renew(NavigableSet<Integer> nodes) {
         output.writePublic(name + "/ca.pem", PemText.of(issuer.authority()));
         output.writePublic(name + "/jwks.json", tokens.jwks());
         renew(operator(name), operatorSpec(OPERATOR));
+        renew(reader(name), readerSpec(READER));
         for (int id : nodes) {
             renew(node(name, id), nodeSpec(id));
         }
@@ -171,5 +185,9 @@ public final class DevNamespace {
 
     private static String operator(NamespaceName name) {
         return name + "/operator-" + OPERATOR;
+    }
+
+    private static String reader(NamespaceName name) {
+        return name + "/reader-" + READER;
     }
 }

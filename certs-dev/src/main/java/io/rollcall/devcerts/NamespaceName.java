@@ -37,6 +37,11 @@ public record NamespaceName(String value) implements Comparable<NamespaceName> {
         return spiffe("operator/" + name);
     }
 
+    /** Returns the SPIFFE ID of a reader of this namespace. */
+    public String reader(String name) {
+        return spiffe("reader/" + name);
+    }
+
     /** Returns the {@code iss} claim of this namespace's tokens. */
     public String issuer() {
         return "https://issuer." + DevCerts.TRUST_DOMAIN + "/" + value;

@@ -22,9 +22,9 @@ public record NodeRange(NamespaceName namespace, int first, int last) {
 
     /** @throws IllegalArgumentException if a bound is invalid or the range is too large */
     public NodeRange {
-        if (first < 1) {
+        if (first < 0) {
             throw new IllegalArgumentException(
-                    "first node ID: " + first + " (expected: 1 to " + Integer.MAX_VALUE + ")");
+                    "first node ID: " + first + " (expected: 0 to " + Integer.MAX_VALUE + ")");
         }
         if (last < first) {
             throw new IllegalArgumentException(
@@ -64,8 +64,8 @@ public record NodeRange(NamespaceName namespace, int first, int last) {
 
     private static int id(String digits) {
         long id = Long.parseLong(digits);
-        if (id < 1 || id > Integer.MAX_VALUE) {
-            throw new IllegalArgumentException("node ID: " + digits + " (expected: 1 to " + Integer.MAX_VALUE + ")");
+        if (id > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException("node ID: " + digits + " (expected: 0 to " + Integer.MAX_VALUE + ")");
         }
         return (int) id;
     }

@@ -73,6 +73,9 @@ class DevCertsTest {
                         "alpha/operator-admin/cert.pem",
                         "alpha/operator-admin/key.pem",
                         "alpha/operator-admin/token.jwt",
+                        "alpha/reader-monitor/cert.pem",
+                        "alpha/reader-monitor/key.pem",
+                        "alpha/reader-monitor/token.jwt",
                         "beta/ca.pem",
                         "beta/jwks.json",
                         "beta/node-1/cert.pem",
@@ -80,7 +83,10 @@ class DevCertsTest {
                         "beta/node-1/token.jwt",
                         "beta/operator-admin/cert.pem",
                         "beta/operator-admin/key.pem",
-                        "beta/operator-admin/token.jwt");
+                        "beta/operator-admin/token.jwt",
+                        "beta/reader-monitor/cert.pem",
+                        "beta/reader-monitor/key.pem",
+                        "beta/reader-monitor/token.jwt");
     }
 
     @Test

@@ -27,7 +27,7 @@ class MainTest {
     @Test
     void withoutNamespaces_createsAlphaAndBeta() {
         assertThat(run(dir.toString())).isZero();
-        assertThat(out.toString()).contains("Wrote 54 files").contains("alpha (nodes: 5), beta (nodes: 5)");
+        assertThat(out.toString()).contains("Wrote 60 files").contains("alpha (nodes: 5), beta (nodes: 5)");
 
         assertThat(run(dir.toString())).isZero();
         assertThat(out.toString()).contains("Nothing to do");
@@ -55,8 +55,7 @@ class MainTest {
         alpha            | expected: NAME:FIRST-LAST
         alpha:1          | expected: NAME:FIRST-LAST
         alpha:-1-5       | expected: NAME:FIRST-LAST
-        alpha:0-5        | expected: 1 to 2147483647
-        alpha:1-2147483648 | expected: 1 to 2147483647
+        alpha:1-2147483648 | expected: 0 to 2147483647
         alpha:5-4        | at least the first node ID, 5
         alpha:1-10001    | 10001 nodes (expected: at most 10000)
         gateway:1-5      | reserved

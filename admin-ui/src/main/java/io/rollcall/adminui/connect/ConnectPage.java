@@ -27,7 +27,7 @@ public final class ConnectPage {
         routes.get("/connect", ctx -> {
             Parameters parameters = new Parameters(ctx);
             String namespace = parameters.text("namespace");
-            int node = parameters.number("node", 1, 1, Integer.MAX_VALUE);
+            int node = parameters.number("node", 1, 0, Integer.MAX_VALUE);
             Language language = parameters.enumValue("language", Language.class).orElse(Language.SHELL);
             pages.renderLive(ctx, () -> view(Viewer.of(ctx).backend(), namespace, node, language));
         });

@@ -24,12 +24,12 @@ public final class EventRequests {
      */
     public static EventQuery query(Context ctx, int defaultSize, int maxSize) {
         Parameters parameters = new Parameters(ctx);
-        int node = parameters.number("node", 0, 1, Integer.MAX_VALUE);
+        int node = parameters.number("node", -1, 0, Integer.MAX_VALUE);
         return new EventQuery(
                 Optional.empty(),
                 Optional.of(parameters.text("namespace")).filter(name -> !name.isEmpty()),
                 parameters.enumValue("kind", EventKind.class),
-                node == 0 ? OptionalInt.empty() : OptionalInt.of(node),
+                node < 0 ? OptionalInt.empty() : OptionalInt.of(node),
                 parameters.text("reason"),
                 parameters.text("text"),
                 before(parameters.text("before")),

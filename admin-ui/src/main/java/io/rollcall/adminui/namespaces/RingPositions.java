@@ -12,7 +12,7 @@ import java.util.List;
  *   ids 7, 4000, 90211   ─► positions 0, 1, 2   (sparse ids are placed in order, without gaps)
  * </pre>
  *
- * @param base the id at position 0, or 0 if the ids are sparse
+ * @param base the id at position 0, or {@link #SPARSE} if the ids are sparse
  * @param count the number of positions, including gaps
  */
 record RingPositions(int base, int count) {
@@ -25,6 +25,8 @@ record RingPositions(int base, int count) {
 
     private static final int STEP = 8;
 
+    private static final int SPARSE = -1;
+
     /** Assigns a position on the ring to each node. {@code nodes} must be sorted by id. */
     static RingPositions of(List<NodeView> nodes) {
         if (nodes.isEmpty()) {
@@ -33,17 +35,17 @@ record RingPositions(int base, int count) {
         int first = nodes.get(0).id();
         long range = (long) nodes.get(nodes.size() - 1).id() - first + 1;
         if (range > 2L * nodes.size() + STEP) {
-            return new RingPositions(0, nodes.size());
+            return new RingPositions(SPARSE, nodes.size());
         }
         if (range <= MAX_UNPADDED_RANGE) {
             return new RingPositions(first, (int) range);
         }
-        int base = (first - 1) / STEP * STEP + 1;
+        int base = first == 0 ? 0 : (first - 1) / STEP * STEP + 1;
         return new RingPositions(base, (int) ((range + first - base + STEP - 1) / STEP * STEP));
     }
 
     /** Returns a node's position on the ring. {@code index} is the node's index in the list of nodes sorted by id. */
     int of(NodeView node, int index) {
-        return base == 0 ? index : node.id() - base;
+        return base == SPARSE ? index : node.id() - base;
     }
 }

@@ -10,27 +10,28 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The SPIFFE ID in a certificate: {@code spiffe://<trust-domain>/ns/<namespace>/node/<id>}, or {@code
- * …/operator/<name>}.
+ * The SPIFFE ID in a certificate: {@code spiffe://<trust-domain>/ns/<namespace>/node/<id>}, {@code
+ * …/operator/<name>} or {@code …/reader/<name>}.
  *
- * @param nodeId the node id, or empty for an operator
+ * @param nodeId the node id, or empty for an operator or a reader
  */
 record SpiffeId(String uri, String namespace, OptionalInt nodeId) {
 
     private static final Pattern PATTERN = Pattern.compile(
-            "spiffe://[A-Za-z0-9._-]+/ns/([a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)/(node/([1-9][0-9]{0,9})|operator/[A-Za-z0-9._-]+)");
+            "spiffe://[A-Za-z0-9._-]+/ns/([a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)/(node/(0|[1-9][0-9]{0,9})|(?:operator|reader)/[A-Za-z0-9._-]+)");
     /** The GeneralName tag for a URI (RFC 5280 §4.2.1.6). */
     private static final int URI_NAME = 6;
 
     static SpiffeId parse(String uri, Path file) {
         Matcher matcher = PATTERN.matcher(uri);
         if (!matcher.matches()) {
-            throw new CredentialsException(file + " has an invalid SPIFFE ID '" + uri
-                    + "' (expected: spiffe://<trust-domain>/ns/<namespace>/node/<id> or …/operator/<name>)");
+            throw new CredentialsException(
+                    file + " has an invalid SPIFFE ID '" + uri
+                            + "' (expected: spiffe://<trust-domain>/ns/<namespace>/node/<id>, …/operator/<name> or …/reader/<name>)");
         }
         String id = matcher.group(3);
         if (id != null && Long.parseLong(id) > Integer.MAX_VALUE) {
-            throw new CredentialsException(file + " has an invalid node id " + id + " (expected: 1 to 2147483647)");
+            throw new CredentialsException(file + " has an invalid node id " + id + " (expected: 0 to 2147483647)");
         }
         return new SpiffeId(
                 uri, matcher.group(1), id == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(id)));

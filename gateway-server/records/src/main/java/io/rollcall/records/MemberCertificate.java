@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  */
 public record MemberCertificate(String member, String serial) {
     private static final Pattern MEMBER =
-            Pattern.compile("[a-z0-9-]{1,63}/(node/[1-9][0-9]{0,9}|operator/[A-Za-z0-9._-]{1,255})");
+            Pattern.compile("[a-z0-9-]{1,63}/(node/(0|[1-9][0-9]{0,9})|(operator|reader)/[A-Za-z0-9._-]{1,255})");
     private static final Pattern SERIAL = Pattern.compile("-?[0-9a-fA-F][0-9a-fA-F:]{0,190}");
     private static final int HEX = 16;
 
@@ -23,8 +23,8 @@ public record MemberCertificate(String member, String serial) {
      */
     public MemberCertificate {
         if (!MEMBER.matcher(member).matches()) {
-            throw new IllegalArgumentException(
-                    "member: '" + member + "' (expected: a name like alpha/node/7 or alpha/operator/ana)");
+            throw new IllegalArgumentException("member: '" + member
+                    + "' (expected: a name like alpha/node/7, alpha/operator/ana or alpha/reader/prometheus)");
         }
         if (!SERIAL.matcher(serial).matches()) {
             throw new IllegalArgumentException(
@@ -37,7 +37,7 @@ public record MemberCertificate(String member, String serial) {
         return member.substring(0, member.indexOf('/'));
     }
 
-    /** Returns the node id, or an empty string for an operator's certificate. */
+    /** Returns the node id, or an empty string for the certificate of an operator or a reader. */
     public String node() {
         return member.contains("/node/") ? member.substring(member.lastIndexOf('/') + 1) : "";
     }

@@ -28,7 +28,7 @@ public final class Authentication {
         return identity;
     }
 
-    /** Returns the authenticated node or operator. */
+    /** Returns the authenticated node, operator or reader. */
     public Caller caller() {
         return Objects.requireNonNull(identity.caller(), "an authenticated connection must have a caller");
     }

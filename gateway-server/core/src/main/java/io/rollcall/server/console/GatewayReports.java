@@ -83,7 +83,7 @@ public final class GatewayReports implements ConsoleReports {
     }
 
     private static Optional<NodeId> nodeId(int id) {
-        return id < 1 ? Optional.empty() : Optional.of(NodeId.of(id));
+        return id < 0 ? Optional.empty() : Optional.of(NodeId.of(id));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.rollcall.server.api.xds.XdsStatus;
 import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.auth.identity.Caller.NodeCaller;
 import io.rollcall.server.auth.identity.Caller.OperatorCaller;
+import io.rollcall.server.auth.identity.Caller.ReaderCaller;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the status of xDS clients to the console's view types. */
@@ -32,6 +33,9 @@ final class XdsViews {
         if (client instanceof NodeCaller node) {
             return "node " + node.node();
         }
-        return client instanceof OperatorCaller operator ? "operator " + operator.name() : "a client";
+        if (client instanceof OperatorCaller operator) {
+            return "operator " + operator.name();
+        }
+        return client instanceof ReaderCaller reader ? "reader " + reader.name() : "a client";
     }
 }

@@ -1,13 +1,16 @@
 package io.rollcall.server.namespace;
 
-/** The id of a node within its namespace, from 1 to 2147483647. */
+/** The id of a node within its namespace, from 0 to 2147483647. */
 public record NodeId(int value) implements Comparable<NodeId> {
     /** The range of valid node ids, formatted for use in error messages. */
-    public static final String RANGE = "1 to " + Integer.MAX_VALUE;
+    public static final String RANGE = "0 to " + Integer.MAX_VALUE;
+
+    /** Stands for "no node" where an id is passed as an {@code int}. Sorts before every valid id. */
+    public static final int NONE = -1;
 
     /** @throws IllegalArgumentException if the value is out of range */
     public NodeId {
-        if (value < 1) {
+        if (value < 0) {
             throw new IllegalArgumentException("expected a number from " + RANGE);
         }
     }

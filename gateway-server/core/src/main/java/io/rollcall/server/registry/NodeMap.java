@@ -127,8 +127,8 @@ public final class NodeMap {
          * Returns the index of the first node with an id greater than {@code id}, or the leaf's size if there is none.
          */
         public int firstAfter(int id) {
-            int index = id == 0 ? 0 : indexOf(NodeId.of(id));
-            return index < 0 ? -index - 1 : id == 0 ? 0 : index + 1;
+            int index = id == NodeId.NONE ? -1 : indexOf(NodeId.of(id));
+            return index < 0 ? -index - 1 : index + 1;
         }
 
         /**
@@ -229,11 +229,11 @@ public final class NodeMap {
     }
 
     /**
-     * Returns the leaves that may contain ids greater than {@code id}, or all leaves if {@code id} is 0. The first
+     * Returns the leaves that may contain ids greater than {@code id}, or all leaves for {@link NodeId#NONE}. The first
      * returned leaf may also contain ids up to and including {@code id}, which the caller must skip.
      */
     public Collection<Leaf> leavesAfter(int id) {
-        if (id == 0) {
+        if (id == NodeId.NONE) {
             return leaves.values();
         }
         NodeId first = leaves.floorKey(NodeId.of(id));

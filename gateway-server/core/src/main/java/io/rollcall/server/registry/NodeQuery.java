@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * @param statuses the statuses to match; an empty set matches active and suspected nodes
  * @param capabilities the required capabilities; a node matches only if it has all of them
- * @param exceptId the id of a node to exclude, or 0 to exclude none
+ * @param exceptId the id of a node to exclude, or {@link NodeId#NONE} to exclude none
  */
 public record NodeQuery(Set<NodeStatus> statuses, Set<String> capabilities, int exceptId) {
     private static final Set<NodeStatus> LIVE = Set.of(NodeStatus.ACTIVE, NodeStatus.SUSPECTED);
@@ -37,12 +37,16 @@ public record NodeQuery(Set<NodeStatus> statuses, Set<String> capabilities, int 
      *
      * @param ranges the matching nodes, ordered by id
      * @param examined the number of nodes that were examined to build this page, including nodes that did not match
-     * @param lastId the highest id in the page, or 0 if the page is empty
+     * @param lastId the highest id in the page, or {@link NodeId#NONE} if the page is empty
      * @param hasMore whether more matching nodes follow this page
      */
     public record Result(List<NodeRange> ranges, int examined, int lastId, boolean hasMore) {}
 
-    /** Returns up to {@code limit} matching nodes with an id greater than {@code afterId}, ordered by id. */
+    /**
+     * Returns up to {@code limit} matching nodes with an id greater than {@code afterId}, ordered by id.
+     *
+     * @param afterId the last id of the previous page, or {@link NodeId#NONE} for the first page
+     */
     public Result find(NamespaceState state, int afterId, long limit) {
         Search search = new Search(limit);
         if (limit > 0) {
@@ -65,7 +69,7 @@ public record NodeQuery(Set<NodeStatus> statuses, Set<String> capabilities, int 
         private final List<NodeRange> ranges = new ArrayList<>();
         private long remaining;
         private int examined;
-        private int lastId;
+        private int lastId = NodeId.NONE;
         private boolean hasMore;
 
         Search(long limit) {
@@ -77,7 +81,7 @@ public record NodeQuery(Set<NodeStatus> statuses, Set<String> capabilities, int 
          * must already know that every node in the leaf passes the status and capability filters.
          */
         void addAll(NodeMap.Leaf leaf, int first) {
-            int except = exceptId == 0 ? -1 : leaf.indexOf(NodeId.of(exceptId));
+            int except = exceptId == NodeId.NONE ? -1 : leaf.indexOf(NodeId.of(exceptId));
             if (except < first) {
                 addRange(leaf, first, leaf.size());
                 return;

@@ -2,6 +2,7 @@ package io.rollcall.server.watch;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import java.util.List;
@@ -159,7 +160,7 @@ public final class Subscription extends Watcher {
         String reason = resyncReason;
         if (reason == null) {
             snapshot = state;
-            lastNode = 0;
+            lastNode = NodeId.NONE;
             sendPart(state);
         } else {
             sink.resync(reason, state);

@@ -1,6 +1,7 @@
 package io.rollcall.server.watch;
 
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import java.util.List;
@@ -22,7 +23,7 @@ public interface WatchSink {
      * Sends the next part of a snapshot, with as many nodes as fit in one message, ordered by id. The first message of
      * a stream may contain no nodes.
      *
-     * @param after the id of the last node that was already sent, or 0 for the first part
+     * @param after the id of the last node that was already sent, or {@link NodeId#NONE} for the first part
      * @return the id of the last node in this part, or empty if the snapshot is complete
      */
     OptionalInt snapshot(NamespaceState state, int after);

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NodeMapTest {
     private static Node node(int id, long revision) {
         return new Node(
-                SynchronousNamespace.session(id, id),
+                SynchronousNamespace.session(id, id + 1),
                 new NodeDetails("10.0.0.1", 5000, List.of(), Map.of()),
                 NodeStatus.ACTIVE,
                 Instant.EPOCH,
@@ -48,7 +48,7 @@ class NodeMapTest {
         NodeMap map = NodeMap.empty();
         List<Version> versions = new ArrayList<>();
         for (int step = 0; step < 20_000; step++) {
-            int id = 1 + random.nextInt(step < 10_000 ? 1_000 : 200);
+            int id = random.nextInt(step < 10_000 ? 1_000 : 200);
             boolean isRemoved = random.nextInt(step < 10_000 ? 4 : 2) == 0;
             if (isRemoved) {
                 model.remove(id);

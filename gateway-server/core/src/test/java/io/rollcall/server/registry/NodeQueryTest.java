@@ -49,21 +49,22 @@ class NodeQueryTest {
     @ParameterizedTest
     @MethodSource("capabilities")
     void aNode_isListed_ifItHasAllCapabilities(List<String> nodeCapabilities, Set<String> required, boolean isListed) {
-        assertThat(listed(new NodeQuery(Set.of(), required, 0).find(nodes(nodeCapabilities, 1), 0, 10)))
+        assertThat(listed(new NodeQuery(Set.of(), required, NodeId.NONE)
+                        .find(nodes(nodeCapabilities, 1), NodeId.NONE, 10)))
                 .hasSize(isListed ? 1 : 0);
     }
 
     @Test
     void nonMatchingNodes_countAsExamined() {
-        NodeQuery.Result none =
-                new NodeQuery(Set.of(), Set.of("gossip", "x"), 0).find(nodes(List.of("raft"), 50), 0, 10);
+        NodeQuery.Result none = new NodeQuery(Set.of(), Set.of("gossip", "x"), NodeId.NONE)
+                .find(nodes(List.of("raft"), 50), NodeId.NONE, 10);
         assertThat(listed(none)).isEmpty();
         assertThat(none.examined()).isEqualTo(50);
     }
 
     @Test
     void aPage_examinesOneExtraNode_toDetectANextPage() {
-        NodeQuery.Result page = NodeQuery.liveExcept(0).find(nodes(List.of(), 50), 7, 10);
+        NodeQuery.Result page = NodeQuery.liveExcept(NodeId.NONE).find(nodes(List.of(), 50), 7, 10);
         assertThat(page.examined()).isEqualTo(11);
         assertThat(page.hasMore()).isTrue();
         assertThat(page.lastId()).isEqualTo(17);
@@ -74,7 +75,7 @@ class NodeQueryTest {
 
     @Test
     void aLimitOfZero_examinesNoNodes() {
-        NodeQuery.Result none = NodeQuery.liveExcept(0).find(nodes(List.of(), 50), 0, 0);
+        NodeQuery.Result none = NodeQuery.liveExcept(NodeId.NONE).find(nodes(List.of(), 50), NodeId.NONE, 0);
         assertThat(listed(none)).isEmpty();
         assertThat(none.examined()).isZero();
     }
@@ -87,10 +88,10 @@ class NodeQueryTest {
     /** Returns a namespace state in which every seventh node has failed. */
     private static NamespaceState mixed(int count) {
         SynchronousNamespace alpha = new SynchronousNamespace();
-        for (int id = 1; id <= count; id++) {
-            alpha.register(id, id);
+        for (int id = 0; id < count; id++) {
+            alpha.register(id, id + 1);
         }
-        for (int id = 1; id <= count; id += 7) {
+        for (int id = 1; id < count; id += 7) {
             alpha.expire(id);
         }
         return alpha.state();
@@ -103,7 +104,7 @@ class NodeQueryTest {
             for (Set<NodeStatus> statuses : List.of(
                     Set.<NodeStatus>of(), Set.of(NodeStatus.FAILED), Set.of(NodeStatus.ACTIVE, NodeStatus.FAILED))) {
                 for (Set<String> capabilities : List.of(Set.<String>of(), Set.of("raft"), Set.of("none"))) {
-                    for (int except : List.of(0, 1, 64, 65, 200, 1_000)) {
+                    for (int except : List.of(NodeId.NONE, 0, 1, 64, 65, 200, 1_000)) {
                         check(state, all, new NodeQuery(statuses, capabilities, except));
                     }
                 }
@@ -112,7 +113,7 @@ class NodeQueryTest {
     }
 
     private static void check(NamespaceState state, List<Node> all, NodeQuery query) {
-        for (int after : List.of(0, 1, 63, 64, 199, 300)) {
+        for (int after : List.of(NodeId.NONE, 0, 1, 63, 64, 199, 300)) {
             List<Node> matching = all.stream()
                     .filter(node -> node.id().value() > after
                             && node.id().value() != query.exceptId()
@@ -127,7 +128,7 @@ class NodeQueryTest {
                 assertThat(found.lastId())
                         .isEqualTo(
                                 expected.isEmpty()
-                                        ? 0
+                                        ? NodeId.NONE
                                         : expected.get(expected.size() - 1).id().value());
                 assertThat(found.examined()).isEqualTo(expectedExamined(all, matching, after, limit));
             }

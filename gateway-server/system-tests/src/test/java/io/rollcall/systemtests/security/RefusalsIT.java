@@ -207,7 +207,7 @@ class RefusalsIT {
     void anInvalidField_isReportedWithTheExpectedValue() throws Exception {
         try (MemberChannel member = channel(alpha.node(1))) {
             GatewayServiceBlockingStub stub = GatewayServiceGrpc.newBlockingStub(member.channel());
-            assertBadField(() -> stub.registerNode(registration(0)), "node_id: 0 (expected: 1 to 2147483647)");
+            assertBadField(() -> stub.registerNode(registration(-1)), "node_id: -1 (expected: 0 to 2147483647)");
             assertBadField(
                     () -> stub.registerNode(
                             registration(1).toBuilder().setPort(70000).build()),

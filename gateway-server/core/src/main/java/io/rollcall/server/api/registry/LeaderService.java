@@ -73,10 +73,11 @@ public final class LeaderService {
     }
 
     private UpdateLeaderResponse toResponse(ReportLeader.Report report) {
-        return envelope.stamp(UpdateLeaderResponse.newBuilder(), report.state())
+        UpdateLeaderResponse.Builder response = envelope.stamp(UpdateLeaderResponse.newBuilder(), report.state())
                 .setStatus(report.accepted() ? "updated" : "failed")
-                .setLeaderId(RegistryMessages.leaderId(report.state()))
-                .setMessage(report.message())
-                .build();
+                .setMessage(report.message());
+        RegistryMessages.leaderId(report.state())
+                .ifPresent(id -> response.setLeaderId(id).setLeaderNodeId(id));
+        return response.build();
     }
 }

@@ -8,6 +8,8 @@ import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.v1.GetNodesRequest;
+import io.rollcall.v1.RemoveNodeRequest;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -32,7 +34,7 @@ final class NodeFields {
     private NodeFields() {}
 
     static NodeId nodeId(String field, int value) {
-        if (value < 1) {
+        if (value < 0) {
             throw invalid(field + ": " + value + " (expected: " + NodeId.RANGE + ")");
         }
         return NodeId.of(value);
@@ -69,19 +71,47 @@ final class NodeFields {
         }
     }
 
-    /**
-     * Validates the filters of a GetNodes request and converts them to a query. Each of {@code statusNames} must be a
-     * status string of the gRPC API.
-     */
-    static NodeQuery query(List<String> statusNames, List<String> capabilities, int exceptId) {
+    /** Validates the filters of a GetNodes request and converts them to a query. */
+    static NodeQuery query(GetNodesRequest request) {
         Set<NodeStatus> statuses = EnumSet.noneOf(NodeStatus.class);
-        for (String statusName : statusNames) {
+        for (String statusName : request.getStatusesList()) {
             statuses.add(NodeStatus.fromWireName(statusName)
                     .orElseThrow(() ->
                             invalid("statuses: unknown status (expected: any of " + NodeStatus.wireNames() + ")")));
         }
-        atMost("capabilities", capabilities.size(), MAX_CAPABILITIES, "entries");
-        return new NodeQuery(statuses, new HashSet<>(capabilities), (int) atLeast("requesting_node_id", exceptId, 0));
+        atMost("capabilities", request.getCapabilitiesCount(), MAX_CAPABILITIES, "entries");
+        return new NodeQuery(statuses, new HashSet<>(request.getCapabilitiesList()), excludedId(request));
+    }
+
+    /** In the legacy field {@code requesting_node_id}, 0 excludes no node. Only the newer field can exclude node 0. */
+    private static int excludedId(GetNodesRequest request) {
+        int requesting = (int) atLeast("requesting_node_id", request.getRequestingNodeId(), 0);
+        if (!request.hasExcludedNodeId()) {
+            return requesting == 0 ? NodeId.NONE : requesting;
+        }
+        int excluded = nodeId("excluded_node_id", request.getExcludedNodeId()).value();
+        if (requesting != 0 && requesting != excluded) {
+            throw invalid("excluded_node_id: " + excluded + " (expected: the same as requesting_node_id, " + requesting
+                    + ")");
+        }
+        return excluded;
+    }
+
+    /**
+     * Returns the node that a RemoveNode request names. An operator who forgets to set {@code node_id} sends 0, and
+     * must not remove node 0 by accident. A node can remove only itself, so its request is never ambiguous.
+     */
+    static NodeId removedId(RemoveNodeRequest request, boolean isOperator) {
+        int id = request.getNodeId();
+        if (request.hasExplicitNodeId() && request.getExplicitNodeId() != id) {
+            throw invalid("explicit_node_id: " + request.getExplicitNodeId() + " (expected: the same as node_id, " + id
+                    + ")");
+        }
+        if (isOperator && id == 0 && !request.hasExplicitNodeId()) {
+            throw invalid(
+                    "node_id: not set (expected: the id of the node to remove; for node 0, set explicit_node_id to 0)");
+        }
+        return nodeId("node_id", id);
     }
 
     /**

@@ -25,7 +25,7 @@ record PageToken(int lastId, long firstRevision) {
         try {
             ByteBuffer bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));
             PageToken token = new PageToken(bytes.getInt(), bytes.getLong());
-            if (!bytes.hasRemaining() && token.lastId > 0 && token.firstRevision >= 0) {
+            if (!bytes.hasRemaining() && token.lastId >= 0 && token.firstRevision >= 0) {
                 return token;
             }
         } catch (IllegalArgumentException | BufferUnderflowException e) {

@@ -18,6 +18,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the registry's state to protobuf messages. Thread-safe. */
@@ -42,8 +43,8 @@ public final class RegistryMessages {
         return state.leaderNode().map(node -> node(namespace, node));
     }
 
-    static int leaderId(NamespaceState state) {
-        return state.leaderNode().map(Node::id).map(NodeId::value).orElse(0);
+    static Optional<Integer> leaderId(NamespaceState state) {
+        return state.leaderNode().map(Node::id).map(NodeId::value);
     }
 
     Optional<LeaderConflict> conflict(NamespaceState state) {
@@ -62,19 +63,18 @@ public final class RegistryMessages {
 
     /** Converts a namespace's leader, term and any conflict between claims. */
     public LeaderState leader(LeaderRegister leader) {
-        LeaderState.Builder state =
-                LeaderState.newBuilder().setLeaderId(idOf(leader.leader())).setTerm(leader.term());
+        LeaderState.Builder state = LeaderState.newBuilder().setTerm(leader.term());
+        idOf(leader.leader()).ifPresent(state::setLeaderId);
         conflict(leader).ifPresent(state::setConflict);
         return state.build();
     }
 
     /** Converts a namespace's bootstrap state. */
     public BootstrapState bootstrap(Bootstrap bootstrap) {
-        return BootstrapState.newBuilder()
-                .setEpoch(bootstrap.epoch())
-                .setBootstrapNodeId(idOf(bootstrap.bootstrapNode()))
-                .setConfirmed(bootstrap.confirmed())
-                .build();
+        BootstrapState.Builder state =
+                BootstrapState.newBuilder().setEpoch(bootstrap.epoch()).setConfirmed(bootstrap.confirmed());
+        idOf(bootstrap.bootstrapNode()).ifPresent(state::setBootstrapNodeId);
+        return state.build();
     }
 
     /**
@@ -97,8 +97,10 @@ public final class RegistryMessages {
         return message.build();
     }
 
-    private static int idOf(@Nullable Session session) {
-        return session == null ? 0 : session.node().value();
+    private static OptionalInt idOf(@Nullable Session session) {
+        return session == null
+                ? OptionalInt.empty()
+                : OptionalInt.of(session.node().value());
     }
 
     /** Converts a node to its protobuf message, including the node's current last-seen time. */

@@ -151,7 +151,7 @@ public final class RegistryService {
             NamespaceName namespace, RegisterNode.Registration registration, long limit, ReadCost cost) {
         NamespaceState state = registration.state();
         int id = registration.node().id().value();
-        NodeQuery.Result others = NodeQuery.liveExcept(id).find(state, 0, limit);
+        NodeQuery.Result others = NodeQuery.liveExcept(id).find(state, NodeId.NONE, limit);
         cost.chargeNodes(others.examined());
         RegisterNodeResponse.Builder response = envelope.stamp(RegisterNodeResponse.newBuilder(), state)
                 .setStatus(registration.isNew() ? "registered" : "updated")
@@ -167,8 +167,8 @@ public final class RegistryService {
 
     public void removeNode(RemoveNodeRequest request, StreamObserver<RemoveNodeResponse> reply) {
         Caller caller = CurrentCall.caller();
-        NodeId id = NodeId.of(request.getNodeId());
         boolean isOperator = caller instanceof Caller.OperatorCaller;
+        NodeId id = NodeFields.removedId(request, isOperator);
         RemoveNode command = new RemoveNode(id, request.getIncarnation(), isOperator, clock.instant());
         Replies.send(
                 reply,
@@ -191,8 +191,7 @@ public final class RegistryService {
     public void getNodes(GetNodesRequest request, StreamObserver<EncodedReply> reply) {
         Caller caller = CurrentCall.caller();
         NamespaceName namespace = caller.namespace();
-        NodeQuery query = NodeFields.query(
-                request.getStatusesList(), request.getCapabilitiesList(), request.getRequestingNodeId());
+        NodeQuery query = NodeFields.query(request);
         int pageSize = NodeFields.pageSize(request.getPageSize());
         Optional<PageToken> from = request.getPageToken().isEmpty()
                 ? Optional.empty()
@@ -241,7 +240,7 @@ public final class RegistryService {
             int pageSize,
             ReadCost cost) {
         GetNodesResponse.Builder response = envelope.stamp(GetNodesResponse.newBuilder(), state);
-        NodeQuery.Result found = query.find(state, from.map(PageToken::lastId).orElse(0), pageSize);
+        NodeQuery.Result found = query.find(state, from.map(PageToken::lastId).orElse(NodeId.NONE), pageSize);
         cost.chargeNodes(found.examined());
         if (found.hasMore()) {
             long first = from.map(PageToken::firstRevision).orElse(state.revision());
@@ -271,14 +270,15 @@ public final class RegistryService {
     }
 
     private GetStatsResponse stats(NamespaceState state) {
-        return envelope.stamp(GetStatsResponse.newBuilder(), state)
+        GetStatsResponse.Builder response = envelope.stamp(GetStatsResponse.newBuilder(), state)
                 .setTotalNodes(state.nodes().size())
                 .setActiveNodes(state.liveCount())
                 .setSuspectedNodes(state.suspected())
                 .setFailedNodes(state.failed())
-                .setLeaderId(RegistryMessages.leaderId(state))
                 .setBootstrapInitiated(state.bootstrap().isInitiated())
-                .setUptime(Duration.between(startedAt, clock.instant()).toMillis() / MILLIS_PER_SECOND)
-                .build();
+                .setUptime(Duration.between(startedAt, clock.instant()).toMillis() / MILLIS_PER_SECOND);
+        RegistryMessages.leaderId(state)
+                .ifPresent(id -> response.setLeaderId(id).setLeaderNodeId(id));
+        return response.build();
     }
 }

@@ -2,39 +2,49 @@ package io.rollcall.server.auth.access;
 
 import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.auth.identity.Caller.NodeCaller;
+import io.rollcall.server.auth.identity.Caller.OperatorCaller;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.v1.Permission;
 
 /**
  * Checks whether a caller has the permission that a method requires. When a call starts, this class checks that the
- * method is open to the kind of caller (node or operator). If a request message specifies a target node, this class
- * also checks that the caller may act on that node. The target node is always in the caller's own namespace, because
- * requests cannot specify a namespace.
+ * method is open to the kind of caller (node, operator or reader). If a request message specifies a target node, this
+ * class also checks that the caller may act on that node. The target node is always in the caller's own namespace,
+ * because requests cannot specify a namespace.
  */
 final class Access {
     private Access() {}
 
     /**
-     * Checks that this kind of caller (node or operator) may call the method.
+     * Checks that this kind of caller (node, operator or reader) may call the method.
      *
      * @param method the method name without the service name
      * @throws io.rollcall.server.error.RefusedException NOT_PERMITTED if the caller may not call the method
      */
     static void requireMayCall(Permission permission, Caller caller, String method) {
-        boolean isNode = caller instanceof NodeCaller;
-        if (!permits(permission, isNode)) {
-            throw Refusal.NOT_PERMITTED.because(method + ": not permitted for " + caller + " (only "
-                    + (isNode ? "an operator" : "a node") + " may call this method)");
+        if (!permits(permission, caller)) {
+            throw Refusal.NOT_PERMITTED.because(method + ": not permitted for " + caller + " ("
+                    + permittedCallers(permission) + " may call this method)");
         }
     }
 
-    private static boolean permits(Permission permission, boolean isNode) {
+    private static boolean permits(Permission permission, Caller caller) {
         return switch (permission) {
-            case CERTIFICATE_HOLDER, ANY_IDENTITY, NODE_ITSELF_OR_OPERATOR -> true;
-            case NODE_ITSELF, ANY_NODE -> isNode;
-            case OPERATOR -> !isNode;
+            case CERTIFICATE_HOLDER, ANY_IDENTITY -> true;
+            case NODE_ITSELF_OR_OPERATOR -> caller instanceof NodeCaller || caller instanceof OperatorCaller;
+            case NODE_ITSELF, ANY_NODE -> caller instanceof NodeCaller;
+            case OPERATOR -> caller instanceof OperatorCaller;
             case PERMISSION_UNSPECIFIED, UNRECOGNIZED -> false;
+        };
+    }
+
+    private static String permittedCallers(Permission permission) {
+        return switch (permission) {
+            case OPERATOR -> "only an operator";
+            case NODE_ITSELF_OR_OPERATOR -> "only a node or an operator";
+            case NODE_ITSELF, ANY_NODE -> "only a node";
+            default -> "no caller";
         };
     }
 
@@ -47,7 +57,7 @@ final class Access {
      *     the caller may not act on the node
      */
     static void requireMayActOn(Permission permission, Caller caller, String field, int node) {
-        if (node < 1) {
+        if (node < 0) {
             throw Refusal.BAD_FIELD.because(field + ": " + node + " (expected: " + NodeId.RANGE + ")");
         }
         if (caller instanceof NodeCaller self) {

@@ -7,8 +7,9 @@ import io.grpc.ServerInterceptor;
 import io.rollcall.server.auth.grpc.CurrentCall;
 
 /**
- * Refuses a call if this kind of caller (node or operator) may not call the method. This check happens before the
- * request is read. {@link SubjectInterceptor} later checks that the caller may act on the node that each request names.
+ * Refuses a call if this kind of caller (node, operator or reader) may not call the method. This check happens before
+ * the request is read. {@link SubjectInterceptor} later checks that the caller may act on the node that each request
+ * names.
  *
  * <p>This interceptor must run after the {@link io.rollcall.server.auth.grpc.IdentityInterceptor}, which identifies
  * the caller.

@@ -25,7 +25,7 @@ public final class LeafValidator {
     /**
      * Returns the SPIFFE ID in the certificate. The ID is not authenticated, because no signature is verified here.
      *
-     * @throws CertificateRefusedException if the certificate does not meet the requirements for a node or operator
+     * @throws CertificateRefusedException if the certificate does not meet the requirements for a client
      *     certificate
      */
     public static SpiffeId identify(X509Certificate leaf) throws CertificateRefusedException {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * invisible characters.
  *
  * @param claimedId the SPIFFE ID in the certificate, or empty if there is none
- * @param claimedCaller the node or operator in that ID, or null if this gateway does not serve its namespace
+ * @param claimedCaller the caller in that ID, or null if this gateway does not serve its namespace
  * @param serial the serial number in hex
  */
 public record PresentedCertificate(

@@ -30,14 +30,15 @@ public final class CurrentCall {
     }
 
     /**
-     * Returns the calling node or operator.
+     * Returns the calling node, operator or reader.
      *
-     * @throws IllegalStateException if there is no authenticated call, or its caller is not a node or an operator
+     * @throws IllegalStateException if there is no authenticated call, or its caller does not belong to a namespace
      */
     public static Caller caller() {
         Caller caller = identity().caller();
         if (caller == null) {
-            throw new IllegalStateException("internal error: this method requires a node or an operator as its caller");
+            throw new IllegalStateException(
+                    "internal error: this method requires a caller that belongs to a namespace");
         }
         return caller;
     }
@@ -45,12 +46,13 @@ public final class CurrentCall {
     /**
      * Returns the calling node. Use this only in methods that only nodes are permitted to call.
      *
-     * @throws IllegalStateException if the caller is an operator, which the access check should have refused
+     * @throws IllegalStateException if the caller is not a node, which the access check should have refused
      */
     public static NodeCaller node() {
         if (caller() instanceof NodeCaller node) {
             return node;
         }
-        throw new IllegalStateException("internal error: an operator reached a method that only nodes may call");
+        throw new IllegalStateException(
+                "internal error: a caller other than a node reached a method that only nodes may call");
     }
 }

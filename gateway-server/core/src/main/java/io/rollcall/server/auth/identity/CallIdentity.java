@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * without a token id. Another instance is created each time a new token is accepted on the connection. Instances are
  * immutable and shared between calls.
  *
- * @param caller the authenticated node or operator, or null if the caller does not belong to a namespace
- * @param id the SPIFFE ID of a node or an operator. For any other caller it is a fixed name such as {@code "gateway"},
- *     or empty if the caller is unknown.
+ * @param caller the authenticated node, operator or reader, or null if the caller does not belong to a namespace
+ * @param id the caller's SPIFFE ID. A caller without a namespace has a fixed name such as {@code "gateway"}, and an
+ *     unknown caller has an empty string.
  * @param address the remote {@code host:port}, formatted without a reverse DNS lookup, or empty if there is no remote
  *     address
  * @param serial the certificate's serial number in hex, or empty if there is no certificate

@@ -5,7 +5,7 @@ import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.logging.LogSubject;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** An authenticated node or operator of one namespace. Immutable. */
+/** An authenticated node, operator or reader of one namespace. Immutable. */
 public sealed interface Caller extends LogSubject {
 
     /**
@@ -33,6 +33,14 @@ public sealed interface Caller extends LogSubject {
         @Override
         public String toString() {
             return namespace + "/operator/" + name;
+        }
+    }
+
+    /** A caller that may read a namespace and change nothing. Its string form is {@code alpha/reader/prometheus}. */
+    record ReaderCaller(NamespaceName namespace, String name) implements Caller {
+        @Override
+        public String toString() {
+            return namespace + "/reader/" + name;
         }
     }
 }

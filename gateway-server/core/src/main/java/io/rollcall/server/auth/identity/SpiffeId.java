@@ -2,17 +2,19 @@ package io.rollcall.server.auth.identity;
 
 import io.rollcall.server.auth.identity.Caller.NodeCaller;
 import io.rollcall.server.auth.identity.Caller.OperatorCaller;
+import io.rollcall.server.auth.identity.Caller.ReaderCaller;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A SPIFFE ID (SPIFFE-ID §2) of one of the two forms that the gateway accepts.
+ * A SPIFFE ID (SPIFFE-ID §2) of one of the three forms that the gateway accepts.
  *
  * <pre>
  * spiffe://example.org/ns/alpha/node/3
  * spiffe://example.org/ns/alpha/operator/admin
+ * spiffe://example.org/ns/alpha/reader/prometheus
  * </pre>
  *
  * The syntax permits no port, query, fragment, user info, percent-encoding or empty segment. Each identity therefore
@@ -24,26 +26,29 @@ public record SpiffeId(String trustDomain, Caller caller) {
     // Keep the hyphen last in each character class. In "[.-_]", the hyphen would define a range that includes '/', ':',
     // ';' and '@'.
     private static final Pattern PATTERN =
-            Pattern.compile("spiffe://([a-z0-9._-]{1,255})/ns/([a-z0-9-]+)/(node|operator)/([A-Za-z0-9._-]+)");
+            Pattern.compile("spiffe://([a-z0-9._-]{1,255})/ns/([a-z0-9-]+)/(node|operator|reader)/([A-Za-z0-9._-]+)");
 
     /**
-     * @throws IllegalArgumentException if the URI is not the SPIFFE ID of a node or an operator. The message does not
-     *     include the URI.
+     * @throws IllegalArgumentException if the URI is not the SPIFFE ID of a node, an operator or a reader. The message
+     *     does not include the URI.
      */
     public static SpiffeId parse(String uri) {
         Matcher matcher = PATTERN.matcher(uri);
         if (uri.length() > MAX_LENGTH || !matcher.matches()) {
             throw new IllegalArgumentException(
-                    "expected spiffe://<trust-domain>/ns/<namespace>/node/<id> or …/operator/<name>");
+                    "expected spiffe://<trust-domain>/ns/<namespace>/node/<id>, …/operator/<name> or …/reader/<name>");
         }
         String last = matcher.group(4);
         if (isDotSegment(matcher.group(1)) || isDotSegment(last)) {
             throw new IllegalArgumentException("a SPIFFE ID must not contain a '.' or '..' segment");
         }
         NamespaceName namespace = new NamespaceName(matcher.group(2));
-        Caller caller = matcher.group(3).equals("node")
-                ? new NodeCaller(namespace, NodeId.parse(last))
-                : new OperatorCaller(namespace, last);
+        Caller caller =
+                switch (matcher.group(3)) {
+                    case "node" -> new NodeCaller(namespace, NodeId.parse(last));
+                    case "operator" -> new OperatorCaller(namespace, last);
+                    default -> new ReaderCaller(namespace, last);
+                };
         return new SpiffeId(matcher.group(1), caller);
     }
 
@@ -53,10 +58,13 @@ public record SpiffeId(String trustDomain, Caller caller) {
      * lookups match by reference and do not have to compare strings.
      */
     public SpiffeId withNamespace(NamespaceName canonical) {
-        Caller canonicalCaller = caller instanceof NodeCaller node
-                ? new NodeCaller(canonical, node.node())
-                : new OperatorCaller(canonical, ((OperatorCaller) caller).name());
-        return new SpiffeId(trustDomain, canonicalCaller);
+        if (caller instanceof NodeCaller node) {
+            return new SpiffeId(trustDomain, new NodeCaller(canonical, node.node()));
+        }
+        if (caller instanceof OperatorCaller operator) {
+            return new SpiffeId(trustDomain, new OperatorCaller(canonical, operator.name()));
+        }
+        return new SpiffeId(trustDomain, new ReaderCaller(canonical, ((ReaderCaller) caller).name()));
     }
 
     private static boolean isDotSegment(String segment) {

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 
 /**
  * Stores the client certificates that administrators have blocked. Each entry is keyed by the certificate's holder (a
- * node or an operator) and the certificate's serial number. Thread-safe.
+ * node, operator or reader) and the certificate's serial number. Thread-safe.
  *
  * <p>{@link TrustPolicies} consults the blocklist after a certificate's path has been validated. Open connections are
  * checked against the blocklist again whenever their namespace's trust policy changes.

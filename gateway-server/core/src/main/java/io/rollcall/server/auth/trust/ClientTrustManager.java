@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Validates the client certificates of nodes and operators during the TLS handshake.
+ * Validates the client certificates of nodes, operators and readers during the TLS handshake.
  *
  * <ol>
  *   <li>Read the SPIFFE ID from the leaf certificate, such as {@code spiffe://example.org/ns/alpha/node/3}.
@@ -73,7 +73,7 @@ public final class ClientTrustManager extends ChainTrustManager {
      * Validates a client's certificate chain against the active trust policy. Results are cached.
      *
      * @param chain the leaf, followed by the other certificates in any order
-     * @throws CertificateRefusedException if the chain does not identify a valid node or operator
+     * @throws CertificateRefusedException if the chain does not identify a valid node, operator or reader
      */
     public Validation validate(X509Certificate[] chain) throws CertificateRefusedException {
         return validate(chain, null);

@@ -27,6 +27,7 @@ import io.rollcall.server.cluster.Cluster;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarm.Subject;
 import io.rollcall.server.ops.alarm.Alarms;
@@ -131,7 +132,7 @@ public final class GatewayMetrics implements AutoCloseable {
                         state -> state.leader().term()),
                 gauge(
                         "rollcall.leader.id",
-                        "Node id of the namespace's current leader, or 0 if there is no leader.",
+                        "Node id of the namespace's current leader, or -1 if there is no leader.",
                         GatewayMetrics::leader),
                 new NamespaceGauge(
                         "rollcall.xds.streams",
@@ -281,7 +282,7 @@ public final class GatewayMetrics implements AutoCloseable {
     }
 
     private static double leader(NamespaceState state) {
-        return state.leaderNode().map(node -> node.id().value()).orElse(0);
+        return state.leaderNode().map(node -> node.id().value()).orElse(NodeId.NONE);
     }
 
     /** A gauge that exports one time series for each namespace that the gateway serves. */

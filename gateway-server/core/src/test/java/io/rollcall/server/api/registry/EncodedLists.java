@@ -6,6 +6,7 @@ import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.https.TestTicker;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeStatus;
@@ -21,7 +22,7 @@ import java.util.Set;
  */
 public final class EncodedLists {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
-    private static final NodeQuery ALL = new NodeQuery(EnumSet.allOf(NodeStatus.class), Set.of(), 0);
+    private static final NodeQuery ALL = new NodeQuery(EnumSet.allOf(NodeStatus.class), Set.of(), NodeId.NONE);
 
     private final TestTicker ticker = new TestTicker();
     private final RegistryMessages messages = new RegistryMessages(new Leases(ticker), new TestClock(Instant.EPOCH));
@@ -29,7 +30,7 @@ public final class EncodedLists {
 
     public void check(NamespaceState state) throws IOException {
         EncodedEntries entries =
-                lists.entries(GetNodesResponse.NODES_FIELD_NUMBER, ALPHA, ALL.find(state, 0, Long.MAX_VALUE));
+                lists.entries(GetNodesResponse.NODES_FIELD_NUMBER, ALPHA, ALL.find(state, NodeId.NONE, Long.MAX_VALUE));
         GetNodesResponse listed =
                 GetNodesResponse.parseFrom(EncodedReply.of(GetNodesResponse.getDefaultInstance(), entries));
         assertThat(listed.getNodesList())

@@ -145,7 +145,7 @@ class LeaderServiceTest {
 
     @Test
     void invalidFields_areRefusedWithTheFieldName() {
-        assertRefused(UpdateLeaderRequest.newBuilder().setLeaderId(0), "leader_id: 0 (expected: 1 to 2147483647)");
+        assertRefused(UpdateLeaderRequest.newBuilder().setLeaderId(-1), "leader_id: -1 (expected: 0 to 2147483647)");
         assertRefused(UpdateLeaderRequest.newBuilder().setLeaderId(1).setTerm(0), "term: 0 (expected: 1 or more)");
     }
 

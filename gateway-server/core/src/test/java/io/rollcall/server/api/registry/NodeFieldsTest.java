@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.v1.GetNodesRequest;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -86,7 +87,7 @@ class NodeFieldsTest {
     @Test
     void aNodeId_isPositive() {
         assertThat(NodeFields.nodeId("leader_id", 1).value()).isEqualTo(1);
-        assertRefused(() -> NodeFields.nodeId("leader_id", 0), "leader_id: 0 (expected: 1 to 2147483647)");
+        assertRefused(() -> NodeFields.nodeId("leader_id", -1), "leader_id: -1 (expected: 0 to 2147483647)");
     }
 
     @Test
@@ -158,9 +159,15 @@ class NodeFieldsTest {
     @Test
     void aQuery_isLimitedInItsNumberOfCapabilities() {
         List<String> atLimit = IntStream.range(0, 64).mapToObj(i -> "c" + i).toList();
-        assertThat(NodeFields.query(List.of(), atLimit, 0).capabilities()).containsExactlyInAnyOrderElementsOf(atLimit);
+        assertThat(NodeFields.query(GetNodesRequest.newBuilder()
+                                .addAllCapabilities(atLimit)
+                                .build())
+                        .capabilities())
+                .containsExactlyInAnyOrderElementsOf(atLimit);
         assertRefused(
-                () -> NodeFields.query(List.of(), Collections.nCopies(65, "raft"), 0),
+                () -> NodeFields.query(GetNodesRequest.newBuilder()
+                        .addAllCapabilities(Collections.nCopies(65, "raft"))
+                        .build()),
                 "capabilities: 65 entries (expected: at most 64)");
     }
 

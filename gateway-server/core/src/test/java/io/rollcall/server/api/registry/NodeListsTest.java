@@ -8,6 +8,7 @@ import io.rollcall.https.TestTicker;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.liveness.TestLease;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.Ownership;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Test;
  */
 class NodeListsTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
-    private static final NodeQuery ALL = new NodeQuery(EnumSet.allOf(NodeStatus.class), Set.of(), 0);
+    private static final NodeQuery ALL = new NodeQuery(EnumSet.allOf(NodeStatus.class), Set.of(), NodeId.NONE);
 
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
@@ -64,7 +65,7 @@ class NodeListsTest {
     }
 
     private EncodedReply reply(int field) {
-        NodeQuery.Result all = ALL.find(alpha.state(), 0, Long.MAX_VALUE);
+        NodeQuery.Result all = ALL.find(alpha.state(), NodeId.NONE, Long.MAX_VALUE);
         return EncodedReply.of(GetNodesResponse.getDefaultInstance(), lists.entries(field, ALPHA, all));
     }
 
@@ -116,12 +117,12 @@ class NodeListsTest {
 
     @Test
     void parts_areConsecutive_withoutGapsOrDuplicates() throws InvalidProtocolBufferException, IOException {
-        for (int id = 1; id <= 300; id++) {
-            alpha.register(id, id);
+        for (int id = 0; id < 300; id++) {
+            alpha.register(id, id + 1);
         }
         for (int maxBytes : List.of(0, 100, 1_000, 5_000, 1 << 20)) {
             List<NodeInfo> all = new ArrayList<>();
-            int after = 0;
+            int after = NodeId.NONE;
             NodeLists.Part part;
             do {
                 part = lists.part(ALPHA, alpha.state().nodes(), after, maxBytes, false);

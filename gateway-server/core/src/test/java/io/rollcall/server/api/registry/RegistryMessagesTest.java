@@ -50,12 +50,12 @@ class RegistryMessagesTest {
 
     @Test
     void theBootstrapNode_isLeader_untilItsLeaseExpires() {
-        assertThat(RegistryMessages.leaderId(alpha.state())).isEqualTo(1);
+        assertThat(RegistryMessages.leaderId(alpha.state())).contains(1);
         assertThat(messages.leader(ALPHA, alpha.state()).map(NodeInfo::getNodeId))
                 .contains(1);
         assertThat(messages.leader(alpha.state().leader()).getLeaderId()).isEqualTo(1);
         alpha.expire(1);
-        assertThat(RegistryMessages.leaderId(alpha.state())).isZero();
+        assertThat(RegistryMessages.leaderId(alpha.state())).isEmpty();
         assertThat(messages.leader(ALPHA, alpha.state())).isEmpty();
         assertThat(messages.leader(alpha.state().leader())).isEqualTo(LeaderState.getDefaultInstance());
     }

@@ -63,7 +63,7 @@ class SpiffeIdTest {
                 "spiffe://example.org/ns/Alpha/node/3",
                 "spiffe://example.org/ns/-alpha/node/3",
                 "spiffe://example.org/ns/gateway/node/3",
-                "spiffe://example.org/ns/alpha/node/0",
+                "spiffe://example.org/ns/alpha/node/00",
                 "spiffe://example.org/ns/alpha/node/-3",
                 "spiffe://example.org/ns/alpha/node/03",
                 "spiffe://example.org/ns/alpha/node/2147483648",
