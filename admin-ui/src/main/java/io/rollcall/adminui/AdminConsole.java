@@ -2,6 +2,7 @@ package io.rollcall.adminui;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.Javalin;
+import io.rollcall.adminui.accounts.Account;
 import io.rollcall.adminui.accounts.Accounts;
 import io.rollcall.adminui.accounts.AccountsPage;
 import io.rollcall.adminui.accounts.AdministratorReset;
@@ -95,6 +96,7 @@ public final class AdminConsole implements AutoCloseable {
     private static final int MAX_FORM_BYTES = 16 * 1024;
 
     private final Accounts accounts;
+    private final ApiTokens tokens;
     private final AdministratorReset reset;
     private final ChangeBroadcaster broadcaster;
     private final Javalin server;
@@ -102,11 +104,13 @@ public final class AdminConsole implements AutoCloseable {
 
     private AdminConsole(
             Accounts accounts,
+            ApiTokens tokens,
             AdministratorReset reset,
             ChangeBroadcaster broadcaster,
             Javalin server,
             SslContextFactory.Server tls) {
         this.accounts = accounts;
+        this.tokens = tokens;
         this.reset = reset;
         this.broadcaster = broadcaster;
         this.server = server;
@@ -291,7 +295,7 @@ public final class AdminConsole implements AutoCloseable {
             new EventStreams(broadcaster).register(config.routes);
             new ErrorPages(pages).register(config.routes);
         });
-        AdminConsole console = new AdminConsole(accounts, reset, broadcaster, server, tls);
+        AdminConsole console = new AdminConsole(accounts, tokens, reset, broadcaster, server, tls);
         try {
             server.start();
             return console;
@@ -364,13 +368,15 @@ public final class AdminConsole implements AutoCloseable {
     }
 
     /**
-     * Returns whether a user who is signed in at another gateway may remove nodes from the namespace and reset it.
+     * Returns whether a user or API token at another gateway may remove nodes from the namespace and reset it.
      * Always true for an OIDC user, whose roles are stored only in the user's session.
      */
     public boolean mayOperate(String user, String namespace) {
         return Sessions.isOidcUser(user)
                 || accounts.find(user)
-                        .filter(account -> account.access().allows(Role.OPERATOR, namespace))
+                        .map(Account::access)
+                        .or(() -> tokens.accessOf(user))
+                        .filter(access -> access.allows(Role.OPERATOR, namespace))
                         .isPresent();
     }
 

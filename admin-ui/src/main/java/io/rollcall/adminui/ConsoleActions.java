@@ -39,12 +39,12 @@ public interface ConsoleActions {
     void dismissGateway(String id) throws IOException, ActionRefusedException;
 
     /**
-     * The console user who requests a change.
+     * The console user or API client that requests a change.
      *
      * @param user the user's name
-     * @param address the IP address of the user's browser
+     * @param address the IP address of the user's browser or program
      * @param conditions the conditions for every write to the {@link ConsoleStore} on this user's behalf. They fail if
-     *     the user's account is changed or removed while the request is in progress.
+     *     the user's account or API token is changed or removed while the request is in progress.
      */
     record Actor(String user, String address, List<Change> conditions) {}
 

@@ -14,6 +14,7 @@ import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.viewer.Access;
+import io.rollcall.adminui.viewer.Viewer;
 import io.rollcall.records.ConsoleStore.Change;
 import java.time.Clock;
 import java.util.List;
@@ -139,7 +140,7 @@ public final class AccountsPage {
     }
 
     private static List<Change> conditions(Context ctx) {
-        return PageUser.actor(ctx).conditions();
+        return Viewer.actor(ctx).conditions();
     }
 
     private Account editedAccount(Context ctx) {

@@ -18,6 +18,11 @@ public record ApiToken(String name, Access access, String createdBy, Instant cre
         return createdAt.toString();
     }
 
+    /** Returns the name that stands for the token where a user's name is expected. */
+    public String userName() {
+        return "token/" + name;
+    }
+
     public boolean isExpired(Instant now) {
         return !now.isBefore(end);
     }

@@ -52,6 +52,19 @@ public final class ApiTokens {
         return tokens.get(Secrets.fingerprint(token)).filter(found -> !found.isExpired(clock.instant()));
     }
 
+    /** Returns the write conditions that hold until the token with this secret is removed. */
+    public List<Change> conditions(String token) {
+        return List.of(tokens.condition(Secrets.fingerprint(token), stored -> true));
+    }
+
+    /** Returns the roles of the unexpired token that has this {@linkplain ApiToken#userName user name}. */
+    public Optional<Access> accessOf(String user) {
+        return all().stream()
+                .filter(token -> token.userName().equals(user) && !token.isExpired(clock.instant()))
+                .map(ApiToken::access)
+                .findFirst();
+    }
+
     /** Returns all tokens, sorted by name. */
     public List<ApiToken> all() {
         return tokens.all().stream()

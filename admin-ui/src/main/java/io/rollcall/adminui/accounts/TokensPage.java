@@ -12,6 +12,7 @@ import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.viewer.Access;
+import io.rollcall.adminui.viewer.Viewer;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Locale;
@@ -59,7 +60,7 @@ public final class TokensPage {
             String token = actions.execute(
                     ctx,
                     AccountChange.CREATE_API_TOKEN.action(details),
-                    () -> tokens.create(name, access, lifetime, PageUser.actor(ctx)));
+                    () -> tokens.create(name, access, lifetime, Viewer.actor(ctx)));
             show(ctx, new IssuedSecret(name, token), "", DEFAULT_DAYS, AccessFields.DEFAULTS, "");
         } catch (IllegalArgumentException e) {
             ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
@@ -92,7 +93,7 @@ public final class TokensPage {
                 .findFirst()
                 .orElseThrow(() -> new NotFoundResponse("This API token has already been removed."));
         actions.execute(ctx, AccountChange.REMOVE_API_TOKEN.action(name), () -> {
-            tokens.remove(token, PageUser.actor(ctx));
+            tokens.remove(token, Viewer.actor(ctx));
             return name;
         });
         ctx.redirect(PATH, HttpStatus.SEE_OTHER);

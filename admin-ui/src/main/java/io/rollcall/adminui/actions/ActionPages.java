@@ -2,14 +2,12 @@ package io.rollcall.adminui.actions;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
-import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
 import io.rollcall.adminui.ConsoleReports.NodeReport;
 import io.rollcall.adminui.nodes.NodePage;
 import io.rollcall.adminui.page.Formats;
-import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,18 +25,10 @@ public final class ActionPages {
 
     public void register(RoutesConfig routes) {
         routes.get("/namespaces/{name}/nodes/{id}/remove", ctx -> page.show(ctx, removeForm(ctx)));
-        routes.post("/namespaces/{name}/nodes/{id}/remove", ctx -> {
-            String namespace = ctx.pathParam("name");
-            int node = NodePage.id(ctx);
-            page.execute(
-                    ctx,
-                    removeForm(ctx),
-                    new UserAction(
-                            "remove-node", namespace, Integer.toString(node), "node " + node + " of " + namespace),
-                    Role.OPERATOR,
-                    namespace,
-                    (gateway, actor, reason) -> gateway.actions().removeNode(actor, namespace, node));
-        });
+        routes.post(
+                "/namespaces/{name}/nodes/{id}/remove",
+                ctx -> page.execute(
+                        ctx, removeForm(ctx), RegistryOperations.removeNode(ctx.pathParam("name"), NodePage.id(ctx))));
         routes.get("/namespaces/{name}/reset", ctx -> page.show(ctx, resetForm(namespace(ctx))));
         routes.post("/namespaces/{name}/reset", ctx -> {
             NamespaceSummary namespace = namespace(ctx);
@@ -46,12 +36,7 @@ public final class ActionPages {
             page.execute(
                     ctx,
                     resetForm(namespace),
-                    new UserAction(
-                            "reset-bootstrap", namespace.name(), namespace.name() + ", epoch " + namespace.epoch()),
-                    Role.OPERATOR,
-                    namespace.name(),
-                    (gateway, actor, reason) -> gateway.actions()
-                            .resetBootstrap(actor, namespace.name(), namespace.epoch(), force, reason));
+                    RegistryOperations.resetBootstrap(namespace.name(), namespace.epoch(), force));
         });
     }
 

@@ -2,12 +2,9 @@ package io.rollcall.adminui.actions;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
-import io.javalin.http.NotFoundResponse;
-import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.actions.ActionForm.Field;
 import io.rollcall.adminui.page.Formats;
 import io.rollcall.adminui.page.Parameters;
-import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
 import io.rollcall.records.CertificateBlock;
 import io.rollcall.records.MemberCertificate;
@@ -37,13 +34,7 @@ public final class BlockPages {
         routes.get("/certificates/unblock", ctx -> page.show(ctx, unblockForm(requestedBlock(ctx))));
         routes.post("/certificates/unblock", ctx -> {
             CertificateBlock block = requestedBlock(ctx);
-            page.execute(
-                    ctx,
-                    unblockForm(block),
-                    action("unblock-certificate", block.certificate()),
-                    Role.ADMINISTRATOR,
-                    block.certificate().namespace(),
-                    (gateway, actor, reason) -> gateway.admission().unblock(actor, block));
+            page.execute(ctx, unblockForm(block), AdmissionOperations.unblock(block));
         });
     }
 
@@ -58,17 +49,7 @@ public final class BlockPages {
             page.refuse(ctx, form, String.valueOf(e.getMessage()));
             return;
         }
-        page.execute(
-                ctx,
-                form,
-                action("block-certificate", certificate),
-                Role.ADMINISTRATOR,
-                certificate.namespace(),
-                (gateway, actor, reason) -> gateway.admission().block(actor, certificate, reason));
-    }
-
-    private static UserAction action(String name, MemberCertificate certificate) {
-        return new UserAction(name, certificate.namespace(), certificate.node(), certificate.description());
+        page.execute(ctx, form, AdmissionOperations.block(certificate));
     }
 
     private static ActionForm blockForm(String member, String serial) {
@@ -94,13 +75,7 @@ public final class BlockPages {
 
     private static CertificateBlock requestedBlock(Context ctx) {
         Parameters parameters = new Parameters(ctx);
-        String member = parameters.text(MEMBER);
-        String serial = parameters.text(SERIAL);
-        return Viewer.of(ctx).backend().admission().blocks().stream()
-                .filter(block -> block.certificate().member().equals(member)
-                        && block.certificate().serial().equals(serial))
-                .findFirst()
-                .orElseThrow(() -> new NotFoundResponse("This certificate is not blocked."));
+        return AdmissionOperations.existingBlock(Viewer.of(ctx), parameters.text(MEMBER), parameters.text(SERIAL));
     }
 
     private static ActionForm unblockForm(CertificateBlock block) {

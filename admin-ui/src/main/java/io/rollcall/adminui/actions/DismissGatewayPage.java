@@ -2,12 +2,7 @@ package io.rollcall.adminui.actions;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
-import io.javalin.http.NotFoundResponse;
-import io.rollcall.adminui.ConsoleAudit.UserAction;
-import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleReports.GatewayMemberView;
-import io.rollcall.adminui.ConsoleReports.GatewayState;
-import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
 import java.util.List;
 
@@ -25,22 +20,12 @@ public final class DismissGatewayPage {
         routes.get(PATH, ctx -> page.show(ctx, form(absentGateway(ctx))));
         routes.post(PATH, ctx -> {
             GatewayMemberView absent = absentGateway(ctx);
-            page.execute(
-                    ctx,
-                    form(absent),
-                    new UserAction("dismiss-gateway", "gateway " + absent.id() + " at " + absent.nodeAddress()),
-                    Role.ADMINISTRATOR,
-                    ConsoleBackend.GATEWAY,
-                    (gateway, actor, reason) -> gateway.actions().dismissGateway(absent.id()));
+            page.execute(ctx, form(absent), RegistryOperations.dismissGateway(absent));
         });
     }
 
     private static GatewayMemberView absentGateway(Context ctx) {
-        return Viewer.of(ctx).backend().reports().gatewayCluster().gateways().stream()
-                .filter(gateway -> gateway.id().equals(ctx.pathParam("id")) && gateway.state() != GatewayState.RUNNING)
-                .findFirst()
-                .orElseThrow(() -> new NotFoundResponse(
-                        "No lost or stopped gateway has this ID. The gateway may have returned or been dismissed."));
+        return RegistryOperations.absentGateway(Viewer.of(ctx), ctx.pathParam("id"));
     }
 
     private static ActionForm form(GatewayMemberView absent) {

@@ -2,17 +2,11 @@ package io.rollcall.adminui.actions;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
-import io.javalin.http.NotFoundResponse;
-import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
-import io.rollcall.adminui.ConsoleAudit.UserAction;
-import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleReports.QuotaReport;
 import io.rollcall.adminui.actions.ActionForm.Field;
 import io.rollcall.adminui.page.Formats;
 import io.rollcall.adminui.page.Parameters;
-import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
-import io.rollcall.records.QuotaChange;
 import java.util.List;
 
 /**
@@ -37,43 +31,21 @@ public final class QuotaPages {
             page.execute(
                     ctx,
                     changeForm(ctx, quota, value),
-                    action(ctx, "change-quota", quota, " from " + configSyntax(quota, quota.limit()) + " to " + value),
-                    Role.ADMINISTRATOR,
-                    ConsoleBackend.GATEWAY,
-                    (gateway, actor, reason) -> gateway.admission()
-                            .changeQuota(actor, ctx.pathParam("name"), quota.setting(), value, reason, quota.change()));
+                    AdmissionOperations.changeQuota(ctx.pathParam("name"), quota, value));
         });
         routes.get(QUOTA_PATH + "/restore", ctx -> page.show(ctx, restoreForm(ctx, requestedQuota(ctx))));
         routes.post(QUOTA_PATH + "/restore", ctx -> {
             QuotaReport quota = requestedQuota(ctx);
-            page.execute(
-                    ctx,
-                    restoreForm(ctx, quota),
-                    action(ctx, "restore-quota", quota, " to " + configSyntax(quota, quota.configured())),
-                    Role.ADMINISTRATOR,
-                    ConsoleBackend.GATEWAY,
-                    (gateway, actor, reason) -> gateway.admission().restoreQuota(actor, override(quota)));
+            page.execute(ctx, restoreForm(ctx, quota), AdmissionOperations.restoreQuota(ctx.pathParam("name"), quota));
         });
     }
 
     private static QuotaReport requestedQuota(Context ctx) {
-        return Viewer.of(ctx).backend().reports().quotas(ctx.pathParam("name")).stream()
-                .filter(quota -> quota.setting().equals(ctx.pathParam("quota")))
-                .findFirst()
-                .orElseThrow(() -> new NotFoundResponse("Quota not found."));
-    }
-
-    private static UserAction action(Context ctx, String name, QuotaReport quota, String change) {
-        return new UserAction(name, ctx.pathParam("name"), describe(ctx, quota) + change);
+        return AdmissionOperations.quota(Viewer.of(ctx), ctx.pathParam("name"), ctx.pathParam("quota"));
     }
 
     private static String describe(Context ctx, QuotaReport quota) {
         return quota.setting() + " of " + ctx.pathParam("name");
-    }
-
-    /** Formats a quota value as it is written in the configuration file, such as "500" or "1024B". */
-    private static String configSyntax(QuotaReport quota, long value) {
-        return value + (quota.isBytes() ? "B" : "");
     }
 
     private static String formatAmount(QuotaReport quota, long value) {
@@ -113,12 +85,6 @@ public final class QuotaPages {
 
     private static String version(QuotaReport quota) {
         return quota.change().map(override -> override.at().toString()).orElse("configured");
-    }
-
-    private static QuotaChange override(QuotaReport quota) throws ActionRefusedException {
-        return quota.change()
-                .orElseThrow(() -> new ActionRefusedException(
-                        "Nothing was changed: the quota has no console override to remove."));
     }
 
     private static String quotasPath(Context ctx) {

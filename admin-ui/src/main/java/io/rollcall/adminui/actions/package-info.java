@@ -1,4 +1,7 @@
-/** The pages on which a user confirms an administrative action, such as removing a node, and gives a reason for it. */
+/**
+ * The administrative operations, such as removing a node, and the pages on which a user confirms an operation and gives
+ * a reason for it.
+ */
 @NullMarked
 package io.rollcall.adminui.actions;
 

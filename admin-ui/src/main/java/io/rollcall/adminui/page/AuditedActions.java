@@ -8,12 +8,11 @@ import io.javalin.http.Context;
 import io.javalin.http.ForbiddenResponse;
 import io.javalin.http.ServiceUnavailableResponse;
 import io.javalin.http.TooManyRequestsResponse;
+import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleAudit;
 import io.rollcall.adminui.ConsoleAudit.RefusalReason;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
-import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.viewer.Access;
-import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
 import io.rollcall.records.WriteConflictException;
 import java.io.IOException;
@@ -44,17 +43,43 @@ public final class AuditedActions {
                 Caffeine.newBuilder().ticker(ticker).expireAfterWrite(WINDOW).build(key -> new AtomicLong());
     }
 
-    /**
-     * Refuses an action with 403, and records the refusal, unless the user has the role.
-     *
-     * @param namespace the namespace in which the role is required, or {@link ConsoleBackend#GATEWAY} if the role is
-     *     required in all namespaces
-     */
-    public void requireRole(Context ctx, UserAction action, Role role, String namespace) {
-        Access access = Viewer.of(ctx).access();
-        if (!access.allows(role, namespace)) {
-            throw forbidden(ctx, action, Access.missingRoleMessage(role, namespace));
+    /** Refuses an operation with 403, and records the refusal, unless the user has its role. */
+    public void requireRole(Context ctx, Operation<?> operation) {
+        Viewer viewer = Viewer.of(ctx);
+        if (!viewer.access().allows(operation.role(), operation.scope())) {
+            throw forbidden(
+                    ctx,
+                    recorded(viewer, operation, ""),
+                    Access.missingRoleMessage(operation.role(), operation.scope()));
         }
+    }
+
+    /**
+     * Checks the user's role, and then records and executes the operation as {@link #execute} does.
+     *
+     * @param reason a reason that {@link Reasons} accepts, or an empty string if the user gave none
+     */
+    public <T> T perform(Context ctx, Operation<T> operation, String reason) throws ActionRefusedException {
+        requireRole(ctx, operation);
+        Viewer viewer = Viewer.of(ctx);
+        return execute(ctx, recorded(viewer, operation, reason), () -> {
+            // Writing the audit record can take long, and changes to the registry ignore the actor's conditions.
+            if (!viewer.isValid().getAsBoolean()) {
+                throw new WriteConflictException();
+            }
+            return operation.effect().apply(viewer.backend(), Viewer.actor(ctx), reason);
+        });
+    }
+
+    /**
+     * Returns an operation's audit record. The record belongs to no namespace unless the user can see the operation's
+     * namespace, so that users cannot add events to other tenants' audit logs.
+     */
+    private static UserAction recorded(Viewer viewer, Operation<?> operation, String reason) {
+        UserAction action = operation.action();
+        String namespace = viewer.backend().summary(action.namespace()).isPresent() ? action.namespace() : "";
+        return new UserAction(
+                action.name(), namespace, action.node(), action.details() + (reason.isEmpty() ? "" : ": " + reason));
     }
 
     /** Refuses a request with 403, and records the refusal, unless the user can manage accounts. */

@@ -5,6 +5,7 @@ import io.javalin.http.Context;
 import io.javalin.http.Header;
 import io.javalin.http.HttpResponseException;
 import io.javalin.http.HttpStatus;
+import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.https.Problem;
 import io.rollcall.https.limits.LimitExceededException;
 import java.util.Map;
@@ -30,6 +31,9 @@ public final class ErrorPages {
             ctx.header(Header.RETRY_AFTER, LimitExceededException.RETRY_AFTER_SECONDS);
             respond(ctx, HttpStatus.forStatus(exception.getStatus()), userMessage(exception));
         });
+        routes.exception(
+                ActionRefusedException.class,
+                (refusal, ctx) -> respond(ctx, HttpStatus.CONFLICT, String.valueOf(refusal.getMessage())));
         routes.exception(Exception.class, (failure, ctx) -> {
             Map<String, String> path = ctx.path().contains("/namespaces/") ? ctx.pathParamMap() : Map.of();
             log.atError()

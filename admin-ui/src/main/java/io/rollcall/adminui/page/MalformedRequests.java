@@ -4,6 +4,7 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.UnsupportedMediaTypeResponse;
+import io.rollcall.https.Problem;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * invalid percent-encoding.
  */
 public final class MalformedRequests {
+    public static final String JSON_ONLY = "Send the body as JSON in UTF-8, with 'Content-Type: application/json'.";
+
     /** Matches a media type other than multipart, with no parameter except the charset UTF-8. */
     private static final Pattern SUPPORTED_TYPE = Pattern.compile(
             "(?!multipart/)[a-z0-9.+-]+/[a-z0-9.+-]+(\\s*;\\s*charset=(utf-8|\"utf-8\"))?", Pattern.CASE_INSENSITIVE);
@@ -28,10 +31,13 @@ public final class MalformedRequests {
     private static void check(Context ctx) {
         String type = ctx.header("Content-Type");
         if (type != null && !SUPPORTED_TYPE.matcher(type).matches()) {
-            throw new UnsupportedMediaTypeResponse("Submit forms as application/x-www-form-urlencoded in UTF-8.");
+            throw new UnsupportedMediaTypeResponse(
+                    Problem.isJson(ctx) ? JSON_ONLY : "Submit forms as application/x-www-form-urlencoded in UTF-8.");
         }
         requireValidEscapes("query string", ctx.queryString());
-        requireValidEscapes("form", ctx.body());
+        if (!Problem.isJson(ctx)) {
+            requireValidEscapes("form", ctx.body());
+        }
     }
 
     private static void requireValidEscapes(String part, @Nullable String text) {

@@ -1,9 +1,6 @@
 package io.rollcall.adminui.page;
 
 import io.javalin.http.Context;
-import io.rollcall.adminui.ConsoleActions.Actor;
-import io.rollcall.records.ConsoleStore.Change;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -12,9 +9,8 @@ import java.util.Optional;
  * @param user the name that identifies the user in the audit log and in stored records
  * @param displayName the name shown at the top of the page
  * @param csrf the CSRF token that the page's forms submit
- * @param conditions see {@link Actor#conditions}
  */
-public record PageUser(String user, String displayName, String csrf, List<Change> conditions) {
+public record PageUser(String user, String displayName, String csrf) {
 
     private static final String ATTRIBUTE = "rollcall.user";
 
@@ -26,12 +22,6 @@ public record PageUser(String user, String displayName, String csrf, List<Change
     /** Returns the user of this request, or empty if no user is signed in. */
     public static Optional<PageUser> of(Context ctx) {
         return Optional.ofNullable(ctx.attribute(ATTRIBUTE));
-    }
-
-    /** Returns the signed-in user who submitted a form. */
-    public static Actor actor(Context ctx) {
-        PageUser user = of(ctx).orElseThrow();
-        return new Actor(user.user(), ctx.req().getRemoteAddr(), user.conditions());
     }
 
     /** Omits the CSRF token, so that it is never logged. */

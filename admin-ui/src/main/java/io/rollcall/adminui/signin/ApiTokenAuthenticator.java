@@ -41,8 +41,12 @@ public final class ApiTokenAuthenticator {
         Optional<ApiToken> found = tokens.find(secret);
         if (found.isPresent()) {
             ApiToken token = found.get();
-            Viewer.of(userName(token), token.access(), gateway, () -> tokens.find(secret)
-                            .isPresent())
+            Viewer.of(
+                            token.userName(),
+                            token.access(),
+                            gateway,
+                            () -> tokens.find(secret).isPresent(),
+                            tokens.conditions(secret))
                     .attachTo(ctx);
         } else {
             ctx.header(Header.WWW_AUTHENTICATE, "Bearer");
@@ -60,11 +64,6 @@ public final class ApiTokenAuthenticator {
                 && tokens.find(secret)
                         .filter(token -> token.access().canViewAll())
                         .isPresent();
-    }
-
-    /** Returns the name that stands for the token where a user's name is expected. */
-    static String userName(ApiToken token) {
-        return "token/" + token.name();
     }
 
     /**

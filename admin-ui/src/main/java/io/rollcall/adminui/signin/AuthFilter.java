@@ -6,6 +6,7 @@ import io.javalin.http.ForbiddenResponse;
 import io.javalin.http.HandlerType;
 import io.javalin.http.Header;
 import io.javalin.http.HttpStatus;
+import io.javalin.http.UnauthorizedResponse;
 import io.rollcall.adminui.ConsoleAudit;
 import io.rollcall.adminui.ConsoleAudit.RefusalReason;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   /assets, monitoring endpoints        public, or checked by their own handler
  *   /api/ with Authorization: Bearer     requires an API token
+ *   a change under /api/                 requires an API token, so the API needs no defense against CSRF
  *   the sign-in page                     public
  *   everything else                      requires a session
  * </pre>
@@ -81,6 +83,11 @@ public final class AuthFilter {
             return;
         }
         boolean unsafe = !SAFE_METHODS.contains(ctx.method());
+        if (unsafe && Problem.isJson(ctx)) {
+            ctx.header(Header.WWW_AUTHENTICATE, "Bearer");
+            throw new UnauthorizedResponse(
+                    "A change through the API requires an API token. Send it in the header 'Authorization: Bearer TOKEN'.");
+        }
         if (unsafe && !isSameOrigin(ctx)) {
             auditRefusal(ctx, "", RefusalReason.CROSS_ORIGIN);
             throw new ForbiddenResponse("Request refused: changes must be submitted from the console's own pages.");
@@ -109,9 +116,13 @@ public final class AuthFilter {
     private void attachSession(Context ctx, Session session) {
         session.attachTo(ctx);
         if (!session.isPasswordDue()) {
-            new PageUser(session.user(), session.displayName(), session.csrf(), sessions.conditions(session))
-                    .attachTo(ctx);
-            Viewer.of(session.user(), session.access(), gateway, () -> sessions.isValid(session))
+            new PageUser(session.user(), session.displayName(), session.csrf()).attachTo(ctx);
+            Viewer.of(
+                            session.user(),
+                            session.access(),
+                            gateway,
+                            () -> sessions.isValid(session),
+                            sessions.conditions(session))
                     .attachTo(ctx);
         }
     }

@@ -33,7 +33,7 @@ public record ConsoleCallers(Sessions sessions, ApiTokens tokens, List<Monitorin
 
     private Optional<Caller> apiToken(@Nullable String authorization) {
         return BearerHeader.token(authorization).flatMap(tokens::find).map(token -> token.access()
-                .caller(ApiTokenAuthenticator.userName(token)));
+                .caller(token.userName()));
     }
 
     private Optional<Session> session(Request request) {

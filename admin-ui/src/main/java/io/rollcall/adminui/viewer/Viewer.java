@@ -2,9 +2,12 @@ package io.rollcall.adminui.viewer;
 
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
+import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleBackend.NamespaceDetail;
 import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
+import io.rollcall.records.ConsoleStore.Change;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -19,8 +22,10 @@ import java.util.function.BooleanSupplier;
  * @param backend the view of the gateway that is restricted to this viewer's access
  * @param isValid returns whether the session or API token is still valid; the viewer's event streams are closed once
  *     this supplier returns false
+ * @param conditions see {@link Actor#conditions}
  */
-public record Viewer(String name, Access access, ConsoleBackend backend, BooleanSupplier isValid) {
+public record Viewer(
+        String name, Access access, ConsoleBackend backend, BooleanSupplier isValid, List<Change> conditions) {
 
     private static final String ATTRIBUTE = "rollcall.viewer";
 
@@ -28,8 +33,9 @@ public record Viewer(String name, Access access, ConsoleBackend backend, Boolean
      * Creates a viewer for the named user or API client. The viewer's backend wraps {@code gateway} and exposes only
      * the data and actions that {@code access} permits.
      */
-    public static Viewer of(String name, Access access, ConsoleBackend gateway, BooleanSupplier isValid) {
-        return new Viewer(name, access, new PermittedBackend(gateway, access), isValid);
+    public static Viewer of(
+            String name, Access access, ConsoleBackend gateway, BooleanSupplier isValid, List<Change> conditions) {
+        return new Viewer(name, access, new PermittedBackend(gateway, access), isValid, conditions);
     }
 
     /**
@@ -43,6 +49,12 @@ public record Viewer(String name, Access access, ConsoleBackend backend, Boolean
             throw new IllegalStateException("no authenticated user or API client is attached to this request");
         }
         return viewer;
+    }
+
+    /** Returns the user or API client that requests a change. */
+    public static Actor actor(Context ctx) {
+        Viewer viewer = of(ctx);
+        return new Actor(viewer.name(), ctx.req().getRemoteAddr(), viewer.conditions());
     }
 
     /** Returns a namespace and its nodes. Responds with 404 if it does not exist or this viewer may not see it. */

@@ -1,0 +1,51 @@
+package io.rollcall.adminui.actions;
+
+import io.javalin.http.NotFoundResponse;
+import io.rollcall.adminui.ConsoleAudit.UserAction;
+import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.adminui.ConsoleReports.GatewayMemberView;
+import io.rollcall.adminui.ConsoleReports.GatewayState;
+import io.rollcall.adminui.page.Operation;
+import io.rollcall.adminui.page.Operation.Done;
+import io.rollcall.adminui.viewer.Role;
+import io.rollcall.adminui.viewer.Viewer;
+
+/** The operations of {@link ConsoleActions}, which change the registry of nodes or the gateway cluster. */
+public final class RegistryOperations {
+
+    private RegistryOperations() {}
+
+    public static Operation<Done> removeNode(String namespace, int node) {
+        return Operation.withoutResult(
+                new UserAction("remove-node", namespace, Integer.toString(node), "node " + node + " of " + namespace),
+                Role.OPERATOR,
+                namespace,
+                (gateway, actor, reason) -> gateway.actions().removeNode(actor, namespace, node));
+    }
+
+    /** See {@link ConsoleActions#resetBootstrap}. */
+    public static Operation<Done> resetBootstrap(String namespace, long epoch, boolean force) {
+        return Operation.withoutResult(
+                new UserAction("reset-bootstrap", namespace, namespace + ", epoch " + epoch),
+                Role.OPERATOR,
+                namespace,
+                (gateway, actor, reason) -> gateway.actions().resetBootstrap(actor, namespace, epoch, force, reason));
+    }
+
+    /** Returns a lost or stopped gateway. Responds with 404 if there is none with this id. */
+    public static GatewayMemberView absentGateway(Viewer viewer, String id) {
+        return viewer.backend().reports().gatewayCluster().gateways().stream()
+                .filter(gateway -> gateway.id().equals(id) && gateway.state() != GatewayState.RUNNING)
+                .findFirst()
+                .orElseThrow(() -> new NotFoundResponse(
+                        "No lost or stopped gateway has this ID. The gateway may have returned or been dismissed."));
+    }
+
+    public static Operation<Done> dismissGateway(GatewayMemberView absent) {
+        return Operation.withoutResult(
+                new UserAction("dismiss-gateway", "gateway " + absent.id() + " at " + absent.nodeAddress()),
+                Role.ADMINISTRATOR,
+                ConsoleBackend.GATEWAY,
+                (gateway, actor, reason) -> gateway.actions().dismissGateway(absent.id()));
+    }
+}
