@@ -39,7 +39,11 @@ func main() {
 	go func() {
 		defer stop()
 		err := client.Watch(ctx, func(view *View) {
-			fmt.Printf("members: %v; leader: %d\n", view.Members(), view.Leader)
+			leader := "none"
+			if view.Leader != nil {
+				leader = fmt.Sprint(*view.Leader)
+			}
+			fmt.Printf("members: %v; leader: %s\n", view.Members(), leader)
 		})
 		if !errors.Is(err, context.Canceled) {
 			log.Print(err)

@@ -11,10 +11,10 @@ import (
 	pb "rollcall/v1"
 )
 
-// View is the state of the cluster at one revision. Nodes holds the live nodes. Leader is 0 if there is no leader.
+// View is the state of the cluster at one revision. Nodes holds the live nodes. Leader is nil if there is no leader.
 type View struct {
 	Nodes  map[int32]*pb.NodeInfo
-	Leader int32
+	Leader *int32
 }
 
 // Members returns the node IDs in ascending order.
@@ -84,7 +84,7 @@ func applyMessage(message *pb.WatchNodesResponse, view *View, snapshot map[int32
 		if !event.Snapshot.Complete {
 			return nil
 		}
-		view.Nodes, view.Leader = snapshot, event.Snapshot.Leader.GetLeaderId()
+		view.Nodes, view.Leader = snapshot, event.Snapshot.Leader.LeaderId
 	case *pb.WatchNodesResponse_Changes:
 		for _, change := range event.Changes.Changes {
 			if change.Revision != from.GetAfterRevision()+1 {

@@ -22,7 +22,7 @@ function onRegistered(session) {
 
 async function follow() {
   for await (const {nodes, leaderId} of client.watch(stop.signal)) {
-    console.log(`members: ${[...nodes.keys()]}; leader: ${leaderId || 'none'}`);
+    console.log(`members: ${[...nodes.keys()]}; leader: ${leaderId ?? 'none'}`);
   }
 }
 

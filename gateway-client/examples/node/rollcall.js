@@ -152,10 +152,10 @@ export class GatewayClient {
 
   /**
    * Yields the cluster's initial state, and then the new state after each change. The state has two fields: `nodes`
-   * maps node IDs to the live nodes, and `leaderId` is the leader's ID, or 0 if there is no leader.
+   * maps node IDs to the live nodes, and `leaderId` is the leader's ID, or undefined if there is no leader.
    */
   async *watch(signal) {
-    let view = {nodes: new Map(), leaderId: 0};
+    let view = {nodes: new Map(), leaderId: undefined};
     let resumeFrom; // The position at which to resume after an outage, or undefined to start with a snapshot.
     for (let attempt = 0; !signal.aborted; attempt++) {
       const stream = this.#stub().watchNodes(resumeFrom ?? {});

@@ -88,7 +88,7 @@ class DevCerts:
 
     def issue(self, *namespaces: str) -> None:
         """Creates any certificates, keys and tokens that are missing for the given namespaces."""
-        options = [f"--namespace={name}:1-3" for name in namespaces]
+        options = [f"--namespace={name}:0-3" for name in namespaces]
         command = [str(ROOT / "scripts" / "dev-certs"), str(self.certs), *options]
         subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
 
@@ -366,7 +366,7 @@ class GatewayCase(unittest.TestCase):
         return relay
 
     def node(self, node_id: int) -> Path:
-        """Returns the credentials directory of one of this test's nodes, which are numbered 1 to 3."""
+        """Returns the credentials directory of one of this test's nodes, which are numbered 0 to 3."""
         return self.files.node(node_id, self.namespace)
 
     def client(self, node_id: int, *targets: str) -> GatewayClient:

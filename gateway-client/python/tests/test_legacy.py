@@ -104,6 +104,17 @@ class LegacyClientTest(LegacyCase):
         client.register_node(1, "10.0.0.1", 5000, [])
         self.assertEqual((False, False), (client.update_leader("1"), client.remove_node("2")))
 
+    def test_node_zero_registers_leads_and_leaves(self):
+        client, other = self.legacy(0), self.legacy(1)
+        self.assertIs(True, client.register_node(0, "10.0.0.1", 5000, [])["is_bootstrap"])
+        other.register_node(1, "10.0.0.2", 5000, [])
+        self.assertEqual("acknowledged", client.heartbeat()["status"])
+        self.assertIs(True, client.update_leader(0))
+        self.assertEqual((0, 0), (other.get_leader()["node_id"], other.get_stats()["leader_id"]))
+        self.assertEqual([[1], [0]], [[node["node_id"] for node in each.get_nodes()] for each in (client, other)])
+        self.assertIs(True, client.unregister_node())
+        self.assertEqual(([], None), (other.get_nodes(), other.get_stats()["leader_id"]))
+
     def test_requests_return_the_legacy_values(self):
         client, other = self.legacy(1), self.legacy(2)
         self.assertIsNone(client.heartbeat(), "the node is not registered yet")

@@ -257,6 +257,30 @@ class SharedCasesTest(unittest.TestCase):
         self.assertEqual(f"[{live}]", str(sorted(view.nodes)))
         self.assertEqual(f"[{every}]", str(sorted(view.all_nodes)))
 
+    @cases("unknown-changes")
+    def test_unknown_change_is_skipped_and_advances_the_revision(self, messages, delivered):
+        gateway = self.gateway()
+        gateway.watch_messages.put(pb.WatchNodesResponse(snapshot=pb.WatchSnapshot(complete=True)))
+        revision = 0
+        for message in messages.split(", "):
+            changes = pb.WatchChanges()
+            for kind in message.split(" + "):
+                revision += 1
+                changes.changes.add(revision=revision, node=_node("1=active") if kind == "node" else None)
+            gateway.watch_messages.put(pb.WatchNodesResponse(revision=revision, changes=changes))
+        expected = [("snapshot", 0)] + [("node", int(number)) for number in delivered.split(", ")]
+        watch = iter(self.client(gateway.target).watch())
+        for kind_and_revision in expected:
+            change = next(watch)
+            self.assertEqual(kind_and_revision, (change.kind, change.view.revision.number))
+            self.assertEqual((None, None), (change.view.leader_id, change.view.bootstrap_node_id))
+
+    @cases("leader-ids")
+    def test_leader_id_distinguishes_node_zero_from_no_leader(self, legacy_id, explicit_id, leader):
+        gateway = self.gateway()
+        gateway.state = {"leader_id": int(legacy_id), **({"leader_node_id": int(explicit_id)} if explicit_id else {})}
+        self.assertEqual(int(leader) if leader else None, self.client(gateway.target).stats().leader_id)
+
     @cases("read-positions")
     def test_r1_reads_and_watches_send_the_highest_position(self, replies, position):
         gateway = self.gateway()

@@ -37,6 +37,22 @@ class WatchTest(GatewayCase):
         self.assertEqual(list(range(revisions[0], revisions[0] + len(revisions))), revisions)
         self.assertLess(watch.view.age, within(5))
 
+    def test_reader_watches_node_zero_until_an_operator_removes_it(self):
+        gateway = self.shared()
+        reader = self.client_of(self.files.certs / self.namespace / "reader-monitor", gateway.target)
+        with self.assertRaisesRegex(ValueError, "reader/monitor is not a node"):
+            reader.register("10.0.0.1", 5000)
+        session = self.client(0, gateway.target).register("10.0.0.1", 5000)
+        self.assertEqual(0, session.report_leader(0, term=1).leader_id)
+        changes = iter(reader.watch())
+        view = next(changes).view
+        self.assertEqual((0, 0, 0), (view.leader_id, view.leader.id, view.bootstrap_node_id))
+
+        self.assertTrue(self.operator(gateway).remove(0))
+
+        received = {change.kind: change for change in (next(changes), next(changes))}
+        self.assertEqual((0, None), (received["removed"].node_id, received["leader"].view.leader_id))
+
     def test_watch_gets_a_new_snapshot_after_the_gateway_loses_its_state(self):
         gateway = self.shared()
         relay = self.relay(gateway)

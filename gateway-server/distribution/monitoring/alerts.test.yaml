@@ -272,13 +272,13 @@ tests:
     input_series:
       - *a-is-up
       - series: 'rollcall_leader_id{job="rollcall", instance="a", namespace="raft"}'
-        values: 1 0 2x7 0x80
+        values: 1 -1 0x7 -1x80
       - series: 'rollcall_term{job="rollcall", instance="a", namespace="raft"}'
         values: 3x90
       - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="raft", status="active"}'
         values: 2x90
       - series: 'rollcall_leader_id{job="rollcall", instance="b", namespace="raft"}'
-        values: 1 0 2x7 0x80
+        values: 1 -1 0x7 -1x80
       - series: 'rollcall_term{job="rollcall", instance="b", namespace="raft"}'
         values: 3x90
       - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="raft", status="active"}'
@@ -296,19 +296,19 @@ tests:
     input_series:
       - *a-is-up
       - series: 'rollcall_leader_id{job="rollcall", instance="a", namespace="gossip"}'
-        values: 1 0x10
+        values: 1 -1x10
       - series: 'rollcall_term{job="rollcall", instance="a", namespace="gossip"}'
         values: 0x10
       - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="gossip", status="active"}'
         values: 5x10
       - series: 'rollcall_leader_id{job="rollcall", instance="a", namespace="stopped"}'
-        values: 1 0x10
+        values: 1 -1x10
       - series: 'rollcall_term{job="rollcall", instance="a", namespace="stopped"}'
         values: 3x10
       - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="stopped", status="active"}'
         values: 3 0x10
       - series: 'rollcall_leader_id{job="rollcall", instance="b", namespace="raft"}'
-        values: 0x10
+        values: -1x10
       - series: 'rollcall_term{job="rollcall", instance="b", namespace="raft"}'
         values: 3x10
       - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="raft", status="active"}'

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 from datetime import datetime, timezone
-from typing import Any, Iterable, List, Mapping, Optional, Tuple
+from typing import Any, Iterable, List, Mapping, Optional, Tuple, Union
 
 from .v1 import gateway_pb2 as pb
 
@@ -125,15 +125,20 @@ def conflict_text(conflict: pb.LeaderConflict) -> str:
     )
 
 
+def leader_id_of(reply: Union[pb.UpdateLeaderResponse, pb.GetStatsResponse]) -> Optional[int]:
+    """An older gateway sends only ``leader_id``, in which 0 means that there is no leader."""
+    return reply.leader_node_id if reply.HasField("leader_node_id") else reply.leader_id or None
+
+
 @dataclass(frozen=True)
 class LeaderReport:
     """The gateway's response when a node reports which node is the leader.
 
-    If the report was not ``accepted``, ``message`` gives the reason. ``leader_id`` is 0 if no leader is recorded.
+    If the report was not ``accepted``, ``message`` gives the reason. ``leader_id`` is None if no leader is recorded.
     """
 
     accepted: bool
-    leader_id: int
+    leader_id: Optional[int]
     term: int
     message: str
 
@@ -142,7 +147,7 @@ class LeaderReport:
 class Stats:
     """Namespace statistics.
 
-    ``leader_id`` is 0 if there is no leader. ``uptime`` is the gateway uptime in seconds.
+    ``leader_id`` is None if there is no leader. ``uptime`` is the gateway uptime in seconds.
     ``age`` is as in :class:`NodeList`.
     """
 
@@ -150,7 +155,7 @@ class Stats:
     active_nodes: int
     suspected_nodes: int
     failed_nodes: int
-    leader_id: int
+    leader_id: Optional[int]
     term: int
     bootstrap_initiated: bool
     uptime: float
@@ -164,7 +169,7 @@ class Stats:
             reply.active_nodes,
             reply.suspected_nodes,
             reply.failed_nodes,
-            reply.leader_id,
+            leader_id_of(reply),
             reply.term,
             reply.bootstrap_initiated,
             reply.uptime,

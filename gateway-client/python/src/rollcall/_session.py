@@ -16,7 +16,7 @@ from ._credentials import Validity
 from ._description import NodeDescription
 from ._errors import CredentialsError, GatewayError
 from ._heartbeats import HeartbeatSender
-from ._model import LeaderReport, Node, Registration, Revision
+from ._model import LeaderReport, Node, Registration, Revision, leader_id_of
 from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
@@ -202,7 +202,7 @@ class NodeSession:
         if term is not None:
             request.term = term
         reply = self._calls.call(UPDATE_LEADER, request)
-        report = LeaderReport(reply.status == "updated", reply.leader_id, reply.term, reply.message)
+        report = LeaderReport(reply.status == "updated", leader_id_of(reply), reply.term, reply.message)
         if report.accepted and term is not None:
             self._member_of_epoch = reply.epoch
         return report

@@ -30,16 +30,16 @@ class ClusterView:
 
     ``nodes`` holds the live nodes. ``all_nodes`` also holds failed nodes that the gateway has not removed yet.
 
-    ``leader_id`` and ``bootstrap_node_id`` are 0 if there is no such node. ``is_bootstrapped`` is true once the choice
-    of bootstrap node (the node that creates the cluster) is final. ``confirmed_at`` is the time at which this state
-    was last known to be current.
+    ``leader_id`` and ``bootstrap_node_id`` are None if there is no such node. ``is_bootstrapped`` is true once the
+    choice of bootstrap node (the node that creates the cluster) is final. ``confirmed_at`` is the time at which this
+    state was last known to be current.
     """
 
     all_nodes: Mapping[int, Node]
-    leader_id: int
+    leader_id: Optional[int]
     term: int
     conflict: Optional[str]
-    bootstrap_node_id: int
+    bootstrap_node_id: Optional[int]
     is_bootstrapped: bool
     revision: Revision
     confirmed_at: datetime
@@ -51,7 +51,7 @@ class ClusterView:
 
     @property
     def leader(self) -> Optional[Node]:
-        return self.nodes.get(self.leader_id)
+        return None if self.leader_id is None else self.nodes.get(self.leader_id)
 
     @property
     def age(self) -> float:
@@ -74,7 +74,7 @@ class Change:
     kind: str
     view: ClusterView
     node: Optional[Node] = None
-    node_id: int = 0
+    node_id: Optional[int] = None
 
 
 class _GapError(Exception):
@@ -277,10 +277,10 @@ class _ViewBuilder:
         self._awaits_snapshot = False
         self.view = ClusterView(
             self._parts,
-            part.leader.leader_id,
+            _leader_id(part.leader),
             part.leader.term,
             _conflict(part.leader),
-            part.bootstrap.bootstrap_node_id,
+            _bootstrap_node_id(part.bootstrap),
             part.bootstrap.confirmed,
             revision,
             confirmed_at,
@@ -297,8 +297,9 @@ class _ViewBuilder:
             if message.revision != last:
                 raise _GapError(f"received a change at revision {message.revision} (expected: {last})")
             view, change = _apply_change(view, message, replace(revision, number=last), confirmed_at)
-            changes.append(change)
-        if not changes or revision.number != last or revision.registry_id != self._require_view().revision.registry_id:
+            if change is not None:
+                changes.append(change)
+        if not messages or revision.number != last or revision.registry_id != self._require_view().revision.registry_id:
             raise _GapError(
                 f"the last change in a response has revision {last},"
                 f" but the response itself reports revision {revision}"
@@ -324,7 +325,7 @@ class _ViewBuilder:
 
 def _apply_change(
     view: ClusterView, message: pb.WatchChange, revision: Revision, confirmed_at: datetime
-) -> Tuple[ClusterView, Change]:
+) -> Tuple[ClusterView, Optional[Change]]:
     kind = message.WhichOneof("change")
     view = replace(view, revision=revision, confirmed_at=confirmed_at)
     if kind == "node":
@@ -337,14 +338,22 @@ def _apply_change(
         return view, Change("removed", view, node_id=message.removed_node_id)
     if kind == "leader":
         view = replace(
-            view, leader_id=message.leader.leader_id, term=message.leader.term, conflict=_conflict(message.leader)
+            view, leader_id=_leader_id(message.leader), term=message.leader.term, conflict=_conflict(message.leader)
         )
         return view, Change("leader", view)
     if kind == "bootstrap":
         bootstrap = message.bootstrap
-        view = replace(view, bootstrap_node_id=bootstrap.bootstrap_node_id, is_bootstrapped=bootstrap.confirmed)
+        view = replace(view, bootstrap_node_id=_bootstrap_node_id(bootstrap), is_bootstrapped=bootstrap.confirmed)
         return view, Change("bootstrap", view)
-    raise _GapError("received an unknown kind of change")
+    return view, None  # A newer gateway may send other kinds of changes. They only advance the revision.
+
+
+def _leader_id(leader: pb.LeaderState) -> Optional[int]:
+    return leader.leader_id if leader.HasField("leader_id") else None
+
+
+def _bootstrap_node_id(bootstrap: pb.BootstrapState) -> Optional[int]:
+    return bootstrap.bootstrap_node_id if bootstrap.HasField("bootstrap_node_id") else None
 
 
 def _conflict(leader: pb.LeaderState) -> Optional[str]:

@@ -27,7 +27,7 @@ _DEFAULT_REGISTER_TIMEOUT = 30.0
 
 
 class GatewayClient:
-    """A client for a Rollcall gateway. The client acts as the node or operator that is named in its certificate.
+    """A client for a Rollcall gateway. The client acts as the node, operator or reader in its certificate.
 
     When the client is used as a context manager, leaving the block calls :meth:`close`.
 
@@ -80,7 +80,7 @@ class GatewayClient:
 
     @property
     def node_id(self) -> Optional[int]:
-        """The node id in the client's certificate, or None if the certificate belongs to an operator."""
+        """The node id in the client's certificate, or None for an operator or a reader."""
         return self._connections.identity.node_id
 
     def register(
@@ -154,7 +154,7 @@ class GatewayClient:
 
         A node may remove only itself. An operator may remove any node.
         """
-        request = pb.RemoveNodeRequest(node_id=node_id)
+        request = pb.RemoveNodeRequest(node_id=node_id, explicit_node_id=node_id)
         if node_id == self.node_id:  # A node that removes itself must send its session id (incarnation).
             request.incarnation = next((node.incarnation for node in self.nodes() if node.id == node_id), 0)
         reply = self._calls.call(REMOVE_NODE, request)

@@ -240,7 +240,7 @@ class GRPCGatewayClient:
         return {
             "total_nodes": stats.total_nodes,
             "active_nodes": stats.active_nodes,
-            "leader_id": stats.leader_id or None,
+            "leader_id": stats.leader_id,
             "registry_version": _version(stats.revision.number),
             "bootstrap_initiated": stats.bootstrap_initiated,
             "uptime": stats.uptime,

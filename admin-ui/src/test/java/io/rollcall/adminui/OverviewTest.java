@@ -49,8 +49,9 @@ class OverviewTest extends ConsoleTest {
         JsonNode map = map();
         assertThat(map.get("cells").asInt()).isEqualTo(7);
         assertThat(map.get("groups").get(0).toString())
-                .isEqualTo("{\"name\":\"sick\",\"nodes\":4,\"cells\":\"+10af2+6a\"}");
-        assertThat(map.get("groups").get(1).toString()).isEqualTo("{\"name\":\"calm\",\"nodes\":3,\"cells\":\"Aa2\"}");
+                .isEqualTo("{\"name\":\"sick\",\"nodes\":4,\"cells\":\"+11af2+6a\"}");
+        assertThat(map.get("groups").get(1).toString())
+                .isEqualTo("{\"name\":\"calm\",\"nodes\":3,\"cells\":\"+1Aa2\"}");
         assertThat(map.get("groups")).hasSize(2);
     }
 

@@ -95,7 +95,7 @@ class DevCertsTest {
 
         assertThat(mode(".issuer")).isEqualTo("rwx------");
         assertThat(files().keySet().stream().filter(name -> name.endsWith("key.pem") || name.endsWith(".jwt")))
-                .hasSize(4 + 4 + 3)
+                .hasSize(4 + 6 + 3)
                 .allSatisfy(name -> assertThat(mode(name)).isEqualTo("rw-------"));
         assertThat(Files.readString(dir.resolve("alpha/node-1/key.pem"))).startsWith("-----BEGIN PRIVATE KEY-----\n");
         assertThat(Files.readString(dir.resolve("alpha/jwks.json"))).doesNotContain("\"d\"");

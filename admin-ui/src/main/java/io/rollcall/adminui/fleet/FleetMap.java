@@ -16,12 +16,12 @@ import java.util.Map;
  *
  * <pre>
  *   {"nodesPerCell": 1, "hasIds": true, "cells": 8, "more": 0, "groups": [
- *       {"name": "vision-train", "nodes": 6, "cells": "+10a4sf"}, {"name": "orders-raft", "nodes": 2, "cells": "Aa"}]}
+ *       {"name": "vision-train", "nodes": 6, "cells": "+11a4sf"}, {"name": "orders-raft", "nodes": 2, "cells": "Aa"}]}
  *
  *   a, s, f   a cell whose state is active, suspected or failed
  *   A, S, F   the same, for the cell that contains the leader
  *   a4        four active cells in a row
- *   +10       the next 10 node ids are unused
+ *   +11       the next 11 node ids are unused; ids start at 0
  * </pre>
  *
  * <p>The JSON has a bounded size: it holds at most {@value #MAX_GROUPS} namespaces and about {@value #MAX_CELLS} cells.
@@ -74,7 +74,7 @@ public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, Li
 
     private static String encode(NodeCells cells, boolean withIds) {
         StringBuilder text = new StringBuilder();
-        int id = 0;
+        int id = -1;
         int run = 0;
         for (int i = 0; i < cells.size(); i++) {
             int skipped = withIds ? cells.firstId(i) - id - 1 : 0;

@@ -10,10 +10,10 @@ let size = 12; // The size of a cell, in pixels.
 let sprites = new Map();
 const rowHeight = () => Math.round(size * 0.87); // Round to whole pixels, so that the rows are evenly spaced.
 
-// Decodes "A4+3f" to [{ id: 1, letter: 'A' }, …]. The ids are meaningful only if hasIds is true in the JSON.
+// Decodes "A4+3f" to [{ id: 0, letter: 'A' }, …]. The ids are meaningful only if hasIds is true in the JSON.
 function decode(text) {
   const cells = [];
-  let id = 0;
+  let id = -1;
   for (const [, skipped, letter, count] of text.matchAll(/(?:\+(\d+))?([a-zA-Z])(\d*)/g)) {
     id += Number(skipped ?? 0);
     for (let i = Number(count || 1); i > 0; i--) cells.push({ id: ++id, letter });

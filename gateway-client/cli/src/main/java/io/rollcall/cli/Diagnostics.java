@@ -107,9 +107,7 @@ final class Diagnostics implements AutoCloseable {
         return Finding.ok(
                 "files",
                 "loaded " + files.certificate() + " with its key, CA bundle and token for "
-                        + (client.nodeId().isPresent()
-                                ? "node " + client.nodeId().getAsInt()
-                                : "an operator")
+                        + Formats.nodeOr(client.nodeId(), "an operator or a reader")
                         + " in namespace " + client.namespace());
     }
 
@@ -224,9 +222,9 @@ final class Diagnostics implements AutoCloseable {
             return Finding.ok(
                     "permission",
                     "the token was accepted; the namespace has " + Formats.activeCount(stats) + " active nodes, and "
-                            + (stats.leaderId() == 0
+                            + (stats.leaderId().isEmpty()
                                     ? "there is no leader"
-                                    : "node " + stats.leaderId() + " is the leader"));
+                                    : "node " + stats.leaderId().getAsInt() + " is the leader"));
         } catch (GatewayException e) {
             return failedCall("permission", e);
         }
@@ -256,8 +254,7 @@ final class Diagnostics implements AutoCloseable {
 
     private Finding registration() {
         if (client.nodeId().isEmpty()) {
-            return Finding.failure(
-                    "registration", "operator credentials cannot register a node; use a node's credentials");
+            return Finding.failure("registration", "an operator or a reader cannot register; use a node's credentials");
         }
         int nodeId = client.nodeId().getAsInt();
         try {

@@ -9,6 +9,8 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /** Formats the gateway's responses as JSON objects and as text. */
 final class Formats {
@@ -94,5 +96,15 @@ final class Formats {
             return seconds / MINUTE + " min";
         }
         return seconds < DAY ? seconds / HOUR + " h" : seconds / DAY + " d";
+    }
+
+    /** Returns "node 3", or {@code none} if there is no node. */
+    static String nodeOr(OptionalInt id, String none) {
+        return id.isPresent() ? "node " + id.getAsInt() : none;
+    }
+
+    /** Returns the JSON value of a node id, which is null if there is no node, because 0 is a valid id. */
+    static @Nullable Integer idOrNull(OptionalInt id) {
+        return id.isPresent() ? id.getAsInt() : null;
     }
 }

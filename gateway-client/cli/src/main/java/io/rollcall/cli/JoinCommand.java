@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -86,12 +87,10 @@ final class JoinCommand implements Callable<Integer> {
         output.onWriteError(shutdown::stop);
         try (GatewayClient client = gateway.open(targets)) {
             Integer expected = nodeId;
-            if (expected != null && client.nodeId().orElse(0) != expected) {
+            if (expected != null && !client.nodeId().equals(OptionalInt.of(expected))) {
                 throw new IllegalArgumentException("--node-id is " + expected + ", but the certificate "
                         + gateway.files().certificate() + " belongs to "
-                        + (client.nodeId().isPresent()
-                                ? "node " + client.nodeId().getAsInt()
-                                : "an operator"));
+                        + Formats.nodeOr(client.nodeId(), "an operator or a reader"));
             }
             NodeDescription node = NodeDescription.of(address, nodePort)
                     .capabilities(capabilities.toArray(String[]::new))
@@ -135,7 +134,7 @@ final class JoinCommand implements Callable<Integer> {
             json.put("event", "registered");
             json.put("node", registration.nodeId());
             json.put("bootstrap", registration.bootstrap());
-            json.put("leader", registration.leader().map(Node::id).orElse(0));
+            json.put("leader", registration.leader().map(Node::id).orElse(null));
             json.put("members", registration.members().stream().map(Node::id).toList());
             json.put("term", registration.term());
             json.putAll(Formats.revision(registration.revision()));

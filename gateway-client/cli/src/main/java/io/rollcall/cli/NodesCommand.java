@@ -74,7 +74,7 @@ final class NodesCommand implements Callable<Integer> {
 
     private void print(List<Node> nodes, Leadership leadership, Duration age) {
         output.warnIfStale(age);
-        int leader = leadership.leader().map(Node::id).orElse(0);
+        int leader = leadership.leader().map(Node::id).orElse(-1);
         if (output.isJson()) {
             nodes.forEach(node -> output.json(json(node, leader, age)));
         } else {

@@ -48,14 +48,14 @@ final class ReportLeaderCommand implements Callable<Integer> {
     private static Map<String, Object> json(LeaderReport report) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("accepted", report.accepted());
-        json.put("leader", report.leaderId());
+        json.put("leader", Formats.idOrNull(report.leaderId()));
         json.put("term", report.term());
         json.put("message", report.message());
         return json;
     }
 
     private static String text(LeaderReport report) {
-        String currentLeader = report.leaderId() == 0 ? "none" : "node " + report.leaderId();
+        String currentLeader = Formats.nodeOr(report.leaderId(), "none");
         return (report.accepted() ? "accepted" : "refused: " + report.message()) + "; current leader: " + currentLeader
                 + ", term " + report.term();
     }

@@ -43,7 +43,7 @@ final class StatsCommand implements Callable<Integer> {
         json.put("active", Formats.activeCount(stats));
         json.put("suspected", stats.suspected());
         json.put("failed", stats.failed());
-        json.put("leader", stats.leaderId());
+        json.put("leader", Formats.idOrNull(stats.leaderId()));
         json.put("term", stats.term());
         json.put("bootstrapped", stats.bootstrapped());
         json.put("uptime_seconds", stats.uptime().toSeconds());
@@ -57,7 +57,7 @@ final class StatsCommand implements Callable<Integer> {
                 List.of("namespace", namespace),
                 List.of(
                         List.of("nodes", stats.total() + " (" + Formats.nodeCounts(stats) + ")"),
-                        List.of("leader", stats.leaderId() == 0 ? "none" : "node " + stats.leaderId()),
+                        List.of("leader", Formats.nodeOr(stats.leaderId(), "none")),
                         List.of("term", Long.toString(stats.term())),
                         List.of("bootstrapped", stats.bootstrapped() ? "yes" : "no"),
                         List.of("epoch", Long.toString(stats.revision().epoch())),

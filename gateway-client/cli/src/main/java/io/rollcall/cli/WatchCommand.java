@@ -67,8 +67,7 @@ final class WatchCommand implements Callable<Integer> {
         @Override
         public void snapshot(ClusterView view) {
             view.nodes().values().forEach(this::printNode);
-            view.leaderNode()
-                    .ifPresent(node -> printLeader(node.id(), view.leader().term()));
+            view.leaderNode().ifPresent(node -> printLeader(view.leader()));
             Revision revision = view.revision();
             Map<String, Object> json = event("snapshot");
             json.putAll(Formats.revision(revision));
@@ -101,11 +100,11 @@ final class WatchCommand implements Callable<Integer> {
                 json.put("node", it.nodeId());
                 print(json, "node " + it.nodeId() + " removed");
             } else if (change instanceof ClusterChange.LeaderChanged it) {
-                printLeader(it.leader().nodeId().orElse(0), it.leader().term());
+                printLeader(it.leader());
             } else if (change instanceof ClusterChange.BootstrapChanged it) {
                 Map<String, Object> json = event("bootstrap");
                 json.put("epoch", it.bootstrap().epoch());
-                json.put("node", it.bootstrap().nodeId().orElse(0));
+                json.put("node", Formats.idOrNull(it.bootstrap().nodeId()));
                 json.put("confirmed", it.bootstrap().confirmed());
                 print(json, bootstrapText(it.bootstrap()));
             }
@@ -117,11 +116,11 @@ final class WatchCommand implements Callable<Integer> {
             print(json, nodeText(node));
         }
 
-        private void printLeader(int leader, long term) {
+        private void printLeader(ClusterChange.Leader leader) {
             Map<String, Object> json = event("leader");
-            json.put("leader", leader);
-            json.put("term", term);
-            print(json, leaderText(leader, term));
+            json.put("leader", Formats.idOrNull(leader.nodeId()));
+            json.put("term", leader.term());
+            print(json, leaderText(leader));
         }
 
         @Override
@@ -158,8 +157,10 @@ final class WatchCommand implements Callable<Integer> {
                 + String.join(",", node.capabilities());
     }
 
-    private static String leaderText(int leader, long term) {
-        return (leader == 0 ? "no leader" : "node " + leader + " is the leader") + ", term " + term;
+    private static String leaderText(ClusterChange.Leader leader) {
+        return (leader.nodeId().isEmpty()
+                        ? "no leader"
+                        : "node " + leader.nodeId().getAsInt() + " is the leader") + ", term " + leader.term();
     }
 
     private static String bootstrapText(ClusterChange.BootstrapState bootstrap) {

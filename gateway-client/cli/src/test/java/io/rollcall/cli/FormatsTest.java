@@ -10,13 +10,23 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 class FormatsTest {
     @Test
     void suspectedNodes_areNotCountedAsActive() {
-        Stats stats =
-                new Stats(9, 5, 2, 4, 0, 0, true, Duration.ZERO, new Revision("registry", 0, 1, 1), Duration.ZERO);
+        Stats stats = new Stats(
+                9,
+                5,
+                2,
+                4,
+                OptionalInt.empty(),
+                0,
+                true,
+                Duration.ZERO,
+                new Revision("registry", 0, 1, 1),
+                Duration.ZERO);
 
         assertThat(Formats.nodeCounts(stats)).isEqualTo("3 active, 2 suspected, 4 failed");
         assertThat(StatsCommand.json("alpha", stats)).containsEntry("active", 3);

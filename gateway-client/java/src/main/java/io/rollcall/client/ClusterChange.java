@@ -8,7 +8,10 @@ import java.util.OptionalInt;
 /** A change to a namespace, as received by a {@link ClusterWatch}. Each change corresponds to exactly one revision. */
 public sealed interface ClusterChange {
 
-    /** Returns the revision of this change. Each change's revision is the previous change's revision plus one. */
+    /**
+     * Returns the revision of this change. Revisions are consecutive, except that a watch skips the changes of a newer
+     * gateway whose kind this client does not recognize.
+     */
     long revision();
 
     /** A node registered, or its status or details changed. */
@@ -40,7 +43,7 @@ public sealed interface ClusterChange {
 
         static Leader of(LeaderState state) {
             return new Leader(
-                    idOf(state.getLeaderId()),
+                    WireIds.of(state.hasLeaderId(), state.getLeaderId()),
                     state.getTerm(),
                     state.hasConflict() ? Optional.of(Leadership.conflict(state.getConflict())) : Optional.empty());
         }
@@ -57,7 +60,10 @@ public sealed interface ClusterChange {
     record BootstrapState(long epoch, OptionalInt nodeId, boolean confirmed) {
 
         static BootstrapState of(io.rollcall.v1.BootstrapState state) {
-            return new BootstrapState(state.getEpoch(), idOf(state.getBootstrapNodeId()), state.getConfirmed());
+            return new BootstrapState(
+                    state.getEpoch(),
+                    WireIds.of(state.hasBootstrapNodeId(), state.getBootstrapNodeId()),
+                    state.getConfirmed());
         }
     }
 
@@ -74,9 +80,5 @@ public sealed interface ClusterChange {
                     case BOOTSTRAP -> new BootstrapChanged(revision, BootstrapState.of(change.getBootstrap()));
                     case CHANGE_NOT_SET -> null;
                 });
-    }
-
-    private static OptionalInt idOf(int nodeId) {
-        return nodeId == 0 ? OptionalInt.empty() : OptionalInt.of(nodeId);
     }
 }

@@ -19,7 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.random.RandomGenerator;
 
 /**
- * A client for a Rollcall gateway. The client acts as the node or operator that is named in its certificate.
+ * A client for a Rollcall gateway. The client acts as the node, operator or reader in its certificate.
  *
  * <pre>{@code
  * try (GatewayClient client = GatewayClient.builder()
@@ -68,7 +68,7 @@ public final class GatewayClient implements AutoCloseable {
         return identity.namespace();
     }
 
-    /** Returns the node id in the client's certificate, or empty if the certificate belongs to an operator. */
+    /** Returns the node id in the client's certificate, or empty for an operator or a reader. */
     public OptionalInt nodeId() {
         return identity.nodeId();
     }
@@ -91,7 +91,7 @@ public final class GatewayClient implements AutoCloseable {
      *     least one second, even if that exceeds the timeout.
      * @throws GatewayException immediately if the gateway refuses the registration, or after {@code timeout} if the
      *     gateway is still unavailable
-     * @throws IllegalStateException if the client's certificate belongs to an operator
+     * @throws IllegalStateException if the client's certificate does not belong to a node
      */
     public NodeSession register(NodeDescription description, SessionListener listener, Duration timeout) {
         return register(description, listener, timeout, new SystemScheduler(), new SecureRandom());
@@ -166,7 +166,8 @@ public final class GatewayClient implements AutoCloseable {
      * @return whether the node existed
      */
     public boolean remove(int nodeId) {
-        RemoveNodeRequest.Builder request = RemoveNodeRequest.newBuilder().setNodeId(nodeId);
+        RemoveNodeRequest.Builder request =
+                RemoveNodeRequest.newBuilder().setNodeId(nodeId).setExplicitNodeId(nodeId);
         if (identity.nodeId().isPresent()) {
             // A node that removes itself must send the id of its current session (the incarnation). An operator may
             // omit that id.
@@ -184,7 +185,7 @@ public final class GatewayClient implements AutoCloseable {
      * @param term the Raft term in which the leader was elected, at least 1
      * @throws GatewayException if the gateway refused the call or was unreachable. A report with an outdated term does
      *     not cause an exception; check {@link LeaderReport#accepted}.
-     * @throws IllegalStateException if the node is not registered, or the certificate belongs to an operator
+     * @throws IllegalStateException if the node is not registered, or the certificate does not belong to a node
      */
     public LeaderReport reportLeader(int leaderId, OptionalLong term) {
         int ownId = requireNodeId();

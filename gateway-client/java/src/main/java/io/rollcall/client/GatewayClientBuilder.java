@@ -15,7 +15,7 @@ public final class GatewayClientBuilder {
     private List<Target> targets = List.of();
     private @Nullable NodeCredentials credentials;
     private @Nullable String serverName;
-    private int plaintextNodeId;
+    private OptionalInt plaintextNodeId = OptionalInt.empty();
     private CallLimits limits = CallLimits.DEFAULT;
     private final List<ClientInterceptor> interceptors = new ArrayList<>();
 
@@ -93,10 +93,10 @@ public final class GatewayClientBuilder {
      * a {@link io.rollcall.client.testing.FakeGateway}. Every target must be a loopback address.
      */
     public GatewayClientBuilder plaintextForTests(int nodeId) {
-        if (nodeId < 1) {
-            throw new IllegalArgumentException("nodeId: " + nodeId + " (expected: 1 to 2147483647)");
+        if (nodeId < 0) {
+            throw new IllegalArgumentException("nodeId: " + nodeId + " (expected: 0 to 2147483647)");
         }
-        this.plaintextNodeId = nodeId;
+        this.plaintextNodeId = OptionalInt.of(nodeId);
         return this;
     }
 
@@ -111,8 +111,8 @@ public final class GatewayClientBuilder {
             throw new IllegalStateException("no target is set (expected: at least one host:port)");
         }
         GrpcLogFilter.install();
-        if (plaintextNodeId != 0) {
-            return plaintext(plaintextNodeId);
+        if (plaintextNodeId.isPresent()) {
+            return plaintext(plaintextNodeId.getAsInt());
         }
         NodeCredentials files = credentials;
         if (files == null) {

@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * A node's entry in the gateway's registry.
  *
- * @param id the node id, 1 to 2147483647
+ * @param id the node id, 0 to 2147483647
  * @param host a host name or an IP address (IPv6 without brackets)
  * @param lastSeen when the gateway last received a heartbeat or registration from the node, on the gateway's wall clock
  * @param joinedAt when the node's current session began, on the gateway's wall clock

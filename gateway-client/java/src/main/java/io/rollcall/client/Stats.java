@@ -2,6 +2,7 @@ package io.rollcall.client;
 
 import io.rollcall.v1.GetStatsResponse;
 import java.time.Duration;
+import java.util.OptionalInt;
 
 /**
  * Statistics for the client's namespace.
@@ -9,7 +10,7 @@ import java.time.Duration;
  * @param total the number of nodes, including failed nodes that the gateway has not removed yet
  * @param active the number of nodes whose lease has not expired
  * @param suspected the number of active nodes that are suspected of having failed
- * @param leaderId the leader's id, or 0 if there is none
+ * @param leaderId the leader's id, or empty if there is none
  * @param term the Raft term that the gateway has recorded, or 0 if there is none
  * @param bootstrapped whether a node has been chosen to bootstrap the cluster in the current epoch
  * @param uptime the gateway's uptime
@@ -20,7 +21,7 @@ public record Stats(
         int active,
         int suspected,
         int failed,
-        int leaderId,
+        OptionalInt leaderId,
         long term,
         boolean bootstrapped,
         Duration uptime,
@@ -33,7 +34,7 @@ public record Stats(
                 reply.getActiveNodes(),
                 reply.getSuspectedNodes(),
                 reply.getFailedNodes(),
-                reply.getLeaderId(),
+                WireIds.of(reply.hasLeaderNodeId(), reply.getLeaderNodeId(), reply.getLeaderId()),
                 reply.getTerm(),
                 reply.getBootstrapInitiated(),
                 WireTime.duration(reply.getUptime()),

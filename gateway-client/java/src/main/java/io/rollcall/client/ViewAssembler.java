@@ -126,8 +126,10 @@ final class ViewAssembler {
                 throw new GapException(
                         "received a change at revision " + message.getRevision() + " (expected: " + last + ")");
             }
-            ClusterChange change =
-                    ClusterChange.of(message).orElseThrow(() -> new GapException("received an unknown kind of change"));
+            ClusterChange change = ClusterChange.of(message).orElse(null);
+            if (change == null) {
+                continue; // A newer gateway may send other kinds of changes. They only advance the revision.
+            }
             if (change instanceof ClusterChange.NodeChanged changed) {
                 nodes.put(changed.node().id(), changed.node());
             } else if (change instanceof ClusterChange.NodeRemoved removed) {
@@ -139,7 +141,7 @@ final class ViewAssembler {
             }
             changes.add(change);
         }
-        if (changes.isEmpty()
+        if (messages.isEmpty()
                 || revision.number() != last
                 || !revision.registryId().equals(before.revision().registryId())) {
             throw new GapException("the last change in a response has revision " + last
@@ -147,7 +149,9 @@ final class ViewAssembler {
         }
         ClusterView after = new ClusterView(nodes, leader, bootstrap, revision);
         view = after;
-        listener.changed(List.copyOf(changes), after);
+        if (!changes.isEmpty()) {
+            listener.changed(List.copyOf(changes), after);
+        }
         ViewDifference.notifyListener(before, after, listener);
     }
 

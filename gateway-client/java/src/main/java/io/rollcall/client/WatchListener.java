@@ -24,8 +24,7 @@ public interface WatchListener {
     /**
      * Called when the cluster changed.
      *
-     * @param changes one or more changes. Their revisions are consecutive, both within the list and from one call to
-     *     the next.
+     * @param changes one or more changes, in the order of their {@linkplain ClusterChange#revision revisions}
      * @param view the current view
      */
     default void changed(List<ClusterChange> changes, ClusterView view) {}

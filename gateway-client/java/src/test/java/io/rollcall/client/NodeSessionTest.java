@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -405,7 +406,8 @@ class NodeSessionTest {
     void leaderReport_returnsTheRecordedState_whetherAcceptedOrNot() {
         NodeSession session = register();
 
-        assertThat(session.reportLeader(7, OptionalLong.of(3))).isEqualTo(new LeaderReport(true, 7, 3, ""));
+        assertThat(session.reportLeader(7, OptionalLong.of(3)))
+                .isEqualTo(new LeaderReport(true, OptionalInt.of(7), 3, ""));
 
         LeaderReport outdated = session.reportLeader(7, OptionalLong.of(2));
         assertThat(outdated.accepted()).isFalse();
@@ -413,7 +415,7 @@ class NodeSessionTest {
         assertThat(outdated.message()).contains("expected");
         assertThat(client.leader().leader())
                 .hasValueSatisfying(node -> assertThat(node.id()).isEqualTo(7));
-        assertThat(client.stats().leaderId()).isEqualTo(7);
+        assertThat(client.stats().leaderId()).hasValue(7);
     }
 
     /**

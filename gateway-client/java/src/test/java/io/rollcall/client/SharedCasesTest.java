@@ -16,8 +16,10 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.net.HostPort;
+import io.rollcall.v1.GetStatsResponse;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.ResetBootstrapRequest;
+import io.rollcall.v1.UpdateLeaderResponse;
 import io.rollcall.v1.WatchChange;
 import io.rollcall.v1.WatchChanges;
 import io.rollcall.v1.WatchNodesResponse;
@@ -515,6 +517,59 @@ class SharedCasesTest {
         assertThat(view.allNodes().keySet()).hasToString("[" + all + "]");
         assertThat(view.allNodes().keySet().stream().filter(id -> view.find(id).isPresent()))
                 .containsExactlyElementsOf(view.nodes().keySet());
+    }
+
+    @SharedCases("unknown-changes")
+    void unknownChange_isSkipped_andAdvancesTheRevision(String messages, String delivered) {
+        List<Long> revisions = new ArrayList<>();
+        List<List<ClusterChange>> calls = new ArrayList<>();
+        WatchListener listener = new WatchListener() {
+            @Override
+            public void changed(List<ClusterChange> changes, ClusterView view) {
+                calls.add(changes);
+                changes.forEach(change -> revisions.add(change.revision()));
+            }
+        };
+        ViewAssembler assembler = new ViewAssembler();
+        assembler.begin(false);
+        assembler.apply(
+                WatchNodesResponse.newBuilder()
+                        .setSnapshot(WatchSnapshot.newBuilder().setComplete(true))
+                        .build(),
+                listener);
+
+        long revision = 0;
+        for (String message : messages.split(", ", -1)) {
+            WatchChanges.Builder changes = WatchChanges.newBuilder();
+            for (String kind : message.split(" \\+ ", -1)) {
+                WatchChange.Builder change = WatchChange.newBuilder().setRevision(++revision);
+                changes.addChanges(kind.equals("node") ? change.setNode(node("1=active")) : change);
+            }
+            assembler.apply(
+                    WatchNodesResponse.newBuilder()
+                            .setRevision(revision)
+                            .setChanges(changes)
+                            .build(),
+                    listener);
+            assertThat(assembler.view().revision().number()).isEqualTo(revision);
+        }
+
+        assertThat(revisions).hasToString("[" + delivered + "]");
+        assertThat(calls).noneMatch(List::isEmpty);
+    }
+
+    @SharedCases("leader-ids")
+    void leaderId_distinguishesNodeZeroFromNoLeader(int legacyId, Integer explicitId, Integer leader) {
+        GetStatsResponse.Builder stats = GetStatsResponse.newBuilder().setLeaderId(legacyId);
+        UpdateLeaderResponse.Builder report = UpdateLeaderResponse.newBuilder().setLeaderId(legacyId);
+        if (explicitId != null) {
+            stats.setLeaderNodeId(explicitId);
+            report.setLeaderNodeId(explicitId);
+        }
+
+        OptionalInt expected = leader == null ? OptionalInt.empty() : OptionalInt.of(leader);
+        assertThat(Stats.of(stats.build()).leaderId()).isEqualTo(expected);
+        assertThat(LeaderReport.of(report.build()).leaderId()).isEqualTo(expected);
     }
 
     private static NodeInfo node(String idAndStatus) {

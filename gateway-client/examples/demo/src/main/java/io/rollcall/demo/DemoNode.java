@@ -91,8 +91,7 @@ public final class DemoNode implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try (GatewayClient client = client()) {
             int id = client.nodeId()
-                    .orElseThrow(() -> new IllegalArgumentException(
-                            certs + " contains operator credentials (expected: node credentials)"));
+                    .orElseThrow(() -> new IllegalArgumentException(certs + " does not contain a node's credentials"));
             label = client.namespace() + "/" + id;
             Thread shutdownHook = new Thread(() -> leave(client), "leave");
             Runtime.getRuntime().addShutdownHook(shutdownHook);

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of the fake gateway's namespace. Guarded by {@code this}. */
 final class FakeNamespace {
+    private static final int NO_NODE = -1;
 
     private final TreeMap<Integer, NodeInfo> nodes = new TreeMap<>();
     private final Map<Long, SessionEnd> endedSessions = new HashMap<>();
@@ -47,7 +48,7 @@ final class FakeNamespace {
     private long epoch = 1;
     private long revision;
     private long term;
-    private int leader;
+    private int leader = NO_NODE;
     /**
      * The incarnation (session id) of the node that was chosen to bootstrap the cluster, or 0 if no node has been
      * chosen yet.
@@ -108,7 +109,7 @@ final class FakeNamespace {
         endedSessions.put(node.getIncarnation(), reason);
         publish(WatchChange.newBuilder().setRemovedNodeId(nodeId));
         if (leader == nodeId) {
-            leader = 0;
+            leader = NO_NODE;
             publish(WatchChange.newBuilder().setLeader(leaderState()));
         }
         return node;
@@ -159,7 +160,8 @@ final class FakeNamespace {
     }
 
     private LeaderState leaderState() {
-        return LeaderState.newBuilder().setLeaderId(leader).setTerm(term).build();
+        LeaderState.Builder state = LeaderState.newBuilder().setTerm(term);
+        return (leader == NO_NODE ? state : state.setLeaderId(leader)).build();
     }
 
     private BootstrapState bootstrapState() {
@@ -193,7 +195,7 @@ final class FakeNamespace {
         epoch = 1;
         revision = 0;
         term = 0;
-        leader = 0;
+        leader = NO_NODE;
         bootstrapIncarnation = 0;
     }
 
@@ -295,16 +297,15 @@ final class FakeNamespace {
             leader = request.getLeaderId();
             publish(WatchChange.newBuilder().setLeader(leaderState()));
         }
-        return UpdateLeaderResponse.newBuilder()
+        UpdateLeaderResponse.Builder reply = UpdateLeaderResponse.newBuilder()
                 .setStatus(accepted ? "updated" : "failed")
-                .setLeaderId(leader)
                 .setTerm(term)
                 .setMessage(accepted ? "" : "term: " + request.getTerm() + " (expected: more than " + term + ")")
                 .setRevision(revision)
                 .setEpoch(epoch)
                 .setRegistryId("registry-" + registry)
-                .setBranch(branch)
-                .build();
+                .setBranch(branch);
+        return (leader == NO_NODE ? reply : reply.setLeaderId(leader).setLeaderNodeId(leader)).build();
     }
 
     synchronized GetLeaderResponse leader() {
@@ -320,9 +321,10 @@ final class FakeNamespace {
     }
 
     synchronized GetNodesResponse nodes(GetNodesRequest request) {
+        int requesting = request.getRequestingNodeId() == 0 ? NO_NODE : request.getRequestingNodeId();
         return GetNodesResponse.newBuilder()
                 .setStateAgeMs(stateAgeMillis)
-                .addAllNodes(nodesExcept(request.getRequestingNodeId()))
+                .addAllNodes(nodesExcept(request.hasExcludedNodeId() ? request.getExcludedNodeId() : requesting))
                 .setRevision(revision)
                 .setEpoch(epoch)
                 .setRegistryId("registry-" + registry)
@@ -331,18 +333,17 @@ final class FakeNamespace {
     }
 
     synchronized GetStatsResponse stats() {
-        return GetStatsResponse.newBuilder()
+        GetStatsResponse.Builder reply = GetStatsResponse.newBuilder()
                 .setStateAgeMs(stateAgeMillis)
                 .setTotalNodes(nodes.size())
                 .setActiveNodes(nodes.size())
-                .setLeaderId(leader)
                 .setBootstrapInitiated(bootstrapIncarnation != 0)
                 .setTerm(term)
                 .setRevision(revision)
                 .setEpoch(epoch)
                 .setRegistryId("registry-" + registry)
-                .setBranch(branch)
-                .build();
+                .setBranch(branch);
+        return (leader == NO_NODE ? reply : reply.setLeaderId(leader).setLeaderNodeId(leader)).build();
     }
 
     synchronized HealthCheckResponse health() {
