@@ -62,8 +62,10 @@ enroll-port: restart
 public-addresses: reload
 enroll-addresses: reload
 tls-ca: restart
+tls-ca-key: restart
 console-url: restart
 console-admin-password: restart
+admin-token-sha256: restart
 metrics-token: restart
 oidc-issuer: restart
 oidc-client-id: restart

@@ -7,6 +7,7 @@ import io.rollcall.adminui.accounts.Accounts;
 import io.rollcall.adminui.accounts.AccountsPage;
 import io.rollcall.adminui.accounts.AdministratorReset;
 import io.rollcall.adminui.accounts.ApiTokens;
+import io.rollcall.adminui.accounts.ConfiguredToken;
 import io.rollcall.adminui.accounts.InitialPassword;
 import io.rollcall.adminui.accounts.ResetRequest;
 import io.rollcall.adminui.accounts.TokensPage;
@@ -127,6 +128,7 @@ public final class AdminConsole implements AutoCloseable {
      * @param privateKey the unencrypted EC or RSA private key, in PEM format
      * @param dataDir the directory for the file that holds the initial administrator password
      * @param initialPassword the first administrator's password, or empty to generate a one-time password
+     * @param adminTokenHash the SHA-256 hash of an administrator's API token to import, in lowercase hexadecimal
      * @param externalUrl the origin at which browsers reach the console, without a trailing slash, or empty if browsers
      *     connect directly
      * @param oidc the OIDC provider through which users can sign in, in addition to local accounts
@@ -140,6 +142,7 @@ public final class AdminConsole implements AutoCloseable {
             Path privateKey,
             Path dataDir,
             Optional<InitialPassword> initialPassword,
+            Optional<String> adminTokenHash,
             Optional<URI> externalUrl,
             Optional<OidcSettings> oidc,
             boolean isClustered) {
@@ -212,6 +215,9 @@ public final class AdminConsole implements AutoCloseable {
         AdministratorReset reset = new AdministratorReset(new ResetRequest(settings.dataDir()), accounts, audit);
         reset.poll();
         ApiTokens tokens = new ApiTokens(store, random, clock);
+        if (settings.adminTokenHash().isPresent()) {
+            ConfiguredToken.importOnce(settings.adminTokenHash().get(), tokens, audit, clock.instant());
+        }
         ApiTokenAuthenticator tokenAuthenticator = new ApiTokenAuthenticator(tokens, backend, audit, ticker);
         List<MonitoringEndpoint> endpoints = monitoring.endpoints(tokenAuthenticator);
         Sessions sessions = new Sessions(

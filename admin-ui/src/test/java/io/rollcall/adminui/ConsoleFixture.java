@@ -94,6 +94,7 @@ public final class ConsoleFixture implements AutoCloseable {
                         certificates.key(),
                         data,
                         Optional.empty(),
+                        Optional.empty(),
                         externalUrl,
                         oidc,
                         true),

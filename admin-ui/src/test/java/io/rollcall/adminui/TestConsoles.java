@@ -36,6 +36,7 @@ public final class TestConsoles {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 false);
     }
 

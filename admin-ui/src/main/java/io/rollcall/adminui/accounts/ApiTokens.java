@@ -47,6 +47,10 @@ public final class ApiTokens {
         this.clock = clock;
     }
 
+    public static String generateSecret(SecureRandom random) {
+        return PREFIX + Secrets.generate(random);
+    }
+
     /** Looks up a token by its secret. Returns empty if the token is unknown or has expired. */
     public Optional<ApiToken> find(String token) {
         return tokens.get(Secrets.fingerprint(token)).filter(found -> !found.isExpired(clock.instant()));
@@ -94,7 +98,7 @@ public final class ApiTokens {
         if (isTaken(name)) {
             throw new WriteConflictException();
         }
-        String secret = PREFIX + Secrets.generate(random);
+        String secret = generateSecret(random);
         String key = Secrets.fingerprint(secret);
         // Tokens are not keyed by name, so a separate record prevents two gateways from both using a name. The name is
         // free if the token that last had it no longer exists.
@@ -106,6 +110,23 @@ public final class ApiTokens {
         }
         tokens.replace(key, null, new ApiToken(name, access, creator.user(), now, now.plus(lifetime)), others);
         return secret;
+    }
+
+    /** Returns whether any gateway has ever imported this token, even if the token has since been removed. */
+    boolean wasImported(String fingerprint) throws IOException {
+        return store.get(Kind.IMPORTED_TOKEN, fingerprint) != null;
+    }
+
+    /**
+     * Stores a token whose secret was generated elsewhere. A token that already exists keeps its roles and lifetime.
+     *
+     * @throws WriteConflictException if the token was imported before
+     */
+    void importToken(String fingerprint, ApiToken token) throws IOException {
+        Change imported = new Change(
+                Kind.IMPORTED_TOKEN, fingerprint, null, token.createdAt().toString());
+        ApiToken existing = tokens.get(fingerprint).orElse(null);
+        tokens.replace(fingerprint, existing, existing == null ? token : existing, List.of(imported));
     }
 
     void remove(ApiToken token, Actor actor) throws IOException {

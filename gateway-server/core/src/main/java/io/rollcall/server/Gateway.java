@@ -54,6 +54,8 @@ import io.rollcall.server.ops.reload.RestartCheck;
 import io.rollcall.server.ops.system.OpenFiles;
 import io.rollcall.server.ops.watchdog.SharedExecutors;
 import io.rollcall.server.ops.watchdog.Watchdog;
+import io.rollcall.server.pki.CertificateRenewal;
+import io.rollcall.server.pki.OwnCertificates;
 import io.rollcall.server.registry.LeaderClaims;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.Registry;
@@ -198,13 +200,14 @@ public final class Gateway implements AutoCloseable {
         this.lifecycle = lifecycle;
         clock = dependencies.clock();
         ticker = dependencies.ticker();
-        // Start watching the certificate files before they are read, so that a change in between is not missed.
-        FileWatch certificateFiles = FileWatch.loaded(CertificateReloader.files(config));
 
         // The process and its storage
         Path dataDir = lifecycle
                 .register(DataDirectory.lock(config.get(Setting.DATA_DIR)))
                 .path();
+        OwnCertificates ownCertificates = OwnCertificates.issue(config, clock);
+        // Start watching the certificate files before they are read, so that a change in between is not missed.
+        FileWatch certificateFiles = FileWatch.loaded(CertificateReloader.files(config));
         alarms = new Alarms(clock, consoleChanges::reported);
         lifecycle.register(OpenFilesLogFilter.install(alarms));
         serving = new ServingState(alarms);
@@ -328,7 +331,7 @@ public final class Gateway implements AutoCloseable {
                 console.threads()::requestFailed,
                 ticker));
 
-        reloader = new Reloader(config, reports, reloadables(certificateFiles, fileExpiry, reports));
+        reloader = new Reloader(config, reports, reloadables(ownCertificates, certificateFiles, fileExpiry, reports));
     }
 
     /**
@@ -434,16 +437,19 @@ public final class Gateway implements AutoCloseable {
     }
 
     /** Returns the features that apply a changed configuration or credential file, in the order in which they do so. */
-    private List<Reloadable> reloadables(FileWatch certificateFiles, FileExpiry fileExpiry, ReloadReports reports) {
+    private List<Reloadable> reloadables(
+            OwnCertificates ownCertificates, FileWatch certificateFiles, FileExpiry fileExpiry, ReloadReports reports) {
         List<Reloadable> features = new ArrayList<>(List.of(
                 // This check comes first, so that a refusal changes nothing.
                 new RestartCheck(config, (changed, problems) -> {
+                    OwnCertificates.check(changed, clock, problems);
                     ConsoleServer.checkCredentials(changed, problems);
                     Cluster.checkCredentials(changed, clock, problems);
                     problems.check(() -> cluster.checkAddress(changed));
                 }),
                 changed -> LogLevel.set(changed.get(Setting.LOG_LEVEL)),
                 changed -> quotas.replace(changed.quotas()),
+                new CertificateRenewal(ownCertificates, reports),
                 new CertificateReloader(config, certificateFiles, this::installCertificate, reports),
                 auth.reloader(),
                 console,

@@ -77,6 +77,7 @@ class ArchitectureTest {
             "audit",
             "backup",
             "cluster.membership",
+            "pki",
             "cluster.ownership",
             "cluster.replica",
             "cluster.trust",
@@ -94,6 +95,7 @@ class ArchitectureTest {
             "console.events",
             "console",
             "check",
+            "init",
             "",
             "command");
 

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *   ACCOUNT             anna                 ─▶ {"access": …, "password": "$argon2id$…"}
  *   API_TOKEN           SHA-256 of the token ─▶ {"name": "backup-job", "access": …, "end": …}
  *   API_TOKEN_NAME      backup-job           ─▶ the key of the last token that was created with this name
+ *   IMPORTED_TOKEN      SHA-256 of the token ─▶ the time of the import, which outlasts the token
  *   SESSION             SHA-256 of the id    ─▶ {"user": "anna", …}
  *   CERTIFICATE_BLOCK   alpha/node/3/1f2e3d  ─▶ {"by": "anna", "because": "stolen", …}
  *   QUOTA_CHANGE        alpha/quota-nodes    ─▶ {"value": "500", "by": "anna", …}
@@ -43,6 +44,7 @@ public interface ConsoleStore {
         ACCOUNT,
         API_TOKEN,
         API_TOKEN_NAME,
+        IMPORTED_TOKEN,
         SESSION,
         CERTIFICATE_BLOCK,
         QUOTA_CHANGE,

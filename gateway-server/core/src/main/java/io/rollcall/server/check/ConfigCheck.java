@@ -21,6 +21,7 @@ import io.rollcall.server.ops.health.StartupChecks;
 import io.rollcall.server.ops.logging.WarningCapture;
 import io.rollcall.server.ops.system.Problems;
 import io.rollcall.server.ops.watchdog.SharedTimer;
+import io.rollcall.server.pki.OwnCertificates;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.sqlite.SqliteLibrary;
 import io.rollcall.server.transport.ServerCertificate;
@@ -101,6 +102,10 @@ public final class ConfigCheck {
     }
 
     private void checkServerCertificate(TrustPolicies policies) {
+        OwnCertificates.check(config, clock, problems);
+        if (config.issuesServerCertificate()) {
+            return;
+        }
         TransportSettings settings = TransportSettings.from(config.settings());
         ServerCertificate.check(settings.tlsCertificate(), settings.tlsKey(), clock.instant(), problems);
         // The node port has the strictest checks, so the other ports accept what it accepts.
@@ -118,7 +123,9 @@ public final class ConfigCheck {
             problems.check(() -> {
                 PeerTrust trust = new PeerTrust(config, clock);
                 trust.updateAlarms(alarms);
-                peerFiles = new PeerTls(config, trust, clock).expiringFiles();
+                if (!config.issuesPeerCertificate()) {
+                    peerFiles = new PeerTls(config, trust, clock).expiringFiles();
+                }
             });
         }
     }

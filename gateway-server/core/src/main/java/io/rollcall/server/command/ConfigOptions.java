@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +25,14 @@ final class ConfigOptions {
     private final boolean listsAllSettings;
     private final Map<String, OptionSpec> settings = new TreeMap<>();
 
+    private CommandSpec command = CommandSpec.create();
+
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "Path to the gateway's YAML configuration file. Every setting in the file is also an option,"
-                    + " such as --data-dir, which overrides the file.")
+            description =
+                    "Path to the gateway's YAML configuration file. Every setting in the file is also an option,"
+                            + " such as --data-dir, which overrides the file. Default: gateway.yaml in ~/.config/rollcall (except for root) or in /etc/rollcall.")
     private @Nullable Path file;
 
     /** Accepts all settings, but lists only {@code --config} and {@code --data-dir} in the help. */
@@ -47,6 +51,7 @@ final class ConfigOptions {
     /** Called by picocli when it adds this mixin to a command. */
     @Spec(Spec.Target.MIXEE)
     void addSettingsTo(CommandSpec command) {
+        this.command = command;
         if (!listsAllSettings) {
             for (Setting<?> setting : Setting.all()) {
                 command.addOption(option(setting));
@@ -63,7 +68,19 @@ final class ConfigOptions {
         }
     }
 
+    /** Returns the options together with the file, which is the default one if {@code --config} is absent. */
     ConfigSource source() {
+        Map<String, String> options = options();
+        // Every complete configuration has a trust domain, so this option means that no file is intended.
+        boolean usesDefault = file == null && !options.containsKey(Setting.TRUST_DOMAIN.name());
+        return new ConfigSource(usesDefault ? defaultFile().orElse(null) : file, options);
+    }
+
+    private Optional<Path> defaultFile() {
+        return Main.defaultPaths(command).flatMap(DefaultPaths::configFile);
+    }
+
+    private Map<String, String> options() {
         Map<String, String> options = new TreeMap<>();
         for (Map.Entry<String, OptionSpec> setting : settings.entrySet()) {
             String value = setting.getValue().getValue();
@@ -71,24 +88,41 @@ final class ConfigOptions {
                 options.put(setting.getKey(), value);
             }
         }
-        return new ConfigSource(file, options);
+        return options;
     }
 
     /** @throws ConfigException if the configuration is invalid; the message lists all errors */
     GatewayConfig read() {
-        return source().read();
+        ConfigSource source = source();
+        if (file == null && source.file() != null) {
+            command.commandLine().getErr().println("Using the configuration in " + source.file());
+        }
+        return read(source);
     }
 
-    /** Returns whether the arguments specify neither a file nor a setting. */
+    /** Like {@link ConfigSource#read}, but also explains how to get a configuration file if there is none. */
+    static GatewayConfig read(ConfigSource source) {
+        try {
+            return source.read();
+        } catch (ConfigException e) {
+            if (source.file() != null) {
+                throw e;
+            }
+            String hint =
+                    "no configuration file was found; name one with --config, or create one with 'rollcall-gateway init'";
+            throw new ConfigException(
+                    source.options().isEmpty() ? List.of(hint) : List.of(String.valueOf(e.getMessage()), hint), e);
+        }
+    }
+
+    /** Returns whether there is neither a file, not even a default one, nor a setting. */
     boolean isEmpty() {
-        return file == null && source().options().isEmpty();
+        return options().isEmpty() && source().file() == null;
     }
 
     /** Returns whether the arguments specify at most a data directory, which is not a complete configuration. */
     boolean isDataDirOnly() {
-        return file == null
-                && Set.of(Setting.DATA_DIR.name())
-                        .containsAll(source().options().keySet());
+        return isEmpty() || (file == null && options().keySet().equals(Set.of(Setting.DATA_DIR.name())));
     }
 
     /** Returns the data directory. Unlike {@link #read}, this method accepts {@code --data-dir} on its own. */
@@ -96,7 +130,7 @@ final class ConfigOptions {
         if (!isDataDirOnly()) {
             return read().get(Setting.DATA_DIR);
         }
-        String text = source().options()
+        String text = options()
                 .getOrDefault(Setting.DATA_DIR.name(), Objects.requireNonNull(Setting.DATA_DIR.defaultValue()));
         try {
             return UserPath.of(text);

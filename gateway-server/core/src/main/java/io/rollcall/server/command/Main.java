@@ -18,10 +18,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /** The entry point of {@code rollcall-gateway}. */
@@ -47,7 +50,7 @@ import picocli.CommandLine.TypeConversionException;
             "74:standard output cannot be written"
         },
         footerHeading = "%nExamples:%n",
-        footer = "  rollcall-gateway serve --config /etc/rollcall/gateway.yaml")
+        footer = {"  rollcall-gateway init --dns-name gateway.example.org", "  rollcall-gateway serve"})
 public final class Main {
     static final String NAME = "rollcall-gateway";
     private static final String SERVE = "serve";
@@ -58,6 +61,7 @@ public final class Main {
     private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
     static {
+        COMMANDS.put("init", InitCommand.class);
         COMMANDS.put(SERVE, ServeCommand.class);
         COMMANDS.put("check-config", CheckConfigCommand.class);
         COMMANDS.put("backup", BackupCommand.class);
@@ -69,7 +73,17 @@ public final class Main {
         COMMANDS.put("version", VersionCommand.class);
     }
 
-    private Main() {}
+    /** Evaluated only on demand, because a home directory with an unusable name must not affect other commands. */
+    private final Supplier<Optional<DefaultPaths>> defaultPaths;
+
+    private Main(Supplier<Optional<DefaultPaths>> defaultPaths) {
+        this.defaultPaths = defaultPaths;
+    }
+
+    /** Returns the default paths of the program to which the command belongs, or empty if it uses none. */
+    static Optional<DefaultPaths> defaultPaths(CommandSpec command) {
+        return command.root().userObject() instanceof Main main ? main.defaultPaths.get() : Optional.empty();
+    }
 
     /** Runs the command and exits the JVM. */
     public static void main(String... arguments) {
@@ -90,7 +104,11 @@ public final class Main {
                     : commandsFor(arguments);
             LogFormat.includeJavaLogging();
             configureJvm();
-            exitCode = execute(commandLine(commands).setOut(out).setErr(err), arguments);
+            exitCode = execute(
+                    commandLine(commands, () -> Optional.of(DefaultPaths.ofThisProcess()))
+                            .setOut(out)
+                            .setErr(err),
+                    arguments);
         } catch (RuntimeException | Error e) {
             OutOfMemory.exitIfOutOfMemory(e);
             err.println(Printable.lines(NAME + ": " + Program.describe(e)));
@@ -101,17 +119,23 @@ public final class Main {
     }
 
     /**
-     * Runs a command other than {@code serve} without exiting the JVM.
+     * Runs a command other than {@code serve} without exiting the JVM. The command reads no default configuration
+     * file, so a test cannot touch a gateway that is installed on its machine.
      *
      * @return the exit code, as listed by the command's {@code --help}
      */
     public static int run(PrintWriter out, PrintWriter err, String... arguments) {
-        return execute(commandLine(commandsFor(arguments)).setOut(out).setErr(err), arguments);
+        return run(Optional.empty(), out, err, arguments);
+    }
+
+    static int run(Optional<DefaultPaths> defaults, PrintWriter out, PrintWriter err, String... arguments) {
+        return execute(
+                commandLine(commandsFor(arguments), () -> defaults).setOut(out).setErr(err), arguments);
     }
 
     /** Returns the parser with all subcommands, from which completion scripts and man pages are generated. */
     public static CommandLine commandLine() {
-        return commandLine(COMMANDS.values());
+        return commandLine(COMMANDS.values(), Optional::empty);
     }
 
     /** Applies process-wide settings. Must be called before any Netty or TLS class is loaded. */
@@ -129,8 +153,8 @@ public final class Main {
         return named == null ? COMMANDS.values() : List.of(named);
     }
 
-    private static CommandLine commandLine(Collection<?> commands) {
-        CommandLine line = new CommandLine(new Main());
+    private static CommandLine commandLine(Collection<?> commands, Supplier<Optional<DefaultPaths>> defaultPaths) {
+        CommandLine line = new CommandLine(new Main(defaultPaths));
         for (Object command : commands) {
             line.addSubcommand(command);
         }

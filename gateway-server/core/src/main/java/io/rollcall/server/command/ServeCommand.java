@@ -44,10 +44,7 @@ import picocli.CommandLine.Mixin;
             "2:the arguments or the configuration are invalid",
             "3:the gateway ran out of memory"
         },
-        footer = {
-            "  rollcall-gateway serve --config /etc/rollcall/gateway.yaml",
-            "  rollcall-gateway serve --config gateway.yaml --log-level debug"
-        })
+        footer = {"  rollcall-gateway serve", "  rollcall-gateway serve --config gateway.yaml --log-level debug"})
 final class ServeCommand extends Subcommand {
     private static final Logger log = LoggerFactory.getLogger(ServeCommand.class);
 
@@ -95,9 +92,12 @@ final class ServeCommand extends Subcommand {
 
     private void start(ConfigSource source, HangUpSignal hangUp) throws IOException {
         source.logFormat().ifPresent(LogFormat::set);
-        GatewayConfig config = source.read();
+        GatewayConfig config = ConfigOptions.read(source);
         DataDirectory.requireNotRootForOtherUser(config.get(Setting.DATA_DIR));
         LogLevel.set(config.get(Setting.LOG_LEVEL));
+        if (source.file() != null) {
+            log.info("using the configuration in {}", source.file().toAbsolutePath());
+        }
         StartupChecks.applyLimits(config, hangUp.isIgnored()).forEach(log::warn);
         // The startup can wait for etcd indefinitely. No node is connected yet, so SIGTERM halts the process.
         AtomicReference<Runnable> onExit =

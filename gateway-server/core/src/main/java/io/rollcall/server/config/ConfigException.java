@@ -10,7 +10,7 @@ public final class ConfigException extends RuntimeException {
         this(problems, null);
     }
 
-    ConfigException(List<String> problems, @Nullable Throwable cause) {
+    public ConfigException(List<String> problems, @Nullable Throwable cause) {
         super(String.join("\n", problems), cause, false, false);
     }
 }

@@ -9,6 +9,7 @@ import io.rollcall.server.ops.system.FileFailure;
 import io.rollcall.server.ops.system.SmallFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -40,10 +41,11 @@ record ConfigFile(ObjectNode root, Path directory) {
                     "line " + e.getLocation().getLineNr() + ", column "
                             + e.getLocation().getColumnNr() + ": invalid YAML or duplicate key");
         } catch (IOException e) {
-            throw new ConfigException(
-                    List.of(file + ": "
-                            + FileFailure.describe("cannot be read", e, "check that the file exists and is readable")),
-                    e);
+            String remedy = "check that the file exists and is readable"
+                    + (e instanceof NoSuchFileException
+                            ? ", or create a configuration with 'rollcall-gateway init'"
+                            : "");
+            throw new ConfigException(List.of(file + ": " + FileFailure.describe("cannot be read", e, remedy)), e);
         }
     }
 

@@ -48,6 +48,7 @@ public final class ConfigReader {
     private GatewayConfig read() {
         ConfigSection.rejectUnknownKeys(file.root(), "", union(Setting.names(), NAMESPACES), problems);
         Setting.all().forEach(this::read);
+        useIssuedCertificates();
         fitConnectionsToOpenFiles();
         checkConstraints();
         List<NamespaceConfig> namespaces = namespaces();
@@ -55,6 +56,41 @@ public final class ConfigReader {
         Map<NamespaceName, Settings> quotas = quotas(namespaces, settings.quotas());
         problems.throwIfAny();
         return new GatewayConfig(settings, namespaces, quotas);
+    }
+
+    /** Points the settings of the certificates that the gateway issues to the files in the data directory. */
+    private void useIssuedCertificates() {
+        checkIfParsed(Setting.TLS_CA_KEY, Setting.TLS_CA, (key, ca) -> {
+            if (key.isPresent() && ca.isEmpty()) {
+                problems.add("tls-ca: missing (tls-ca-key is set, so name the file with that key's CA certificate)");
+            }
+        });
+        if (!(values.get(Setting.DATA_DIR) instanceof Path dataDir)) {
+            return;
+        }
+        if (isIssued(Setting.TLS_CERTIFICATE, Setting.TLS_KEY)) {
+            Path server = dataDir.resolve(GatewayConfig.ISSUED_SERVER_FILE);
+            values.putAll(Map.of(Setting.TLS_CERTIFICATE, server, Setting.TLS_KEY, server));
+        }
+        if (isSet(Setting.PEER_PORT) && isIssued(Setting.PEER_CERTIFICATE, Setting.PEER_KEY)) {
+            Optional<Path> peer = Optional.of(dataDir.resolve(GatewayConfig.ISSUED_PEER_FILE));
+            values.putAll(Map.of(Setting.PEER_CERTIFICATE, peer, Setting.PEER_KEY, peer));
+            // With an external server certificate, tls-ca may hold a CA that must not be able to admit gateways.
+            if (!isSet(Setting.PEER_CA) && isIssued(Setting.TLS_CERTIFICATE, Setting.TLS_KEY)) {
+                values.put(Setting.PEER_CA, values.getOrDefault(Setting.TLS_CA, Optional.empty()));
+            }
+        }
+    }
+
+    private boolean isIssued(Setting<?> certificate, Setting<?> key) {
+        return isSet(Setting.TLS_CA_KEY) && !isSet(certificate) && !isSet(key);
+    }
+
+    /** Returns whether the file or the command line gives the setting a value that is not empty. */
+    private boolean isSet(Setting<?> setting) {
+        return !options.getOrDefault(
+                        setting.name(), file.root().path(setting.name()).asText())
+                .isEmpty();
     }
 
     /**
@@ -290,6 +326,10 @@ public final class ConfigReader {
         JsonNode key = file.root().path(setting.name());
         if (key.isContainerNode()) {
             problems.add(setting.name() + ": expected a single value, not a list or map");
+            return;
+        }
+        if ((setting.equals(Setting.TLS_CERTIFICATE) || setting.equals(Setting.TLS_KEY))
+                && isIssued(Setting.TLS_CERTIFICATE, Setting.TLS_KEY)) {
             return;
         }
         boolean isInFile = option == null && !key.isMissingNode();

@@ -43,4 +43,11 @@ final class ConsoleValues {
         }
         return scopes;
     }
+
+    static String sha256(String text) {
+        if (!text.matches("\\p{XDigit}{64}")) {
+            throw new IllegalArgumentException("expected: a SHA-256 hash of 64 hexadecimal digits");
+        }
+        return text.toLowerCase(Locale.ROOT);
+    }
 }

@@ -5,6 +5,7 @@ import io.rollcall.server.namespace.NamespaceName;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -16,6 +17,11 @@ import java.util.stream.Stream;
  * @param quotas the quotas of each namespace
  */
 public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces, Map<NamespaceName, Settings> quotas) {
+    /** The names of the files in the data directory that each hold an issued certificate together with its key. */
+    public static final String ISSUED_SERVER_FILE = "issued-server.pem";
+
+    public static final String ISSUED_PEER_FILE = "issued-peer.pem";
+
     public GatewayConfig {
         namespaces = List.copyOf(namespaces);
         quotas = Map.copyOf(quotas);
@@ -36,6 +42,19 @@ public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces,
         return get(Setting.STORE).equals("etcd");
     }
 
+    /** Returns whether the gateway writes the file of {@code tls-certificate} and {@code tls-key} itself. */
+    public boolean issuesServerCertificate() {
+        return get(Setting.TLS_CA_KEY).isPresent()
+                && get(Setting.TLS_CERTIFICATE).equals(get(Setting.DATA_DIR).resolve(ISSUED_SERVER_FILE));
+    }
+
+    /** Returns whether the gateway writes the file of {@code peer-certificate} and {@code peer-key} itself. */
+    public boolean issuesPeerCertificate() {
+        return get(Setting.TLS_CA_KEY).isPresent()
+                && get(Setting.PEER_CERTIFICATE)
+                        .equals(Optional.of(get(Setting.DATA_DIR).resolve(ISSUED_PEER_FILE)));
+    }
+
     /**
      * Returns the load balancers from which a port accepts PROXY protocol headers.
      *
@@ -49,6 +68,7 @@ public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces,
     public List<Path> secretFiles() {
         Stream<Path> optional = Stream.of(
                         Setting.MASTER_KEY,
+                        Setting.TLS_CA_KEY,
                         Setting.PEER_KEY,
                         Setting.ETCD_KEY,
                         Setting.ETCD_LOGIN,

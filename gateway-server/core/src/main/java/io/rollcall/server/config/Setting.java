@@ -206,14 +206,13 @@ public final class Setting<T> {
     public static final Setting<Optional<Path>> PEER_CERTIFICATE = optionalPath(
             "peer-certificate",
             "Path to the PEM file with the certificate that this gateway presents to other gateways."
-                    + " Required if peer-port is set.");
-    public static final Setting<Optional<Path>> PEER_KEY = optionalPath(
-            "peer-key",
-            "Path to the PEM file with the private key for peer-certificate. Required if peer-port is set.");
+                    + " Required if peer-port is set, unless tls-ca-key is set.");
+    public static final Setting<Optional<Path>> PEER_KEY =
+            optionalPath("peer-key", "Path to the PEM file with the private key for peer-certificate.");
     public static final Setting<Optional<Path>> PEER_CA = optionalPath(
             "peer-ca",
             "Path to the PEM file with the CA certificates used to verify other gateways. Required if"
-                    + " peer-port is set.");
+                    + " peer-port is set. Defaults to tls-ca if the gateway issues both of its own certificates.");
     /** The value is empty if no revocation list is configured for the certificates of other gateways. */
     public static final Setting<Optional<Path>> PEER_CRL = optionalPath(
             "peer-crl", "Path to the PEM or DER file with the certificate revocation lists of the CAs in peer-ca.");
@@ -300,7 +299,8 @@ public final class Setting<T> {
             "tls-certificate",
             ReloadMode.LIVE,
             null,
-            "Path to the PEM file with the gateway's server certificate chain.");
+            "Path to the PEM file with the gateway's server certificate chain. Omit it and tls-key to have the gateway"
+                    + " issue the certificate with tls-ca-key.");
     public static final Setting<Path> TLS_KEY = path(
             "tls-key",
             ReloadMode.LIVE,
@@ -471,6 +471,11 @@ public final class Setting<T> {
             "tls-ca",
             "Path to the PEM file with the CA certificates that verify the gateway's certificate. Nodes receive them"
                     + " when they enroll. The file is reloaded when it changes. Required if master-key is set.");
+    /** The value is empty if the gateway issues none of its own certificates. */
+    public static final Setting<Optional<Path>> TLS_CA_KEY = optionalPath(
+            "tls-ca-key",
+            "Path to the PEM file with the private key of the first certificate in tls-ca. With this key, the gateway"
+                    + " issues and renews its own tls-certificate and peer-certificate, unless they are set.");
 
     /** The value is empty if browsers connect directly to the console port. */
     public static final Setting<Optional<URI>> CONSOLE_URL = new Setting<>(
@@ -487,6 +492,16 @@ public final class Setting<T> {
             "console-admin-password",
             "Path to the file with the password of the first console user, admin. Applies only if there are no"
                     + " accounts yet. If not set, the gateway writes a one-time password to data-dir.");
+
+    /** The value is in lowercase. */
+    public static final Setting<Optional<String>> ADMIN_TOKEN_SHA256 = new Setting<>(
+            "admin-token-sha256",
+            ReloadMode.AT_START,
+            "",
+            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(ConsoleValues.sha256(text)),
+            "SHA-256 hash of an API token, in hexadecimal. The gateway imports the token once, as an administrator of"
+                    + " all namespaces for 366 days. To revoke the token, use the console.",
+            "HASH");
 
     /** If the value is empty, the gateway generates a token. */
     public static final Setting<Optional<Path>> METRICS_TOKEN = optionalPath(

@@ -97,6 +97,7 @@ public final class ConsoleServer implements Reloadable, AutoCloseable {
                         config.get(Setting.TLS_KEY),
                         config.get(Setting.DATA_DIR),
                         initialPassword(config),
+                        config.get(Setting.ADMIN_TOKEN_SHA256),
                         config.get(Setting.CONSOLE_URL),
                         OidcConfigReader.of(config),
                         cluster.status().isPresent()),

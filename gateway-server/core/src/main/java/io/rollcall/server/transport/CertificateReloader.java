@@ -1,6 +1,7 @@
 package io.rollcall.server.transport;
 
 import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.Setting;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarm.Subject;
 import io.rollcall.server.ops.reload.FileWatch;
@@ -12,6 +13,7 @@ import io.rollcall.server.ops.system.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +26,7 @@ public final class CertificateReloader implements Reloadable {
     private static final WatchedFiles.AlarmText RELOAD_FAILED_ALARM = new WatchedFiles.AlarmText(
             "the new server certificate or key cannot be used", "new connections still use the previous certificate");
 
+    private final GatewayConfig startupConfig;
     private final ReloadReports reports;
     private final CertificateInstaller installer;
     private List<Path> paths;
@@ -48,22 +51,28 @@ public final class CertificateReloader implements Reloadable {
      */
     public CertificateReloader(
             GatewayConfig config, FileWatch watch, CertificateInstaller installer, ReloadReports reports) {
+        this.startupConfig = config;
         this.reports = reports;
         this.installer = installer;
         this.paths = files(config);
         this.files = watchFiles(config, watch);
     }
 
-    /** Returns the paths of the certificate and its private key. */
+    /** Returns the paths of the certificate, its private key and, unless the gateway is the issuer, its CA. */
     public static List<Path> files(GatewayConfig config) {
         TransportSettings settings = TransportSettings.from(config.settings());
-        return List.of(settings.tlsCertificate(), settings.tlsKey());
+        Stream<Path> ca = config.issuesServerCertificate() ? Stream.empty() : config.get(Setting.TLS_CA).stream();
+        return Stream.concat(Stream.of(settings.tlsCertificate(), settings.tlsKey()), ca)
+                .toList();
     }
 
     private WatchedFiles watchFiles(GatewayConfig config, FileWatch watch) {
         TransportSettings settings = TransportSettings.from(config.settings());
         return new WatchedFiles(watch, reports, Subject.of(AlarmType.CERTIFICATE), () -> RELOAD_FAILED_ALARM, () -> {
             OwnerOnly.permissionWarning(settings.tlsKey()).ifPresent(log::warn);
+            if (!config.issuesServerCertificate()) {
+                ServerCertificate.requireIssuedByTlsCa(config);
+            }
             installer.install(settings.tlsCertificate(), settings.tlsKey());
             log.info("new connections now use the server certificate in {}", settings.tlsCertificate());
             return Outcome.APPLIED;
@@ -72,10 +81,19 @@ public final class CertificateReloader implements Reloadable {
 
     @Override
     public void configure(GatewayConfig changed) {
+        if (changed.issuesServerCertificate() && !isIssuedBeforeRestart(changed)) {
+            return;
+        }
         if (!files(changed).equals(paths)) {
             paths = files(changed);
             files = watchFiles(changed, FileWatch.notLoaded(paths));
         }
+    }
+
+    /** The two settings that determine whether and where the gateway issues a certificate both need a restart. */
+    private boolean isIssuedBeforeRestart(GatewayConfig changed) {
+        return startupConfig.get(Setting.TLS_CA_KEY).isPresent()
+                && startupConfig.get(Setting.DATA_DIR).equals(changed.get(Setting.DATA_DIR));
     }
 
     @Override

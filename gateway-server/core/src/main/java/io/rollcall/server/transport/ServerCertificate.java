@@ -4,6 +4,8 @@ import io.rollcall.pem.CertificateChain;
 import io.rollcall.server.auth.cert.CertificateInfo;
 import io.rollcall.server.auth.cert.CertificateStrength;
 import io.rollcall.server.auth.cert.PemFile;
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.Setting;
 import io.rollcall.server.ops.system.Problems;
 import java.nio.file.Path;
 import java.security.PrivateKey;
@@ -13,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +74,34 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
     public static void check(Path certificate, Path privateKey, Instant now, Problems problems) {
         if (!problems.check(() -> load(certificate, privateKey, now))) {
             problems.check(() -> PemFile.privateKey(KEY, privateKey));
+        }
+    }
+
+    /**
+     * Checks that the first CA in {@code tls-ca}, if that is set, verifies the server certificate. A node that enrolls
+     * trusts only that CA, because the join token pins it (E3).
+     *
+     * @throws IllegalArgumentException if a file cannot be used, or the certificate is from another CA
+     */
+    public static void requireIssuedByTlsCa(GatewayConfig config) {
+        Optional<Path> caFile = config.get(Setting.TLS_CA);
+        if (caFile.isEmpty()) {
+            return;
+        }
+        X509Certificate ca =
+                PemFile.certificates(Setting.TLS_CA.name(), caFile.get()).get(0);
+        Path file = config.get(Setting.TLS_CERTIFICATE);
+        // The CA comes first, so that it is preferred to a cross-signed version of itself in the file.
+        List<X509Certificate> candidates = Stream.concat(
+                        Stream.of(ca), PemFile.certificates(CERTIFICATE, file).stream())
+                .toList();
+        if (CertificateChain.of(candidates, PemFile.privateKey(KEY, config.get(Setting.TLS_KEY)))
+                .filter(chain -> !chain.path().contains(ca))
+                .isPresent()) {
+            throw new IllegalArgumentException("tls-ca: the first certificate in " + caFile.get() + ", '"
+                    + ca.getSubjectX500Principal() + "', does not verify the server certificate " + file
+                    + ", so nodes could not enroll; put the server certificate's CA first in tls-ca, and any"
+                    + " intermediate CAs into tls-certificate");
         }
     }
 

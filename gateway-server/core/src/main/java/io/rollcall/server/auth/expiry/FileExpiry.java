@@ -77,6 +77,7 @@ public final class FileExpiry implements Reloadable {
     public void checkExpiry() {
         current = Stream.of(
                         ExpiringFile.ofChain(Setting.TLS_CERTIFICATE, serverChain.get()),
+                        ExpiringFile.ofBundle(Optional.empty(), Setting.TLS_CA.name(), read(Setting.TLS_CA)),
                         peerFiles.get().stream(),
                         // Each new connection to etcd reads its files again, so the files on disk are the active ones.
                         ExpiringFile.ofChain(Setting.ETCD_CERTIFICATE, read(Setting.ETCD_CERTIFICATE)),
@@ -147,9 +148,9 @@ public final class FileExpiry implements Reloadable {
         warned = due.keySet();
     }
 
-    /** The warning stays for the CAs with which the gateway verifies other servers, because no alarm replaces it. */
+    /** The warning stays for the CAs that verify servers, because no alarm replaces it. */
     private static boolean hasAlarmWhenExpired(ExpiringFile file) {
-        return !Set.of("jwks-ca", Setting.ETCD_CA.name(), Setting.OIDC_CA.name())
+        return !Set.of("jwks-ca", Setting.TLS_CA.name(), Setting.ETCD_CA.name(), Setting.OIDC_CA.name())
                 .contains(file.setting());
     }
 

@@ -79,6 +79,10 @@ public final class PeerTls {
 
     /** Reports each problem with the peer certificate, key, CAs and CRLs that would prevent a start. */
     public static void check(GatewayConfig config, Clock clock, Problems problems) {
+        if (config.issuesPeerCertificate()) { // The certificate does not exist before the start.
+            problems.check(() -> new PeerTrust(config, clock));
+            return;
+        }
         ServerCertificate.check(
                 config.get(Setting.PEER_CERTIFICATE).orElseThrow(),
                 config.get(Setting.PEER_KEY).orElseThrow(),

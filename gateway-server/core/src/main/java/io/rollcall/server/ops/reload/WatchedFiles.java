@@ -87,6 +87,11 @@ public final class WatchedFiles {
         load(Trigger.START);
     }
 
+    /** Makes the next check reload the files even if they have not changed. */
+    public void requestReload() {
+        isPending = true;
+    }
+
     /** Reloads the files if they changed or a reload is still pending. */
     void check() {
         boolean isDue = watch.isDue();
