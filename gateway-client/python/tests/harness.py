@@ -292,7 +292,7 @@ class Relay:
 
 
 @functools.lru_cache(maxsize=None)
-def _shared_files() -> Tuple[DevCerts, List[str]]:
+def shared_files() -> Tuple[DevCerts, List[str]]:
     """Returns the certificates that all test gateways share, and a list that holds one unused namespace per test."""
 
     def count(case: type) -> int:
@@ -304,7 +304,7 @@ def _shared_files() -> Tuple[DevCerts, List[str]]:
 
 @functools.lru_cache(maxsize=None)
 def _shared_gateway(options: Tuple[str, ...]) -> Gateway:
-    gateway = Gateway(_shared_files()[0], *options)
+    gateway = Gateway(shared_files()[0], *options)
     atexit.register(gateway.kill)
     return gateway
 
@@ -319,7 +319,7 @@ class GatewayCase(unittest.TestCase):
     OPTIONS: Tuple[str, ...] = LONG_LEASES
 
     def setUp(self) -> None:
-        self.files, unused = _shared_files()
+        self.files, unused = shared_files()
         self.namespace = unused.pop()
         signal.signal(signal.SIGALRM, _time_out)
         signal.alarm(int(5 * TIMEOUT))

@@ -10,8 +10,9 @@ from pathlib import Path
 
 from harness import untrusted_files, needs
 from rollcall import Credentials, CredentialsError, GatewayClient, GatewayError
-from rollcall._connections import address, canonical, preference_order
+from rollcall._connections import preference_order
 from rollcall._credentials import Token
+from rollcall._hosts import address, canonical
 
 
 class AddressTest(unittest.TestCase):

@@ -11,10 +11,12 @@
             else:
                 ...  # join session.members
 
+A node without credentials obtains them with :func:`enroll`.
 For nodes that were written against the legacy client, see :mod:`rollcall.legacy`.
 """
 
 from ._credentials import Credentials
+from ._enrollment import enroll
 from ._errors import CredentialsError, GatewayError
 from ._model import Health, Leadership, LeaderReport, Node, NodeList, Registration, Revision, Stats
 from ._session import NodeSession, SessionListener, SessionState
@@ -40,4 +42,5 @@ __all__ = [
     "SessionListener",
     "SessionState",
     "Stats",
+    "enroll",
 ]

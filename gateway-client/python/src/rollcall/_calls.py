@@ -9,18 +9,20 @@ from typing import Any, Callable, Iterator, List, Optional, Set, Tuple
 
 import grpc
 
-from ._connections import Connection, Connections, address
+from ._connections import Connection, Connections
 from ._diagnosis import diagnose
-from ._errors import GatewayError
+from ._errors import GatewayError, combine_failures
 from ._freshness import GatewayState, ReadPosition
-from ._hosts import Endpoint
+from ._hosts import Endpoint, address
 from ._model import Revision
+from ._renewal import Renewal
 from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
 _SERVICE = "/rollcall.v1.GatewayService/"
 _HEALTH_CHECK_TIMEOUT = 2.0
 _MAX_MISSED_DEADLINES = 2
+_REFUSED_CREDENTIALS = ("UNAUTHENTICATED", "UNAVAILABLE")  # A refused TLS handshake is a permanent UNAVAILABLE.
 # An address's share is at least a third of the remaining time, however many addresses there are.
 MAX_SHARES = 3
 
@@ -80,8 +82,9 @@ class Attempts:
 class Calls:
     """Makes gRPC calls to the gateway, using the channels that :class:`Connections` manages. Thread-safe."""
 
-    def __init__(self, connections: Connections, timeout: float) -> None:
+    def __init__(self, connections: Connections, timeout: float, renewal: Optional[Renewal] = None) -> None:
         self.connections = connections
+        self._renewal = renewal
         self.timeout = timeout
         self.position = ReadPosition()
         self._lock = threading.Lock()
@@ -99,6 +102,13 @@ class Calls:
     def remove_observer(self, observer: Callable[[Revision], None]) -> None:
         with self._lock:
             self._observers.remove(observer)
+
+    def connection(self, timeout: float) -> Connection:
+        """Like :meth:`Connections.preferred`, but first waits up to ``timeout`` seconds for an overdue renewal."""
+        if self._renewal is not None:
+            self.connections.require_own_process()
+            self._renewal.await_valid_credentials(timeout)
+        return self.connections.preferred()
 
     def call(self, method: Method, request: Any, timeout: Optional[float] = None) -> Any:
         """Makes a unary call and returns the reply. Raises GatewayError.
@@ -119,14 +129,14 @@ class Calls:
             while True:
                 if current is None:
                     is_first = not (attempts.in_flight or failures or discounted)
-                    with self.connections.preferred() as connection:
+                    with self.connection(deadline - time.monotonic()) as connection:
                         if connection.endpoint not in tried and (is_first or time.monotonic() < deadline):
                             attempts.start(connection, max(0.001, deadline - time.monotonic()))
                             current = connection
                             share_end = self.share(deadline, connection, tried) + time.monotonic()
                             tried.add(connection.endpoint)
                         elif not attempts.in_flight:
-                            raise _combine_failures(failures or discounted)
+                            raise combine_failures(failures or discounted)
                 try:
                     connection, future = attempts.await_next(None if current is None else share_end)
                 except queue.Empty:
@@ -212,7 +222,9 @@ class Calls:
             is_transport_failure = failure.reason is None
             self.connections.fail_over_from(connection, is_dead=is_transport_failure)
             if is_transport_failure and not connection.has_responded:
-                return self._with_diagnosis(connection, failure)
+                failure = self._with_diagnosis(connection, failure)
+        if self._renewal is not None and failure.needs_intervention and failure.code in _REFUSED_CREDENTIALS:
+            self._renewal.record_refusal()
         return failure
 
     def record_missed_deadline(self, connection: Connection) -> None:
@@ -249,16 +261,3 @@ def _unary(connection: Connection, method: Method) -> Any:
     return connection.channel.unary_unary(
         method.path, lambda message: message.SerializeToString(), method.reply.FromString
     )
-
-
-def _combine_failures(failures: List[GatewayError]) -> GatewayError:
-    """Combines the errors from all addresses into one error that has all their messages.
-
-    The other attributes come from one of the errors. A transient error is preferred, then the longest retry delay, and
-    then a timeout, because a write that timed out may have been applied.
-    """
-    if len(failures) == 1:
-        return failures[0]
-    best = max(reversed(failures), key=lambda e: (e.is_transient, e.retry_after or 0.0, e.code == "DEADLINE_EXCEEDED"))
-    message = "; ".join(dict.fromkeys(str(failure) for failure in failures))
-    return GatewayError(message, best.code, best.reason, best.retry_after, best.is_transient)

@@ -1,4 +1,4 @@
-"""A minimal X.509 parser for the fields that the client checks before connecting: identity and validity period."""
+"""A minimal X.509 parser for the fields that the client checks: identity, validity period and public key."""
 
 import ssl
 from dataclasses import dataclass
@@ -11,6 +11,7 @@ _VERSION = 0xA0
 _EXTENSIONS = 0xA3
 _OBJECT_IDENTIFIER = 0x06
 _OCTET_STRING = 0x04
+_SEQUENCE = 0x30
 _UTC_TIME = 0x17
 _URI = 0x86
 
@@ -27,6 +28,8 @@ class Certificate:
     uris: Tuple[str, ...]
     issuer: str
     """The common name of the issuing CA, or an empty string if the CA has none."""
+    public_key_info: bytes
+    der: bytes
 
 
 def certificates(pem: str) -> List[Certificate]:
@@ -52,9 +55,19 @@ def parse(der: bytes) -> Certificate:
         # (RFC 5280 §4.1).
         not_before, not_after = (_time(tag, value) for tag, value in _elements(fields[3][1]))
         uris = [uri for tag, value in fields[6:] if tag == _EXTENSIONS for uri in _uris(value)]
+        public_key_info = _sequence(fields[5][1])
+        issuer = _common_name(fields[2][1])
     except (IndexError, ValueError) as e:
         raise ValueError("the data is not an X.509 certificate") from e
-    return Certificate(not_before, not_after, tuple(uris), _common_name(fields[2][1]))
+    return Certificate(not_before, not_after, tuple(uris), issuer, public_key_info, der)
+
+
+def _sequence(content: bytes) -> bytes:
+    """Returns the DER encoding of a SEQUENCE with the given content."""
+    if len(content) < 0x80:
+        return bytes([_SEQUENCE, len(content)]) + content
+    length = len(content).to_bytes((len(content).bit_length() + 7) // 8, "big")
+    return bytes([_SEQUENCE, 0x80 | len(length)]) + length + content
 
 
 def _common_name(name: bytes) -> str:

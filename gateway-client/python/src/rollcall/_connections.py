@@ -11,11 +11,10 @@ import grpc
 
 from ._credentials import Credentials, Identity, TlsMaterial, Token, Validity
 from ._errors import CredentialsError, GatewayError
-from ._hosts import Endpoint, HostAddresses
+from ._hosts import Endpoint, HostAddresses, address
 
 _log = logging.getLogger("rollcall")
 
-DEFAULT_PORT = 8090
 FAILBACK_DELAY_SECONDS = 300.0
 _OPTIONS = [
     # Send a keepalive ping every 30 s while a call is open, so that a watch detects a dead gateway. The interval must
@@ -32,26 +31,6 @@ _OPTIONS = [
     # one channel would leave the connection open.
     ("grpc.use_local_subchannel_pool", 1),
 ]
-
-
-def address(text: str) -> Tuple[str, int]:
-    """Parses ``host``, ``host:port`` or ``[::1]:port`` into host and port. Raises ValueError for malformed text."""
-    host, port = text, str(DEFAULT_PORT)
-    if text.startswith("["):
-        host, _, rest = text[1:].partition("]")
-        if rest:
-            port = rest[1:] if rest.startswith(":") else ""
-    elif text.count(":") == 1:
-        host, _, port = text.partition(":")
-    if not host or not port.isascii() or not port.isdigit() or not 0 < int(port) < 65536:
-        raise ValueError(f"target: '{text}' (expected: host:port, with an IPv6 address in brackets)")
-    return host, int(port)
-
-
-def canonical(text: str) -> str:
-    """Normalizes an address to ``host:port``, with an IPv6 address in brackets. Raises ValueError if malformed."""
-    host, port = address(text)
-    return f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
 
 
 def preference_order(targets: List[str], identity: str) -> List[str]:
@@ -143,10 +122,13 @@ class Connections:
         self._creator_pid = os.getpid()
         self._credentials = credentials
         self._server_name = server_name
-        self._token = Token(credentials.token)
-        self._token.header()
         self._stamp = credentials.stamp()
-        self._material = credentials.read()
+        files = credentials.resolved()
+        self._is_enrolled = files != credentials  # Expired credentials of an enrolled node are renewed before a call.
+        self._token = Token(files.token)
+        if not self._is_enrolled:
+            self._token.header()
+        self._material = files.read(may_be_expired=self._is_enrolled)
         self._targets = preference_order(targets, self._material.identity.uri)
         self._lock = threading.Lock()
         self._hosts = {target: HostAddresses(target, *address(target)) for target in targets}
@@ -230,12 +212,20 @@ class Connections:
             old.retire()
         return connection
 
+    def reload(self) -> None:
+        """Applies changed credential files without waiting for the next call. Streams reopen with the new files."""
+        with self._lock:
+            retired = self._reload_credentials()
+        for old in retired:
+            old.retire()
+
     def _reload_credentials(self) -> List[Connection]:
         stamp = self._credentials.stamp()
         if stamp == self._stamp:
             return []
+        files = self._credentials.resolved()
         try:
-            material = self._credentials.read()
+            material = files.read(may_be_expired=self._is_enrolled)
         except CredentialsError as e:
             # The credential files are invalid or partly written. Keep the existing connections, and read the files
             # again on the next call.
@@ -259,6 +249,8 @@ class Connections:
         if material == self._material:
             return []
         self._material = material
+        if files.token != self._token.path:
+            self._token = Token(files.token)
         retired = list(self._open.values())
         self._open = {}
         return retired

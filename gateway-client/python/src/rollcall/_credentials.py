@@ -7,7 +7,7 @@ import os
 import re
 import ssl
 import threading
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any, Dict, List, Optional, Tuple, Union
@@ -27,6 +27,7 @@ _MAX_TOKEN_LENGTH = 4096
 # The client keeps sending a token for this long after it expires, because the gateway tolerates that much clock skew.
 _CLOCK_SKEW = timedelta(seconds=30)
 _MAX_WARNING_PERIOD = timedelta(days=1)
+ENROLLMENT_STATE = "enrollment.json"
 
 
 @dataclass(frozen=True)
@@ -45,6 +46,9 @@ class Validity:
     path: Path
     not_before: datetime
     expires_at: datetime
+
+    def has_expired(self) -> bool:
+        return datetime.now(timezone.utc) > self.expires_at
 
     def expires_soon(self) -> bool:
         """Returns whether less than a tenth of the lifetime is left, and less than a day."""
@@ -96,12 +100,25 @@ class Credentials:
             base / "token.jwt",
         )
 
-    def read(self) -> TlsMaterial:
+    def enrolled_directory(self) -> Optional[Path]:
+        """Returns the directory of these files if it is enrolled, in which case a client renews the files."""
+        base = self.certificate.parent
+        standard = (base / "cert.pem", base / "key.pem", base / "token.jwt")
+        return base if (self.certificate, self.key, self.token) == standard and current_issue(base) else None
+
+    def resolved(self) -> "Credentials":
+        """Returns paths that a renewal does not change, which keeps a bound token with its certificate."""
+        base = self.enrolled_directory()
+        issued = base and current_issue(base)
+        return replace(self, certificate=issued / "cert.pem", token=issued / "token.jwt") if issued else self
+
+    def read(self, may_be_expired: bool = False) -> TlsMaterial:
         """Reads and validates the certificate, key and CA files. Raises CredentialsError if one cannot be used."""
-        certificate, key, ca_certificates = (_read(path) for path in (self.certificate, self.key, self.ca_certificates))
-        leaf = self._certificates(self.certificate, certificate)[0]
-        _require_valid_now(self.certificate, leaf)
-        self._certificates(self.ca_certificates, ca_certificates)
+        certificate, key, ca_certificates = map(read_file, (self.certificate, self.key, self.ca_certificates))
+        leaf = _certificates(self.certificate, certificate)[0]
+        if not may_be_expired:
+            _require_valid_now(self.certificate, leaf)
+        _certificates(self.ca_certificates, ca_certificates)
         try:
             # Load the certificate and key into a throwaway SSLContext, which is the standard library's only way to
             # check that the two match. load_cert_chain() accepts only paths, so it reads the files a second time.
@@ -112,16 +129,6 @@ class Credentials:
             ) from e
         validity = Validity(self.certificate, leaf.not_before, leaf.not_after)
         return TlsMaterial(_identity(self.certificate, leaf), certificate, key, ca_certificates, validity)
-
-    @staticmethod
-    def _certificates(path: Path, pem: bytes) -> List[Certificate]:
-        try:
-            parsed = certificates(pem.decode("ascii", "replace"))
-        except ValueError as e:
-            raise CredentialsError(f"{path} contains a malformed certificate: {e}") from e
-        if not parsed:
-            raise CredentialsError(f"{path} does not contain a certificate (expected: PEM format)")
-        return parsed
 
     def stamp(self) -> Tuple[Tuple[int, int, int, int], ...]:
         """Returns a value that changes when the certificate, key or CA file is replaced or modified."""
@@ -173,7 +180,7 @@ class Token:
         try:
             # Trim and validate the token before using it. A newline in the header would make every call fail, and
             # grpcio would include the secret token in the error message.
-            text = _jwt(self._path, _read(self._path))
+            text = parse_jwt(self._path, read_file(self._path))
         except CredentialsError as e:
             if not self._text:
                 raise
@@ -183,6 +190,30 @@ class Token:
         expires_at = _time(text, "exp")
         issued_at = _time(text, "iat") or datetime.now(timezone.utc)
         self._validity = None if expires_at is None else Validity(self._path, issued_at, expires_at)
+
+
+def current_issue(directory: Path) -> Optional[Path]:
+    """Returns the ``issued-…`` directory with the latest credentials, or None if the directory is not enrolled."""
+    try:
+        issued = directory / os.readlink(directory / "current")
+    except OSError:
+        return None
+    return issued if os.path.exists(issued / ENROLLMENT_STATE) else None
+
+
+def read_ca_certificates(path: Path) -> str:
+    """Returns the file's certificates as PEM text. Raises CredentialsError."""
+    return "".join(ssl.DER_cert_to_PEM_cert(ca.der) for ca in _certificates(path, read_file(path)))
+
+
+def _certificates(path: Path, pem: bytes) -> List[Certificate]:
+    try:
+        parsed = certificates(pem.decode("ascii", "replace"))
+    except ValueError as e:
+        raise CredentialsError(f"{path} contains a malformed certificate: {e}") from e
+    if not parsed:
+        raise CredentialsError(f"{path} does not contain a certificate (expected: PEM format)")
+    return parsed
 
 
 def _first_existing(*paths: Path) -> Path:
@@ -198,7 +229,7 @@ def _time(jwt: str, claim: str) -> Optional[datetime]:
         return None  # The claim is unreadable. Send the token anyway; the gateway's error will explain the problem.
 
 
-def _jwt(path: Path, content: bytes) -> str:
+def parse_jwt(path: Path, content: bytes) -> str:
     text = content.decode("ascii", "replace").strip()
     if not re.fullmatch(r"[A-Za-z0-9_-]+\.[A-Za-z0-9_-]+\.[A-Za-z0-9_-]+", text):
         raise CredentialsError(f"{path} does not contain a token (expected: one line, a signed JWT)")
@@ -239,7 +270,7 @@ def _require_valid_now(path: Path, certificate: Certificate) -> None:
         )
 
 
-def _read(path: Path) -> bytes:
+def read_file(path: Path) -> bytes:
     try:
         with open(path, "rb") as file:
             content = file.read(_MAX_FILE_BYTES + 1)
@@ -254,7 +285,7 @@ def _stamp(path: Path) -> Tuple[int, int, int, int]:
     try:
         status = os.stat(path)
     except OSError:
-        return (0, 0, 0, 0)  # Ignore the error here. Reading the file will fail too, and _read() reports the cause.
+        return (0, 0, 0, 0)  # Ignore the error here. Reading the file will fail too, and read_file() reports the cause.
     return (status.st_mtime_ns, status.st_ctime_ns, status.st_size, status.st_ino)
 
 

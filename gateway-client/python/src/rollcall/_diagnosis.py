@@ -64,24 +64,14 @@ def _check_tls(connection: socket.socket, target: str, name: str, credentials: C
 
 
 def _verification_fault(e: ssl.SSLCertVerificationError, target: str, name: str, credentials: Credentials) -> Fault:
-    if e.verify_code in (_HOST_MISMATCH, _ADDRESS_MISMATCH):
+    if is_name_mismatch(e):
         return Fault(
             f"gateway {target} presented a certificate that is not valid for the name {name}"
             " (connect to a name in the certificate, or set the client's server_name)",
             False,
         )
-    if e.verify_code == _EXPIRED:
-        return Fault(
-            f"gateway {target} presented an expired certificate;"
-            " renew the gateway's certificate, or check this machine's clock",
-            False,
-        )
-    if e.verify_code == _NOT_YET_VALID:
-        return Fault(
-            f"gateway {target} presented a certificate that is not valid yet;"
-            " check the clocks of this machine and the gateway",
-            False,
-        )
+    if problem := certificate_time_fault(e):
+        return Fault(f"gateway {target} {problem}", False)
     host, _, port = target.rpartition(":")
     issuer = _fetch_issuer(host.strip("[]"), int(port))
     return Fault(
@@ -89,6 +79,24 @@ def _verification_fault(e: ssl.SSLCertVerificationError, target: str, name: str,
         f" {credentials.ca_certificates} does not contain that CA",
         False,
     )
+
+
+def is_name_mismatch(e: ssl.SSLCertVerificationError) -> bool:
+    return e.verify_code in (_HOST_MISMATCH, _ADDRESS_MISMATCH)
+
+
+def certificate_time_fault(e: ssl.SSLCertVerificationError) -> Optional[str]:
+    """Describes a server certificate that is outside its validity period. Returns None for other errors."""
+    if e.verify_code == _EXPIRED:
+        return "presented an expired certificate; renew the gateway's certificate, or check this machine's clock"
+    if e.verify_code == _NOT_YET_VALID:
+        return "presented a certificate that is not valid yet; check the clocks of this machine and the gateway"
+    return None
+
+
+def is_plaintext(e: ssl.SSLError) -> bool:
+    reason = (e.reason or str(e)).upper()
+    return "WRONG_VERSION_NUMBER" in reason or "RECORD_LAYER_FAILURE" in reason or "HTTP_REQUEST" in reason
 
 
 def _fetch_issuer(host: str, port: int) -> str:
@@ -125,7 +133,7 @@ def _alert_fault(e: ssl.SSLError, target: str, credentials: Credentials) -> Faul
             " name and revocation status; the gateway's log and console show the exact reason",
             False,
         )
-    if "WRONG_VERSION_NUMBER" in reason or "RECORD_LAYER_FAILURE" in reason or "HTTP_REQUEST" in reason:
+    if is_plaintext(e):
         return Fault(f"gateway {target} does not speak TLS on this port; use the node port (8090 by default)", False)
     return Fault(f"gateway {target}: the TLS handshake failed ({_readable(reason)})", True)
 

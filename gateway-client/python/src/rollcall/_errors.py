@@ -1,7 +1,7 @@
 """The exceptions that the client raises. Their messages never contain a credential."""
 
 from pathlib import Path
-from typing import Any, Dict, Optional, Tuple
+from typing import Any, Dict, List, Optional, Tuple
 
 import grpc
 from google.protobuf.message import DecodeError
@@ -19,7 +19,7 @@ _PUSHBACK = "grpc-retry-pushback-ms"
 
 
 class CredentialsError(Exception):
-    """A credential file cannot be used. The message names the file and the problem."""
+    """A credential file or a join token cannot be used. The message names the problem, and the file if there is one."""
 
 
 class GatewayError(Exception):
@@ -69,6 +69,19 @@ class GatewayError(Exception):
         token_hint = f" (token file: {token})" if (reason or "").startswith("TOKEN_") else ""
         message = f"gateway {target}: {label}{': ' if text else ''}{text}{token_hint}"
         return cls(message, code, reason, _retry_after(error))
+
+
+def combine_failures(failures: List[GatewayError]) -> GatewayError:
+    """Combines the errors from all addresses into one error that has all their messages.
+
+    The other attributes come from one of the errors. A transient error is preferred, then the longest retry delay, and
+    then a timeout, because a write that timed out may have been applied.
+    """
+    if len(failures) == 1:
+        return failures[0]
+    best = max(reversed(failures), key=lambda e: (e.is_transient, e.retry_after or 0.0, e.code == "DEADLINE_EXCEEDED"))
+    message = "; ".join(dict.fromkeys(str(failure) for failure in failures))
+    return GatewayError(message, best.code, best.reason, best.retry_after, best.is_transient)
 
 
 def _trailers(error: grpc.RpcError) -> Dict[str, Any]:

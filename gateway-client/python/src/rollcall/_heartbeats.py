@@ -167,7 +167,7 @@ class HeartbeatSender:
     def _send_on_stream(self, request: pb.HeartbeatRequest, timeout: float) -> pb.HeartbeatResponse:
         # Get the current connection for each heartbeat, because the connection is replaced when the certificate
         # changes or the client fails over.
-        with self._calls.connections.preferred() as connection:
+        with self._calls.connection(timeout) as connection:
             if self._stream is None or not self._stream.is_open_on(connection):
                 self.close()
                 self._stream = HeartbeatStream(self._calls, connection, self._on_stream_broken)

@@ -1,16 +1,19 @@
-"""Looks up the IP addresses of a gateway's host name.
+"""Parses a gateway's address, and looks up the IP addresses of its host name.
 
 gRPC skips an address that refuses connections, but waits for an address that does not respond. After a timeout, the
 client therefore tries the addresses of a host name individually.
 """
 
 import logging
+import re
 import socket
 import threading
-from typing import List, NamedTuple, Optional
+from typing import List, NamedTuple, Optional, Tuple
 
 _log = logging.getLogger("rollcall")
 _CLOSE_TIMEOUT = 1.0
+_NODE_PORT = 8090
+_ADDRESS = r"[A-Za-z0-9_.:%\[\]-]+"  # An address can become part of an HTTP header.
 
 
 class Endpoint(NamedTuple):
@@ -25,6 +28,33 @@ class Endpoint(NamedTuple):
 
     def __str__(self) -> str:
         return f"{self.target} ({self.address.rpartition(':')[0]})" if self.is_resolved else self.target
+
+
+def address(text: str, default_port: int = _NODE_PORT) -> Tuple[str, int]:
+    """Parses ``host``, ``host:port`` or ``[::1]:port`` into host and port. Raises ValueError for malformed text."""
+    host, port = text, str(default_port)
+    if text.startswith("["):
+        host, _, rest = text[1:].partition("]")
+        if rest:
+            port = rest[1:] if rest.startswith(":") else ""
+    elif text.count(":") == 1:
+        host, _, port = text.partition(":")
+    if not host or not port.isascii() or not port.isdigit() or not 0 < int(port) < 65536:
+        raise ValueError(f"target: '{text}' (expected: host:port, with an IPv6 address in brackets)")
+    return host, int(port)
+
+
+def canonical(text: str, default_port: int = _NODE_PORT) -> str:
+    """Normalizes an address to ``host:port``, with an IPv6 address in brackets. Raises ValueError if malformed."""
+    host, port = address(text, default_port)
+    return f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
+
+
+def address_list(texts: object, default_port: int = _NODE_PORT) -> Tuple[str, ...]:
+    """Normalizes a list from a join token or from JSON. Raises ValueError if it is empty or malformed."""
+    if not (isinstance(texts, list) and texts and all(re.fullmatch(_ADDRESS, str(text)) for text in texts)):
+        raise ValueError("a list of addresses is empty or malformed")
+    return tuple(canonical(str(text), default_port) for text in texts)
 
 
 def resolve(host: str, port: int) -> List[str]:

@@ -175,7 +175,7 @@ class ClusterWatch:
             request.branch = previous_view.revision.branch
         set_not_before(request, self._calls.position.highest)
         builder = _ViewBuilder(previous_view)
-        with self._calls.connections.preferred() as connection:
+        with self._calls.connection(self._calls.timeout) as connection:
             # Leave an unresponsive address quickly at first. During an outage, wait for the whole timeout, so that the
             # watch can also start if every gateway is slow.
             timeout = self._calls.timeout

@@ -13,11 +13,14 @@ from ._calls import (
     RESET_BOOTSTRAP,
     Calls,
 )
-from ._connections import Connections, canonical
+from ._connections import Connections
 from ._credentials import Credentials
 from ._description import NodeDescription
+from ._enrolled_directory import EnrolledDirectory, EnrollmentState
+from ._hosts import canonical
 from ._model import Health, Leadership, NodeList, Revision, Stats
 from ._reads import Reads
+from ._renewal import Renewal
 from ._session import NodeSession, SessionListener
 from ._watch import ClusterWatch
 from .v1 import gateway_pb2 as pb
@@ -41,6 +44,10 @@ class GatewayClient:
     call in seconds (0.1 to 300), including failover. If an address does not respond within its share of that time, the
     next address is tried too.
 
+    If the directory is enrolled (see :func:`enroll`), ``targets`` defaults to the addresses that the gateway supplied,
+    and a background thread renews the credentials until :meth:`close`. A call with expired credentials waits for their
+    renewal. A read-only directory is not renewed, but only reloaded.
+
     A read includes every change that this client has already seen, even at another gateway (R1). If a gateway has lost
     contact with etcd, the client moves to a gateway with fresher state. If there is none, results report their ``age``
     (R2).
@@ -54,20 +61,27 @@ class GatewayClient:
 
     def __init__(
         self,
-        targets: Union[str, Sequence[str]],
-        credentials: Union[str, Path, Credentials],
+        targets: Union[str, Sequence[str], None] = None,
+        credentials: Union[str, Path, Credentials, None] = None,
         server_name: Optional[str] = None,
         timeout: float = _DEFAULT_CALL_TIMEOUT,
     ) -> None:
+        if credentials is None:
+            raise TypeError("the argument 'credentials' is required")
+        files = credentials if isinstance(credentials, Credentials) else Credentials.from_directory(credentials)
+        path = files.enrolled_directory()
+        enrolled = None if path is None else EnrolledDirectory(path)
+        if targets is None:
+            targets = () if enrolled is None else EnrollmentState.read(enrolled.require_current()).targets
         requested = [targets] if isinstance(targets, str) else targets
         addresses = list(dict.fromkeys(canonical(target) for target in requested))
         if not addresses:
-            raise ValueError("no target address was given (expected: at least one host:port)")
+            raise ValueError("no target address was given (expected: at least one host:port, or an enrolled directory)")
         if not 0.1 <= timeout <= 300:
             raise ValueError(f"timeout: {timeout} (expected: 0.1 to 300 seconds)")
-        files = credentials if isinstance(credentials, Credentials) else Credentials.from_directory(credentials)
         self._connections = Connections(addresses, files, server_name)
-        self._calls = Calls(self._connections, timeout)
+        self._renewal = None if enrolled is None else Renewal(enrolled, self._connections)
+        self._calls = Calls(self._connections, timeout, self._renewal)
         self._reads = Reads(self._calls)
         self._lock = threading.Lock()
         self._open: List[Any] = []
@@ -184,6 +198,8 @@ class GatewayClient:
             resources, self._open = self._open, []
         for resource in resources:
             resource.close()
+        if self._renewal is not None:
+            self._renewal.close()
         self._connections.close()
 
     def __enter__(self) -> "GatewayClient":

@@ -1,0 +1,154 @@
+"""Reads and writes the credentials directory of an enrolled node (docs/reference/enrollment-protocol.md).
+
+Several processes, also of the Java client, may renew one directory concurrently. They need no lock: each writes its own
+``issued-…`` directory and then replaces the link ``current``, and any of the results is valid.
+"""
+
+import contextlib
+import json
+import os
+import secrets
+import shutil
+from dataclasses import asdict, dataclass
+from pathlib import Path
+from typing import Any, Callable, Iterator, Mapping, Optional, Tuple
+
+from ._credentials import ENROLLMENT_STATE, current_issue, read_file
+from ._errors import CredentialsError
+from ._hosts import address_list
+
+_LINKED_FILES = ("cert.pem", "token.jwt", "ca.pem", "bundle.pem", ENROLLMENT_STATE)
+# An issued-… directory that is younger than this many seconds is kept, because another process may be writing it.
+_MIN_AGE_TO_DELETE = 60.0
+
+
+@dataclass(frozen=True)
+class EnrollmentState:
+    """The content of ``enrollment.json``."""
+
+    namespace: str
+    identity: str
+    targets: Tuple[str, ...]
+    enroll_addresses: Tuple[str, ...]
+    renew_at: int
+    join_token_id: Optional[str] = None
+    kubernetes_token_file: Optional[str] = None
+
+    @classmethod
+    def read(cls, issued: Path) -> "EnrollmentState":
+        """Reads the state in an ``issued-…`` directory. Raises CredentialsError."""
+        path = issued / ENROLLMENT_STATE
+        try:
+            fields: Any = json.loads(read_file(path))
+            return cls(
+                fields["namespace"],
+                fields["identity"],
+                address_list(fields["targets"]),
+                address_list(fields["enroll_addresses"]),
+                int(fields["renew_at"]),
+                fields.get("join_token_id"),
+                fields.get("kubernetes_token_file"),
+            )
+        except (ValueError, KeyError, TypeError, OverflowError) as e:
+            raise CredentialsError(f"{path} is damaged; enroll again, into an empty directory") from e
+
+    def to_json(self) -> str:
+        return json.dumps({name: value for name, value in asdict(self).items() if value is not None}, indent=2) + "\n"
+
+
+class EnrolledDirectory:
+    """A directory that is enrolled, or is about to be. Methods that write raise CredentialsError."""
+
+    def __init__(self, path: Path) -> None:
+        self.path = path
+        self.key = path / "key.pem"
+
+    def current(self) -> Optional[Path]:
+        return current_issue(self.path)
+
+    def require_current(self) -> Path:
+        issued = self.current()
+        if issued is None:
+            raise CredentialsError(f"{self.path} is no longer enrolled; enroll again, into an empty directory")
+        return issued
+
+    def is_writable(self) -> bool:
+        return os.access(self.path, os.W_OK, effective_ids=os.access in os.supports_effective_ids)
+
+    def prepare(self, generate_key: Callable[[], bytes]) -> None:
+        """Creates the directory and the key for an enrollment. Keeps a key from a failed or concurrent enrollment."""
+        present = [name for name in (*_LINKED_FILES, "current") if os.path.lexists(self.path / name)]
+        if self.current() is not None:
+            return
+        if present:
+            raise CredentialsError(
+                f"{self.path} already contains {present[0]}, which enrollment would overwrite; use an empty directory"
+            )
+        with self._writing():
+            self.path.mkdir(0o700, parents=True, exist_ok=True)
+            # Write the file even if a key exists, so that an unwritable directory fails before the token is used.
+            temporary = self.path / f".key-{secrets.token_hex(8)}"
+            try:
+                _write(temporary, generate_key(), 0o600)
+                with contextlib.suppress(FileExistsError):
+                    os.link(temporary, self.key)  # Unlike a rename, a link never replaces an existing key.
+            finally:
+                temporary.unlink(missing_ok=True)
+            _sync(self.path)
+
+    def install(self, files: Mapping[str, str], state: EnrollmentState) -> None:
+        """Makes new credentials current in one atomic step."""
+        previous = self.current()
+        issued = self.path / f"issued-{secrets.token_hex(8)}"
+        with self._writing():
+            try:
+                issued.mkdir()
+                issued.chmod(0o755)  # The files stay readable for the key's owner if root renews them.
+                for name, text in {**files, ENROLLMENT_STATE: state.to_json()}.items():
+                    _write(issued / name, text.encode(), 0o644)
+                _sync(issued)
+                os.symlink(issued.name, issued / "current")
+                os.replace(issued / "current", self.path / "current")
+            except OSError:
+                shutil.rmtree(issued, ignore_errors=True)
+                raise
+        self.link_files()
+        self._delete_old(issued, previous)
+
+    def link_files(self) -> None:
+        """Creates the links into ``current`` that are missing, as they are after a crash during an enrollment."""
+        with self._writing():
+            for name in _LINKED_FILES:
+                with contextlib.suppress(FileExistsError):
+                    os.symlink(f"current/{name}", self.path / name)
+            _sync(self.path)
+
+    def _delete_old(self, issued: Path, previous: Optional[Path]) -> None:
+        for other in self.path.glob("issued-*"):
+            with contextlib.suppress(FileNotFoundError):  # Another process has deleted one of the directories.
+                is_old = abs(issued.stat().st_mtime - other.stat().st_mtime) > _MIN_AGE_TO_DELETE
+                if is_old and other not in (previous, self.current()):
+                    shutil.rmtree(other, ignore_errors=True)  # The next renewal tries again.
+
+    @contextlib.contextmanager
+    def _writing(self) -> Iterator[None]:
+        try:
+            yield
+        except OSError as e:
+            raise CredentialsError(f"cannot write the credentials to {self.path}: {e.strerror}") from e
+
+
+def _write(path: Path, content: bytes, mode: int) -> None:
+    with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode), "wb") as file:
+        os.fchmod(file.fileno(), mode)
+        file.write(content)
+        file.flush()
+        os.fsync(file.fileno())
+
+
+def _sync(directory: Path) -> None:
+    descriptor = os.open(directory, os.O_RDONLY)
+    try:
+        os.fsync(descriptor)
+    finally:
+        os.close(descriptor)

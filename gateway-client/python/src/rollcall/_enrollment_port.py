@@ -1,0 +1,129 @@
+"""Sends requests to a gateway's enrollment port, and explains their failures."""
+
+import hashlib
+import http.client
+import json
+import re
+import socket
+import ssl
+from typing import Optional
+
+from ._certificate import certificates
+from ._diagnosis import certificate_time_fault, is_name_mismatch, is_plaintext
+from ._errors import GatewayError
+from ._hosts import address
+from ._https import Deadline, request
+from ._join_token import DEFAULT_ENROLL_PORT
+from ._node_key import base64url
+
+_MAX_MESSAGE_LENGTH = 500
+_PARTIAL_CHAIN = 0x80000  # ssl.VERIFY_X509_PARTIAL_CHAIN, which Python 3.9 lacks. The pinned CA need not be a root.
+_CODES = {400: "INVALID_ARGUMENT", 403: "PERMISSION_DENIED", 409: "PERMISSION_DENIED", 429: "RESOURCE_EXHAUSTED"}
+
+
+def pinned_ca(pem: str, pin: str) -> Optional[str]:
+    """Returns the certificate whose public key matches the pin, or None. Raises ValueError if the text is malformed."""
+    for certificate in certificates(pem):
+        if base64url(hashlib.sha256(certificate.public_key_info).digest()) == pin:
+            return ssl.DER_cert_to_PEM_cert(certificate.der)
+    return None
+
+
+class EnrollmentPort:
+    """One address of an enrollment port. The methods raise GatewayError."""
+
+    def __init__(self, target: str, deadline: Deadline) -> None:
+        self._target = target
+        self._deadline = deadline
+
+    def fetch_ca(self, pin: str) -> str:
+        """Returns only the CA certificate that matches the pin, because the server may add its own CA (E3)."""
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.check_hostname = False
+        context.verify_mode = ssl.CERT_NONE  # This request carries no secret, and the pin verifies the response.
+        pem = self._request(context, "/v1/ca", None, "").decode("ascii", "replace")
+        try:
+            if not certificates(pem):
+                raise self._wrong_port("its response contains no CA certificate")
+            ca = pinned_ca(pem, pin)
+        except ValueError:
+            raise self._wrong_port("its response contains a malformed certificate") from None
+        if ca is None:
+            raise self._permanent(
+                "has a CA that does not match the join token's pin, so no secret was sent; either the token is for"
+                " another gateway, or a proxy intercepts the connection"
+            )
+        return ca
+
+    def post(self, body: bytes, ca: str, ca_description: str, secret: Optional[str]) -> bytes:
+        """Sends a signed request to a server that ``ca`` verifies. The ``secret`` is removed from error messages."""
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.hostname_checks_common_name = False
+        context.verify_flags |= _PARTIAL_CHAIN
+        try:
+            context.load_verify_locations(cadata=ca)
+        except ssl.SSLError:
+            raise self._permanent(f"cannot be verified, because {ca_description} is malformed") from None
+        try:
+            return self._request(context, "/v1/enroll", body, secret or "")
+        except ssl.SSLCertVerificationError as e:
+            raise self._untrusted(e, ca_description) from e
+
+    def _request(self, context: ssl.SSLContext, path: str, body: Optional[bytes], secret: str) -> bytes:
+        try:
+            status, content = request(self._target, context, path, body, self._deadline)
+        except ssl.SSLCertVerificationError:
+            raise
+        except OSError as e:
+            raise self._unreachable(e) from e
+        except (http.client.HTTPException, ValueError):  # The exception would quote the response.
+            raise self._wrong_port("its response is not HTTP, or is too large") from None
+        if status != 200:
+            raise self._refusal(status, content, secret)
+        return content
+
+    def _refusal(self, status: int, content: bytes, secret: str) -> GatewayError:
+        code = _CODES.get(status, "UNAVAILABLE")
+        is_transient = status == 429 or status >= 500
+        try:
+            error = json.loads(content)
+            reason, message = error["error"], error["message"]
+            if re.fullmatch(r"[a-z_]{1,64}", reason) and isinstance(message, str):
+                message = (message.replace(secret, "…") if secret else message)[:_MAX_MESSAGE_LENGTH]
+                return GatewayError(f"gateway {self._target}: {message} ({reason})", code, reason, None, is_transient)
+        except (ValueError, KeyError, TypeError, RecursionError):
+            pass  # The error comes from the HTTP server's limits, a load balancer or another service.
+        if is_transient:
+            return GatewayError(f"gateway {self._target} is unavailable (HTTP status {status})", code)
+        return self._wrong_port(f"it responded with HTTP status {status}")
+
+    def _untrusted(self, e: ssl.SSLCertVerificationError, ca_description: str) -> GatewayError:
+        if is_name_mismatch(e):
+            return self._permanent(
+                f"presented a certificate that is not valid for the name {address(self._target)[0]}; add the name to"
+                " the gateway's certificate, or correct its enroll-addresses"
+            )
+        return self._permanent(
+            certificate_time_fault(e)
+            or f"presented a certificate that was not issued by {ca_description}, so the request was not sent"
+        )
+
+    def _unreachable(self, e: OSError) -> GatewayError:
+        if isinstance(e, ssl.SSLError) and is_plaintext(e):
+            return self._wrong_port("it does not speak TLS")
+        if isinstance(e, ssl.SSLError) and re.search("CERTIFICATE_REQUIRED|BAD_CERTIFICATE", e.reason or ""):
+            return self._wrong_port("it requires a client certificate, as the node port does")
+        if isinstance(e, socket.timeout):
+            return GatewayError(f"gateway {self._target} did not respond in time", "DEADLINE_EXCEEDED")
+        if isinstance(e, socket.gaierror):
+            return GatewayError(f"gateway {self._target}: the host name cannot be resolved", "UNAVAILABLE")
+        return GatewayError(f"gateway {self._target} is unreachable: {e.strerror or e}", "UNAVAILABLE")
+
+    def _wrong_port(self, evidence: str) -> GatewayError:
+        return self._permanent(
+            f"is not an enrollment port: {evidence}; check the gateway's enroll-addresses and enroll-port"
+            f" ({DEFAULT_ENROLL_PORT} by default)"
+        )
+
+    def _permanent(self, problem: str) -> GatewayError:
+        return GatewayError(f"gateway {self._target} {problem}", "UNAVAILABLE", is_transient=False)

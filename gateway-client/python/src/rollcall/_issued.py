@@ -1,0 +1,71 @@
+"""Validates the gateway's reply to an enrollment or a renewal, so that a bad reply never replaces working files."""
+
+import json
+import time
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import Any, Mapping
+
+from ._certificate import Certificate, certificates
+from ._credentials import parse_jwt
+from ._enrolled_directory import EnrollmentState
+from ._errors import CredentialsError, GatewayError
+from ._hosts import address_list
+
+# If this machine's clock is ahead, the credentials expire early here. The renewal must still come before that.
+_MAX_SHARE_BEFORE_RENEWAL = 0.75
+
+
+@dataclass(frozen=True)
+class Issued:
+    """New credentials: the content of each file by name, and the state for the next renewal."""
+
+    files: Mapping[str, str] = field(repr=False)
+    state: EnrollmentState
+
+    @classmethod
+    def parse(cls, content: bytes, target: str, public_key_info: bytes, previous: EnrollmentState) -> "Issued":
+        """Raises GatewayError if the reply is malformed, or if the credentials are invalid on this machine's clock."""
+        now = time.time()
+        try:
+            reply: Any = json.loads(content)
+            leaf = certificates(reply["certificate"])[0]
+            path = f"/ns/{previous.namespace}/{reply['identity']}"
+            if leaf.public_key_info != public_key_info or not any(uri.endswith(path) for uri in leaf.uris):
+                raise ValueError("the certificate is for another key or identity")
+            if not (certificates(reply["gateway_ca"]) and certificates(reply["bundle"])):
+                raise ValueError("a CA certificate is missing")
+            files = {
+                "cert.pem": reply["certificate"],
+                "token.jwt": parse_jwt(Path("token.jwt"), reply["token"].encode()) + "\n",
+                "ca.pem": reply["gateway_ca"],
+                "bundle.pem": reply["bundle"],
+            }
+            if not all(text.isascii() for text in files.values()):
+                raise ValueError("a certificate is not in PEM format")
+            latest = _MAX_SHARE_BEFORE_RENEWAL * (leaf.not_after.timestamp() - now)
+            state = replace(
+                previous,
+                identity=reply["identity"],
+                targets=address_list(reply["targets"]),
+                enroll_addresses=address_list(reply["enroll_addresses"]),
+                renew_at=round(now + max(1, min(reply["renew_after"], latest))),
+            )
+        except (ValueError, LookupError, TypeError, AttributeError, RecursionError, CredentialsError):
+            # The cause could quote the token in the reply.
+            raise GatewayError(f"gateway {target} sent malformed credentials", "INTERNAL") from None
+        _require_valid(leaf, target, now)
+        return cls(files, state)
+
+
+def _require_valid(leaf: Certificate, target: str, now: float) -> None:
+    if now < leaf.not_before.timestamp():
+        problem = f"are not valid for another {leaf.not_before.timestamp() - now:.0f} s on this machine, whose clock is"
+        problem += " behind the gateway's"
+    elif now >= leaf.not_after.timestamp():
+        problem = f"expired {now - leaf.not_after.timestamp():.0f} s ago on this machine, whose clock is"
+        problem += " ahead of the gateway's"
+    else:
+        return
+    message = f"gateway {target} issued credentials that {problem}; synchronize the clocks"
+    raise GatewayError(message, "INVALID_ARGUMENT", "clock_skew")

@@ -1,0 +1,64 @@
+"""The node's P-256 key, which signs enrollment requests. Only this module needs the package ``cryptography``."""
+
+import base64
+import json
+from pathlib import Path
+from typing import Any, Mapping
+
+from ._errors import CredentialsError
+
+try:
+    from cryptography.exceptions import UnsupportedAlgorithm
+    from cryptography.hazmat.primitives import hashes, serialization
+    from cryptography.hazmat.primitives.asymmetric import ec, utils
+
+    IS_AVAILABLE = True
+except ImportError:
+    IS_AVAILABLE = False
+
+NOT_AVAILABLE = "the Python package 'cryptography' is not installed (it is part of the extra rollcall[enroll])"
+
+
+def generate_key() -> bytes:
+    """Returns a new private key in PEM format."""
+    return ec.generate_private_key(ec.SECP256R1()).private_bytes(
+        serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
+    )
+
+
+class NodeKey:
+    """A private key. ``path`` is the source of the PEM text, and is used only in the message of a CredentialsError."""
+
+    def __init__(self, path: Path, pem: bytes) -> None:
+        try:
+            key = serialization.load_pem_private_key(pem, None)
+        except (ValueError, TypeError, UnsupportedAlgorithm):
+            key = None
+        if not isinstance(key, ec.EllipticCurvePrivateKey) or not isinstance(key.curve, ec.SECP256R1):
+            raise CredentialsError(f"{path} cannot be used for enrollment (expected: a P-256 key, as unencrypted PEM)")
+        self._key = key
+
+    @property
+    def public_key_info(self) -> bytes:
+        """The DER-encoded SubjectPublicKeyInfo."""
+        return self._key.public_key().public_bytes(
+            serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo
+        )
+
+    def sign(self, claims: Mapping[str, Any]) -> bytes:
+        """Returns the body of an enrollment request: a compact JWS (RFC 7515) whose header has the public key."""
+        point = self._key.public_key().public_numbers()
+        jwk = {"kty": "EC", "crv": "P-256", "x": _encode_integers(point.x), "y": _encode_integers(point.y)}
+        header = {"alg": "ES256", "typ": "rollcall-enroll+jwt", "jwk": jwk}
+        signed = ".".join(base64url(json.dumps(part).encode()) for part in (header, claims))
+        signature = self._key.sign(signed.encode(), ec.ECDSA(hashes.SHA256()))
+        return f"{signed}.{_encode_integers(*utils.decode_dss_signature(signature))}".encode()
+
+
+def base64url(content: bytes) -> str:
+    return base64.urlsafe_b64encode(content).decode().rstrip("=")
+
+
+def _encode_integers(*values: int) -> str:
+    """Encodes coordinates or a signature. Each integer has 32 bytes, even with leading zeros (RFC 7518 §3.4)."""
+    return base64url(b"".join(value.to_bytes(32, "big") for value in values))

@@ -1,0 +1,138 @@
+"""Renews the credentials of an enrolled directory in the background, and moves the connections to new credentials."""
+
+import copy
+import logging
+import random
+import threading
+import time
+from pathlib import Path
+from typing import Optional
+
+from . import _node_key
+from ._backoff import Failure
+from ._connections import Connections
+from ._enrolled_directory import EnrolledDirectory, EnrollmentState
+from ._enrollment import MAX_REQUEST_TIMEOUT, renew
+from ._errors import CredentialsError, GatewayError
+from ._renewal_schedule import RenewalSchedule
+
+_log = logging.getLogger("rollcall")
+# The thread polls, because neither a change of the wall clock nor a renewal by another process would wake it.
+_POLL_INTERVAL = 1.0
+_MIN_REQUEST_TIMEOUT = 3.0
+
+
+class Renewal:
+    """Runs a thread until :meth:`close`. If this process cannot renew, the thread only reloads. Thread-safe."""
+
+    def __init__(self, directory: EnrolledDirectory, connections: Connections) -> None:
+        self._directory = directory
+        self._connections = connections
+        self._schedule = RenewalSchedule(time.time, time.monotonic)
+        self._scheduled_for: Optional[Path] = None
+        self._changed = threading.Condition()
+        self._is_woken = False
+        self._attempts = 0
+        self._failure: Optional[Failure] = None
+        self._closed = threading.Event()
+        if not _node_key.IS_AVAILABLE and directory.is_writable():
+            _log.warning("Another program must renew %s, because %s", directory.path, _node_key.NOT_AVAILABLE)
+        self._follow_directory()
+        self._thread = threading.Thread(target=self._run, name="rollcall-renewal", daemon=True)
+        self._thread.start()
+
+    def await_valid_credentials(self, timeout: float) -> None:
+        """Waits up to ``timeout`` seconds for a renewal if the credentials have expired. Raises the renewal's error."""
+        if not self._connections.certificate_validity.has_expired():
+            return
+        self._connections.reload()
+        with self._changed:
+            if not self._is_valid_or_closed() and self._schedule.hurry():
+                attempts = self._attempts
+                self._wake()
+                self._changed.wait_for(lambda: self._attempts != attempts or self._is_valid_or_closed(), timeout)
+            if self._is_valid_or_closed():
+                return
+            failure = self._failure or GatewayError("the gateway did not respond in time", "DEADLINE_EXCEEDED")
+        error = copy.copy(failure)
+        error.args = (f"the credentials in {self._directory.path} have expired and are not renewed yet: {failure}",)
+        raise error
+
+    def _is_valid_or_closed(self) -> bool:
+        return self._closed.is_set() or not self._connections.certificate_validity.has_expired()
+
+    def record_refusal(self) -> None:
+        """Renews early, because the gateway has refused the credentials."""
+        with self._changed:
+            self._schedule.record_refusal()
+            self._wake()
+
+    def _wake(self) -> None:
+        self._is_woken = True
+        self._changed.notify_all()
+
+    def _run(self) -> None:
+        while not self._closed.is_set():
+            try:
+                self._follow_directory()
+                with self._changed:
+                    is_due = self._schedule.is_due()
+                if is_due:
+                    self._renew()
+            except Exception as e:  # pylint: disable=broad-except
+                self._on_failure(e)
+            with self._changed:
+                # With the jitter, one of the processes that share a directory usually renews before the others look.
+                self._changed.wait_for(lambda: self._is_woken, _POLL_INTERVAL * random.uniform(0.5, 1.0))
+                self._is_woken = False
+
+    def _follow_directory(self) -> None:
+        """Applies the latest credentials, which another process may have written, and schedules their renewal."""
+        issued = self._directory.current()
+        if issued is None or issued == self._scheduled_for:
+            return
+        self._connections.reload()
+        renew_at = EnrollmentState.read(issued).renew_at
+        with self._changed:
+            self._scheduled_for, self._failure = issued, None
+            self._schedule.start(renew_at, self._connections.certificate_validity)
+            self._changed.notify_all()
+
+    def _renew(self) -> None:
+        validity = self._connections.certificate_validity
+        if not (self._directory.is_writable() and _node_key.IS_AVAILABLE):
+            if not validity.has_expired():
+                return
+            cause = _node_key.NOT_AVAILABLE if self._directory.is_writable() else "the directory is read-only"
+            raise GatewayError(f"{cause}; check that 'rollcall enroll --keep' is running", "UNAVAILABLE")
+        # An address that hangs must leave time for the others.
+        share = (validity.expires_at.timestamp() - time.time()) / 4
+        timeout = MAX_REQUEST_TIMEOUT if share <= 0 else min(MAX_REQUEST_TIMEOUT, max(_MIN_REQUEST_TIMEOUT, share))
+        state = EnrollmentState.read(self._directory.require_current())
+        if not self._connections.identity.uri.endswith(f"/ns/{state.namespace}/{state.identity}"):
+            raise CredentialsError(
+                f"the directory is now enrolled as {state.identity} in namespace {state.namespace}, but a running"
+                " client cannot change its identity; restart this program"
+            )
+        renew(self._directory, state, timeout, self._closed)
+        self._follow_directory()
+        _log.debug("Renewed the credentials in %s", self._directory.path)
+
+    def _on_failure(self, error: Exception) -> None:
+        is_expected = isinstance(error, (GatewayError, CredentialsError))
+        if str(error) != str(self._failure) and not self._closed.is_set():
+            message = "Cannot renew the credentials in %s; retrying: %s"
+            _log.warning(message, self._directory.path, error, exc_info=not is_expected)
+        with self._changed:
+            self._failure = error if isinstance(error, (GatewayError, CredentialsError)) else CredentialsError(error)
+            self._attempts += 1
+            self._schedule.record_failure()
+            self._changed.notify_all()
+
+    def close(self) -> None:
+        """Cancels a request in flight, and waits for the thread to terminate."""
+        self._closed.set()
+        with self._changed:
+            self._wake()
+        if self._thread is not threading.current_thread():
+            self._thread.join()

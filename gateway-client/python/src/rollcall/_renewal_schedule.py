@@ -1,0 +1,64 @@
+"""Decides when to renew credentials, and when to retry a failed renewal."""
+
+import random
+from typing import Callable
+
+from ._credentials import Validity
+
+_MAX_RETRY_DELAY = 55.0  # Together with the poll interval, this stays below the minute that the protocol allows.
+_MIN_RETRY_DELAY = 1.0
+_MIN_RETRIES_BEFORE_EXPIRY = 4
+# A refusal that new credentials do not fix causes a renewal only this often, in seconds.
+_MIN_REFUSAL_INTERVAL = 30.0
+
+
+class RenewalSchedule:
+    """Not thread-safe.
+
+    A renewal is due as soon as either clock has reached its time. The monotonic clock stops while the machine is
+    suspended, and the wall clock can be set back.
+    """
+
+    def __init__(self, wall_clock: Callable[[], float], monotonic: Callable[[], float]) -> None:
+        self._wall_clock = wall_clock
+        self._monotonic = monotonic
+        self._due_at = self._due_at_monotonic = self._expires_at = float("inf")
+        self._failures = 0
+        self._failed_at = self._refused_at = float("-inf")
+
+    def start(self, renew_at: float, validity: Validity) -> None:
+        """Schedules the renewal of credentials that have just been read."""
+        self._failures = 0
+        self._expires_at = validity.expires_at.timestamp()
+        now = self._wall_clock()
+        is_clock_set_back = now < validity.not_before.timestamp()
+        self._schedule(0.0 if is_clock_set_back else min(renew_at, self._expires_at) - now)
+
+    def is_due(self) -> bool:
+        return self._wall_clock() >= self._due_at or self._monotonic() >= self._due_at_monotonic
+
+    def record_failure(self) -> None:
+        """Schedules a retry. After the expiry, the client's calls cause further retries through :meth:`hurry`."""
+        delay = min(_MAX_RETRY_DELAY, _MIN_RETRY_DELAY * 2 ** min(self._failures, 20))
+        remaining = self._expires_at - self._wall_clock()
+        if remaining > 0:
+            delay = min(delay, max(_MIN_RETRY_DELAY, remaining / _MIN_RETRIES_BEFORE_EXPIRY))
+        self._failures += 1
+        self._failed_at = self._monotonic()
+        self._schedule(delay * random.uniform(0.5, 1.0))
+
+    def hurry(self) -> bool:
+        """Makes the renewal due and returns True, unless an attempt has failed within the last second."""
+        if self._monotonic() - self._failed_at < _MIN_RETRY_DELAY:
+            return False
+        self._schedule(0.0)
+        return True
+
+    def record_refusal(self) -> None:
+        """Makes the renewal due, because the gateway has refused the credentials."""
+        if self._monotonic() - self._refused_at >= _MIN_REFUSAL_INTERVAL:
+            self._refused_at = self._monotonic()
+            self._schedule(0.0)
+
+    def _schedule(self, delay: float) -> None:
+        self._due_at, self._due_at_monotonic = self._wall_clock() + delay, self._monotonic() + delay

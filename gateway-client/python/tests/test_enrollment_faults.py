@@ -1,0 +1,184 @@
+"""Tests enrollment at servers that are hostile, broken or have another time. test_enrollment uses a real gateway."""
+
+import contextlib
+import os
+import socket
+import tempfile
+import time
+import traceback
+import unittest
+from pathlib import Path
+from unittest import mock
+
+from fake_enrollment import SECRET, FakeEnrollment, pin_of, with_addresses
+from harness import TIMEOUT, shared_files, untrusted_files
+from rollcall import CredentialsError, GatewayError, enroll
+from rollcall._join_token import JoinToken
+
+_NOBODY = 65534
+
+
+@contextlib.contextmanager
+def read_only(directory):
+    """Makes the directory read-only. Root can write anywhere, so it acts as another user for the duration."""
+    is_root = os.geteuid() == 0
+    directory.chmod(0o500)
+    if is_root:
+        for path in (directory.parent, directory, *directory.glob("key.pem")):
+            os.chown(path, _NOBODY, -1)
+        os.seteuid(_NOBODY)
+    try:
+        yield
+    finally:
+        if is_root:
+            os.seteuid(0)
+        directory.chmod(0o700)
+
+
+class FakeEnrollmentCase(unittest.TestCase):
+    def setUp(self):
+        parent = tempfile.TemporaryDirectory(prefix="rollcall-python")
+        self.addCleanup(parent.cleanup)
+        self.directory = Path(parent.name) / "node"
+        self.server = FakeEnrollment(untrusted_files())
+        self.addCleanup(self.server.close)
+
+
+class EnrollmentFaultTest(FakeEnrollmentCase):
+    def assert_fails(self, fragment, token=None, error=GatewayError, timeout=TIMEOUT, **arguments):
+        try:
+            enroll(token or self.server.token, self.directory, timeout=timeout, **arguments)
+        except error as e:
+            self.assertIn(fragment, str(e))
+            self.assertNotIn(SECRET, traceback.format_exc() + repr(e))
+            return e
+        self.fail("the enrollment has succeeded")
+
+    def assert_only_key_remains(self):
+        self.assertEqual(["key.pem"], os.listdir(self.directory))
+        self.assertEqual(0o600, (self.directory / "key.pem").stat().st_mode & 0o777)
+
+    def test_e3_a_server_with_another_ca_never_receives_the_secret(self):
+        real_ca = (shared_files()[0].certs / "gateway" / "ca.pem").read_text()
+        token = self.server.token.replace(pin_of(self.server.ca), pin_of(real_ca))
+        for served, message in (
+            (self.server.ca, "has a CA that does not match the join token's pin"),
+            (self.server.ca + real_ca, "was not issued by the CA that matches the join token's pin"),
+            (real_ca + self.server.ca, "was not issued by the CA that matches the join token's pin"),
+        ):
+            self.server.served_ca = served
+            self.assertFalse(self.assert_fails(message, token).is_transient)
+        self.assertEqual(["/v1/ca"] * 3, self.server.paths)
+        self.assert_only_key_remains()
+
+    def test_e3_a_server_with_another_name_never_receives_the_secret(self):
+        token = with_addresses(self.server.token, f"gateway.example.org:{self.server.port}")
+        loopback = socket.getaddrinfo("127.0.0.1", self.server.port, type=socket.SOCK_STREAM)
+        with mock.patch("socket.getaddrinfo", return_value=loopback):
+            self.assert_fails("is not valid for the name gateway.example.org", token)
+        self.assertEqual(["/v1/ca"], self.server.paths)
+
+    def test_e3_redirects_and_proxies_are_not_used(self):
+        self.server.respond = lambda handler: handler.reply(307, "", "Location: /elsewhere")
+        with mock.patch.dict(os.environ, https_proxy="http://localhost:1", no_proxy=""):
+            self.assert_fails("is not an enrollment port: it responded with HTTP status 307")
+        self.assertEqual(["/v1/ca", "/v1/enroll"], self.server.paths)
+
+    def test_a_damaged_token_is_refused_without_quoting_it(self):
+        token = self.server.token
+        self.assertNotIn(SECRET, repr(JoinToken.parse(f" {token}\n")))
+        self.assert_fails("this is not a join token", token[1:], CredentialsError)
+        for damaged in (token[:-1], token + "x", with_addresses(token, "a:0"), with_addresses(token, "a\r\nb:1")):
+            self.assert_fails("incomplete or damaged", damaged, CredentialsError)
+        self.assert_fails("needs the argument kubernetes_token_file", self.server.pod_token, CredentialsError)
+        self.assert_fails("join token for pods", token, CredentialsError, kubernetes_token_file="token")
+        self.assertFalse(self.directory.exists())
+
+    def test_server_text_is_escaped_and_truncated(self):
+        self.server.refuse(403, "join_token_unknown", f"\x1b[2J{SECRET}" + "x" * 10_000)
+        error = self.assert_fails(r"\x1b[2J…x")
+        self.assertLess(len(str(error)), 600)
+        self.assertEqual("join_token_unknown", error.reason)
+
+    def test_an_endless_response_is_abandoned(self):
+        def respond(handler, chunk, pause):
+            handler.wfile.write(b"HTTP/1.1 200 OK\r\n\r\n")
+            for _ in range(int(TIMEOUT / 0.01)):
+                handler.wfile.write(chunk)
+                time.sleep(pause)
+
+        self.server.respond = lambda handler: respond(handler, b" " * 4096, 0)
+        self.assert_fails("is too large")
+        self.server.respond = lambda handler: respond(handler, b" ", 0.01)
+        with mock.patch("rollcall._enrollment.MAX_REQUEST_TIMEOUT", 0.2):
+            self.assertTrue(self.assert_fails("did not respond in time", timeout=0).is_transient)
+
+    def test_malformed_credentials_are_not_stored(self):
+        for fields in (
+            {"certificate": self.server.ca},
+            {"identity": "node/2"},
+            {"token": f"{SECRET}\n"},
+            {"gateway_ca": ""},
+            {"enroll_addresses": []},
+            {"renew_after": "soon"},
+        ):
+            with self.subTest(fields):
+                self.server.fields = fields
+                self.assert_fails("sent malformed credentials")
+                self.assert_only_key_remains()
+
+    def test_credentials_that_are_invalid_on_this_clock_report_the_skew(self):
+        self.server.lifetime = 30
+        for self.server.clock_offset, message in ((280, "behind the gateway's"), (-100, "ahead of the gateway's")):
+            self.assertEqual("clock_skew", self.assert_fails(message).reason)
+            self.assert_only_key_remains()
+
+    def test_transient_failures_are_retried_at_each_address_with_the_same_key(self):
+        self.server.refuse(503, "wrong_master_key", "the master key is wrong")
+        token = with_addresses(self.server.token, "localhost:1", self.server.target)
+        with mock.patch("time.sleep") as sleep:
+            sleep.side_effect = KeyboardInterrupt
+            self.assertRaises(KeyboardInterrupt, enroll, token, self.directory, timeout=TIMEOUT)
+            self.assert_only_key_remains()
+            key = (self.directory / "key.pem").read_bytes()
+            sleep.side_effect = lambda _: setattr(self.server, "respond", None)
+            self.assertEqual(key, enroll(token, self.directory, timeout=TIMEOUT).key.read_bytes())
+
+    def test_an_unwritable_directory_fails_before_the_token_is_used(self):
+        self.server.refuse(403, "join_token_expired")
+        self.assert_fails("join_token_expired")
+        with read_only(self.directory):
+            self.assert_fails(f"cannot write the credentials to {self.directory}: Permission", error=CredentialsError)
+        self.assertEqual(1, len(self.server.claims))
+
+    def test_foreign_files_are_never_overwritten(self):
+        self.directory.mkdir()
+        for name, message in (("cert.pem", "already contains cert.pem"), ("key.pem", "expected: a P-256 key")):
+            (self.directory / name).write_text("foreign")
+            self.assert_fails(message, error=CredentialsError)
+            self.assertEqual({name: "foreign"}, {path.name: path.read_text() for path in self.directory.iterdir()})
+            (self.directory / name).unlink()
+        self.assertEqual([], self.server.paths)
+
+    def test_an_enrolled_key_is_never_sent_with_another_token(self):
+        token = self.server.token
+        enroll(token, self.directory, timeout=TIMEOUT)
+        other = token.replace("abcdefghijkl", "mnopqrstuvwx")
+        with self.assertLogs("rollcall", "WARNING") as logs:
+            enroll(other, self.directory)
+        self.assertIn("the new join token is not used", logs.output[0])
+        self.assert_fails("is enrolled in namespace alpha", token.replace(".alpha.", ".beta."), CredentialsError)
+        self.assert_fails("does not match", other.replace(pin_of(self.server.ca), "A" * 43), CredentialsError)
+        (self.directory / "current").unlink()
+        self.assert_fails("use an empty directory", other, CredentialsError)
+        self.assertEqual(1, len(self.server.claims))
+
+    def test_the_links_are_restored_after_a_crash(self):
+        files = enroll(self.server.token, self.directory, timeout=TIMEOUT)
+        files.token.unlink()
+        enroll(self.server.token, self.directory)
+        self.assertEqual("current/token.jwt", os.readlink(files.token))
+
+    def test_enrolling_without_cryptography_names_the_extra(self):
+        with mock.patch("rollcall._node_key.IS_AVAILABLE", False):
+            self.assert_fails("rollcall[enroll]", error=CredentialsError)

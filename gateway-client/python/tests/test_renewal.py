@@ -1,0 +1,241 @@
+"""Tests when the client renews its credentials, and how it behaves if they have expired."""
+
+import json
+import os
+import subprocess
+import sys
+import threading
+import time
+import unittest
+from datetime import datetime, timezone
+from pathlib import Path
+from unittest import mock
+
+from cryptography import x509
+from fake_enrollment import decode
+from fake_gateway import FakeGateway
+from harness import TIMEOUT, eventually, untrusted_files
+from rollcall import CredentialsError, GatewayClient, GatewayError, enroll
+from rollcall._credentials import Validity
+from rollcall._enrolled_directory import EnrolledDirectory, EnrollmentState
+from rollcall._enrollment import renew
+from rollcall._renewal_schedule import RenewalSchedule
+from rollcall.legacy import GRPCGatewayClient
+from test_enrollment_faults import FakeEnrollmentCase, read_only
+
+
+def renew_now(path):
+    """Renews the directory, as another process would."""
+    directory = EnrolledDirectory(path)
+    renew(directory, EnrollmentState.read(directory.current()), TIMEOUT, threading.Event())
+
+
+def make_due(directory):
+    """Makes the next client that opens the directory renew immediately."""
+    state = directory / "enrollment.json"
+    state.write_text(json.dumps({**json.loads(state.read_text()), "renew_at": 0}))
+
+
+class RenewalScheduleTest(unittest.TestCase):
+    def setUp(self):
+        self.wall, self.monotonic = 10_000.0, 0.0
+        self.schedule = RenewalSchedule(lambda: self.wall, lambda: self.monotonic)
+        self.start()
+
+    def start(self):
+        period = (datetime.fromtimestamp(seconds, timezone.utc) for seconds in (10_000, 13_600))
+        self.schedule.start(11_800, Validity(Path("cert.pem"), *period))
+
+    def elapse(self, seconds):
+        self.wall += seconds
+        self.monotonic += seconds
+
+    def seconds_until_due(self):
+        start = self.monotonic
+        while not self.schedule.is_due():
+            self.elapse(0.25)
+        return self.monotonic - start
+
+    def test_a_suspended_machine_renews_when_it_resumes(self):
+        self.wall += 1799
+        self.assertEqual(1, self.seconds_until_due())
+
+    def test_a_clock_that_is_set_back_does_not_delay_the_renewal(self):
+        self.wall -= 5000
+        self.assertEqual(1800, self.seconds_until_due())
+
+    def test_a_clock_that_was_set_back_before_the_start_causes_a_renewal(self):
+        self.wall -= 5000
+        self.start()
+        self.assertTrue(self.schedule.is_due())
+
+    def test_retries_come_each_minute_and_sooner_before_the_expiry(self):
+        delays = {}
+        while self.wall < 15_000:
+            remaining = 13_600 - self.wall
+            self.schedule.record_failure()
+            delays[remaining] = self.seconds_until_due()
+        self.assertLess(max(delays.values()), 59)
+        self.assertGreaterEqual(min(delays.values()), 0.5)
+        self.assertGreater(len([remaining for remaining in delays if 0 < remaining < 20]), 5)
+        self.assertGreater(len({delay for remaining, delay in delays.items() if remaining < 0}), 5, "jitter")
+
+    def test_calls_and_refusals_cannot_cause_a_flood_of_renewals(self):
+        self.schedule.record_failure()
+        self.assertFalse(self.schedule.hurry())
+        self.elapse(1)
+        self.assertTrue(self.schedule.hurry())
+        for pause, is_due in ((0, True), (29, False), (1, True)):
+            self.start()
+            self.elapse(pause)
+            self.schedule.record_refusal()
+            self.assertIs(is_due, self.schedule.is_due())
+
+
+class RenewalTest(FakeEnrollmentCase):
+    def setUp(self):
+        super().setUp()
+        self.gateway = FakeGateway(untrusted_files())
+        self.addCleanup(self.gateway.close)
+        self.server.fields = {"targets": [self.gateway.target]}
+        for name, value in (("_renewal._POLL_INTERVAL", 0.02), ("_renewal_schedule._MIN_RETRY_DELAY", 0.02)):
+            patch = mock.patch(f"rollcall.{name}", value)
+            patch.start()
+            self.addCleanup(patch.stop)
+        self.addCleanup(lambda: self.assertNotIn("rollcall-renewal", [each.name for each in threading.enumerate()]))
+
+    def enroll(self):
+        enroll(self.server.token, self.directory, timeout=TIMEOUT)
+
+    def enroll_expired(self):
+        self.server.clock_offset = -7200
+        with mock.patch("rollcall._issued._require_valid"):
+            self.enroll()
+        self.server.clock_offset = 0
+
+    def client(self):
+        client = GatewayClient(credentials=self.directory, timeout=TIMEOUT)
+        self.addCleanup(client.close)
+        return client
+
+    def await_requests(self, count):
+        eventually(lambda: len(self.server.claims) >= count, f"{count} requests at the enrollment port")
+
+    def test_expired_credentials_are_renewed_before_the_first_call(self):
+        self.enroll_expired()
+        client = GRPCGatewayClient("localhost", self.gateway.port, TIMEOUT, 1, credentials=str(self.directory))
+        self.addCleanup(client.shutdown)
+        self.assertIsNotNone(client.get_stats())
+        self.assertEqual(["node/1"], [claims["identity"] for claims in self.server.claims[1:]])
+
+    def test_with_expired_credentials_an_outage_is_transient_and_a_revocation_is_permanent(self):
+        self.enroll_expired()
+        self.server.refuse(403, "identity_revoked")
+        with self.client() as client, self.assertRaisesRegex(GatewayError, "have expired.*identity_revoked"):
+            client.register("10.0.0.1", 5000, timeout=86_400)
+        self.server.respond = lambda handler: None
+        client = self.client()
+        with self.assertRaisesRegex(GatewayError, f"have expired.*{self.server.target} is unreachable") as raised:
+            client.stats()
+        self.assertTrue(raised.exception.is_transient)
+        self.server.respond = None
+        client.register("10.0.0.1", 5000, timeout=TIMEOUT)
+
+    def test_a_failed_renewal_is_retried_while_calls_continue(self):
+        self.enroll()
+        make_due(self.directory)
+        before = os.readlink(self.directory / "current")
+        self.server.refuse(403, "not_enrolled")
+        with self.assertLogs("rollcall", "WARNING") as logs:
+            client = self.client()
+            self.await_requests(4)
+            client.stats()
+        self.assertEqual(1, len(logs.output), "each distinct error is logged once")
+        self.server.respond = None
+        eventually(lambda: os.readlink(self.directory / "current") != before, "the renewal")
+
+    def test_a_refusal_by_the_gateway_causes_a_renewal(self):
+        self.enroll()
+        self.gateway.refuse("UNAUTHENTICATED")
+        self.assertRaises(GatewayError, self.client().stats)
+        self.await_requests(2)
+
+    def test_a_clock_that_is_ahead_shortens_the_time_to_the_renewal(self):
+        self.server.clock_offset, self.server.lifetime = -280, 480
+        self.enroll()
+        self.assertLessEqual(EnrollmentState.read(self.directory).renew_at, time.time() + 151)
+
+    def test_each_renewal_of_a_pod_sends_its_current_token(self):
+        path = self.directory.parent / "service-account"
+        path.write_text("first\n")
+        enroll(self.server.pod_token, self.directory, os.path.relpath(path), TIMEOUT)
+        self.assertEqual(str(path), EnrollmentState.read(self.directory).kubernetes_token_file)
+        path.write_text("second")
+        renew_now(self.directory)
+        self.assertEqual(["first", "second"], [claims["kubernetes_token"] for claims in self.server.claims])
+        self.assertEqual({"aud", "namespace", "iat", "kubernetes_token"}, set(self.server.claims[1]))
+
+    @mock.patch("rollcall._renewal.MAX_REQUEST_TIMEOUT", 86_400)
+    def test_close_cancels_a_renewal_that_hangs(self):
+        self.enroll()
+        make_due(self.directory)
+        outcomes = []
+
+        def hang(handler):
+            handler.request.settimeout(TIMEOUT)
+            outcomes.append(handler.rfile.read(1))
+
+        self.server.respond = hang
+        with self.client():
+            self.await_requests(2)
+        eventually(lambda: outcomes == [b""], "the client has closed the connection")
+
+    def test_a_connection_keeps_the_token_that_is_bound_to_its_certificate(self):
+        self.enroll()
+        connections = self.client()._connections
+        for _ in range(2):
+            serial = x509.load_pem_x509_certificate((self.directory / "cert.pem").read_bytes()).serial_number
+            with connections.preferred() as connection:
+                renew_now(self.directory)
+                ((_, header),) = connection.metadata(True)
+            self.assertEqual(serial, json.loads(decode(header.split(".")[1]))["serial"])
+
+    def test_a_read_only_directory_is_only_reloaded(self):
+        self.enroll_expired()
+        with read_only(self.directory):
+            client = self.client()
+            with self.assertRaisesRegex(GatewayError, "read-only.*rollcall enroll --keep") as raised:
+                client.stats()
+            self.assertTrue(raised.exception.is_transient)
+            self.assertEqual(1, len(self.server.claims))
+        renew_now(self.directory)
+        client.stats()
+
+    def test_a_directory_can_be_used_without_cryptography(self):
+        self.enroll()
+        make_due(self.directory)
+        program = "import sys; sys.modules['cryptography'] = None; import rollcall\n"
+        program += "with rollcall.GatewayClient(credentials=rollcall.enroll(*sys.argv[1:]), timeout=90) as client:\n"
+        program += "    client.stats()"
+        command = [sys.executable, "-c", program, self.server.token, self.directory]
+        result = subprocess.run(command, stderr=subprocess.PIPE, text=True, check=False)
+        self.assertEqual(0, result.returncode, result.stderr)
+        self.assertIn(f"Another program must renew {self.directory}", result.stderr)
+
+    def test_a_directory_with_another_identity_is_not_renewed(self):
+        self.enroll_expired()
+        state = self.directory / "enrollment.json"
+        state.write_text(state.read_text().replace("node/1", "node/2"))
+        self.assertRaisesRegex(CredentialsError, "now enrolled as node/2", self.client().stats)
+
+    def test_only_old_credentials_before_the_previous_ones_are_deleted(self):
+        self.enroll()
+        oldest = (self.directory / "current").resolve()
+        renew_now(self.directory)
+        previous = (self.directory / "current").resolve()
+        for path in (oldest, previous):
+            os.utime(path, (0, 0))
+        being_written = self.directory / "issued-by-another-process"
+        being_written.mkdir()
+        renew_now(self.directory)
+        self.assertEqual([False, True, True], [path.exists() for path in (oldest, previous, being_written)])
