@@ -98,6 +98,7 @@ public final class AdminConsole implements AutoCloseable {
 
     private final Accounts accounts;
     private final ApiTokens tokens;
+    private final Sessions sessions;
     private final AdministratorReset reset;
     private final ChangeBroadcaster broadcaster;
     private final Javalin server;
@@ -106,12 +107,14 @@ public final class AdminConsole implements AutoCloseable {
     private AdminConsole(
             Accounts accounts,
             ApiTokens tokens,
+            Sessions sessions,
             AdministratorReset reset,
             ChangeBroadcaster broadcaster,
             Javalin server,
             SslContextFactory.Server tls) {
         this.accounts = accounts;
         this.tokens = tokens;
+        this.sessions = sessions;
         this.reset = reset;
         this.broadcaster = broadcaster;
         this.server = server;
@@ -301,7 +304,7 @@ public final class AdminConsole implements AutoCloseable {
             new EventStreams(broadcaster).register(config.routes);
             new ErrorPages(pages).register(config.routes);
         });
-        AdminConsole console = new AdminConsole(accounts, tokens, reset, broadcaster, server, tls);
+        AdminConsole console = new AdminConsole(accounts, tokens, sessions, reset, broadcaster, server, tls);
         try {
             server.start();
             return console;
@@ -384,6 +387,17 @@ public final class AdminConsole implements AutoCloseable {
                         .or(() -> tokens.accessOf(user))
                         .filter(access -> access.allows(Role.OPERATOR, namespace))
                         .isPresent();
+    }
+
+    /**
+     * Removes the roles that accounts, API tokens and sessions have in a deleted namespace.
+     *
+     * @param conditions the conditions for each write
+     */
+    public void removeRoles(String namespace, List<ConsoleStore.Change> conditions) throws IOException {
+        accounts.removeRoles(namespace, conditions);
+        tokens.removeRoles(namespace, conditions);
+        sessions.endAllIn(namespace, conditions);
     }
 
     /** Closes all event streams and stops listening. Idempotent. */

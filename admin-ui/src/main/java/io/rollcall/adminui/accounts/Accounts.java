@@ -218,6 +218,15 @@ public final class Accounts {
                 conditions);
     }
 
+    /** Removes every account's role in a deleted namespace, which also ends the sessions of those accounts. */
+    public void removeRoles(String namespace, List<Change> conditions) throws IOException {
+        for (Account account : all()) {
+            if (account.access().hasRoleIn(namespace)) {
+                setAccess(account, account.access().without(namespace), conditions);
+            }
+        }
+    }
+
     void remove(Account account, List<Change> conditions) throws IOException {
         edit(account, old -> null, conditions);
     }

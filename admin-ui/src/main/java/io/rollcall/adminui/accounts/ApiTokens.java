@@ -133,6 +133,17 @@ public final class ApiTokens {
         removeWhere(token::equals, actor);
     }
 
+    /** Removes every token's role in a deleted namespace. */
+    public void removeRoles(String namespace, List<Change> conditions) throws IOException {
+        for (Map.Entry<String, ApiToken> stored :
+                tokens.matching(token -> token.access().hasRoleIn(namespace)).entrySet()) {
+            ApiToken token = stored.getValue();
+            ApiToken reduced = new ApiToken(
+                    token.name(), token.access().without(namespace), token.createdBy(), token.createdAt(), token.end());
+            tokens.replace(stored.getKey(), token, reduced, conditions);
+        }
+    }
+
     private void removeWhere(Predicate<ApiToken> filter, Actor actor) throws IOException {
         for (Map.Entry<String, ApiToken> token : tokens.matching(filter).entrySet()) {
             String name = token.getValue().name();

@@ -45,7 +45,8 @@ public final class ApiTokenAuthenticator {
                             token.userName(),
                             token.access(),
                             gateway,
-                            () -> tokens.find(secret).isPresent(),
+                            // A token loses a role when a namespace is deleted, which must close its event streams.
+                            () -> tokens.find(secret).equals(found),
                             tokens.conditions(secret))
                     .attachTo(ctx);
         } else {

@@ -187,6 +187,14 @@ public final class Sessions {
         } while (stored.isPresent() && !remove(stored.get()));
     }
 
+    /**
+     * Ends the sessions that have a role in a deleted namespace. An OIDC user keeps the roles from the sign-in, and so
+     * has to sign in again with the current groups.
+     */
+    public void endAllIn(String namespace, List<Change> conditions) throws IOException {
+        sessions.removeAll(stored -> stored.session().access().hasRoleIn(namespace), conditions);
+    }
+
     private boolean remove(StoredSession stored) {
         return sessions.replaceBestEffort(stored.session().id(), stored, null, List.of());
     }

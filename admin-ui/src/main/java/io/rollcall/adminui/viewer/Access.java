@@ -72,6 +72,18 @@ public record Access(@Nullable Role everywhere, SortedMap<String, Role> namespac
         return new Access(higher(everywhere, other.everywhere), merged);
     }
 
+    /** Returns whether there is a role in this particular namespace, as opposed to a role in all namespaces. */
+    public boolean hasRoleIn(String namespace) {
+        return namespaces.containsKey(namespace);
+    }
+
+    /** Returns a copy without the role in this particular namespace. */
+    public Access without(String namespace) {
+        SortedMap<String, Role> remaining = new TreeMap<>(namespaces);
+        remaining.remove(namespace);
+        return new Access(everywhere, remaining);
+    }
+
     private static @Nullable Role higher(@Nullable Role first, @Nullable Role other) {
         if (first == null) {
             return other;
@@ -138,6 +150,9 @@ public record Access(@Nullable Role everywhere, SortedMap<String, Role> namespac
 
     /** Returns a human-readable description, such as {@code operator of alpha, beta}. */
     public String describe() {
+        if (everywhere == null && namespaces.isEmpty()) {
+            return "no role";
+        }
         Stream<String> all = Stream.ofNullable(everywhere).map(role -> role.label() + " of all namespaces");
         Stream<String> named = new TreeSet<>(namespaces.values())
                 .descendingSet().stream().map(role -> role.label() + " of " + names(role));

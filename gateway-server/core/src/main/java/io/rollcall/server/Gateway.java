@@ -30,8 +30,13 @@ import io.rollcall.server.console.OverviewConsole;
 import io.rollcall.server.console.QuotaUsage;
 import io.rollcall.server.console.RegistryActions;
 import io.rollcall.server.console.RegistryConsole;
+import io.rollcall.server.console.events.AuditEvents;
 import io.rollcall.server.console.events.ReplicatedEvents;
 import io.rollcall.server.console.history.LastHour;
+import io.rollcall.server.deletion.DamageAlarms;
+import io.rollcall.server.deletion.DeletionWorker;
+import io.rollcall.server.deletion.Deletions;
+import io.rollcall.server.deletion.NamespaceRecords;
 import io.rollcall.server.limits.NamespaceQuotas;
 import io.rollcall.server.limits.QuotaOverrides;
 import io.rollcall.server.liveness.DuplicateNodeDetector;
@@ -110,6 +115,7 @@ public final class Gateway implements AutoCloseable {
     private final LastHour lastHour;
     private final ReplicatedEvents replicatedEvents;
     private final Registry registry;
+    private final Deletions deletions;
     private final LeaseSweeper sweeper;
     private final Forwarding forwarding;
     private final Readiness readiness;
@@ -267,6 +273,7 @@ public final class Gateway implements AutoCloseable {
         listeners.addAll(dependencies.extraListeners());
         registry = lifecycle.register(
                 Registry.open(store, cluster.auditSink(), policies.served(), listeners, clock, ticker));
+        deletions = new Deletions(cluster.consoleStore(), registry, audit, alarms, clock);
         cluster.join(registry, policies);
         sweeper = new LeaseSweeper(registry, leases, config.settings().leases(), ticker, clock);
         forwarding = lifecycle.register(cluster.forwarding(registry, leases, reports, threads));
@@ -357,6 +364,7 @@ public final class Gateway implements AutoCloseable {
         eventLoops.add(nodePort.eventLoops());
         lifecycle.register(sweeper).start(() -> EventLoops.whenAllCaughtUp(eventLoops));
         lifecycle.register(reloader).start();
+        startDeletions();
         schedulePeriodicTasks();
         cluster.advertise(nodePort.endpoint().port(), console.port());
         lifecycle.register(cluster::leave);
@@ -372,6 +380,21 @@ public final class Gateway implements AutoCloseable {
         audit.threadHeartbeats().forEach(watchdog::watch);
         eventLoops.forEach(loops -> loops.registerWith(watchdog));
         lifecycle.register(watchdog).start();
+    }
+
+    private void startDeletions() {
+        registry.onDeleted(xds::forget);
+        registry.onDeleted(lastHour::forget);
+        registry.onDeleted(leases.remoteAges()::forget);
+        registry.onDeleted(nodePort.admission()::forget);
+        // The roles are removed first, so that the namespace's administrators cannot add another block.
+        List<NamespaceRecords> records = List.of(console::removeRoles, blocklist::removeAll, quotaOverrides::removeAll);
+        lifecycle
+                .register(new DeletionWorker(deletions, registry, cluster::status, records, clock))
+                .start();
+        DamageAlarms damage = new DamageAlarms(registry, alarms);
+        damage.check();
+        threads.repeat(damage::check, Duration.ofSeconds(1));
     }
 
     private void schedulePeriodicTasks() {
@@ -410,6 +433,7 @@ public final class Gateway implements AutoCloseable {
         replicatedEvents.checkOwners();
         threads.repeat(replicatedEvents::checkOwners, ReplicatedEvents.OWNER_CHECK_INTERVAL);
         threads.repeat(heartbeats::poll, HeartbeatRecorder.PERIOD);
+        registry.onDeleted(heartbeats::forget);
         NodeViews views = new NodeViews(
                 leases, config.settings().leases(), claims, heartbeats, auth.connections(), nodeCredentials, clock);
         GrpcEndpoint endpoint = nodePort.endpoint();
@@ -422,7 +446,7 @@ public final class Gateway implements AutoCloseable {
                 endpoint::certificates,
                 xds,
                 audit,
-                replicatedEvents,
+                new AuditEvents(audit, replicatedEvents, deletions::deletedUntil),
                 cluster);
         return new RegistryConsole(
                 registry,

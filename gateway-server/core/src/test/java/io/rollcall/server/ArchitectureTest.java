@@ -84,6 +84,7 @@ class ArchitectureTest {
             "cluster.peer",
             "cluster.forward",
             "cluster",
+            "deletion",
             "ops.health",
             "ops.metrics",
             "api.registry",

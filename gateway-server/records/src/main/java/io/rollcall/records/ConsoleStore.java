@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *   JOIN_TOKEN          alpha/k3…/TOKEN-ID   ─▶ {"secret_hash": …, "uses": 1, …}
  *   ENROLLED_IDENTITY   alpha/k3…/node/3     ─▶ {"key": FINGERPRINT, …}
  *   ENROLLED_KEY        alpha/k3…/FINGERPRINT ─▶ {"identity": …, "join_token": TOKEN-ID}
+ *   NAMESPACE_DELETION  alpha                ─▶ {"by": "anna", "completion": …}
  * </pre>
  *
  * <p>Records are JSON that the storage engines treat as opaque, so a new kind of record needs no engine change.
@@ -52,7 +53,8 @@ public interface ConsoleStore {
         MANAGED_NAMESPACE,
         JOIN_TOKEN,
         ENROLLED_IDENTITY,
-        ENROLLED_KEY
+        ENROLLED_KEY,
+        NAMESPACE_DELETION
     }
 
     /**

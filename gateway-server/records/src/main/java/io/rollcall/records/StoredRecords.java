@@ -183,6 +183,13 @@ public final class StoredRecords<T> {
         cache(key, value, json);
     }
 
+    /** Removes the matching records, each in its own transaction with the given conditions. */
+    public void removeAll(Predicate<T> filter, List<Change> conditions) throws IOException {
+        for (Map.Entry<String, T> record : matching(filter).entrySet()) {
+            replace(record.getKey(), record.getValue(), null, conditions);
+        }
+    }
+
     /**
      * Like {@link #replace}, but if the store is unwritable, changes only the cache. That change is lost on restart.
      *

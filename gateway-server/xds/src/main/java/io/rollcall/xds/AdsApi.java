@@ -42,6 +42,11 @@ final class AdsApi implements XdsApi {
     }
 
     @Override
+    public void forget(NamespaceName namespace) {
+        namespaces.remove(namespace);
+    }
+
+    @Override
     public XdsStatus status(NamespaceName namespace) {
         XdsNamespace state = namespaces.get(namespace);
         return state == null ? XdsStatus.EMPTY : state.status();

@@ -74,6 +74,7 @@ public final class GatewayService implements BindableService {
             Ticker ticker) {
         LeaseRenewer renewer = new LeaseRenewer(leases, forwarding.leases(readiness::isServing), threads.lists);
         LostBranchDetector lostBranches = new LostBranchDetector(alarms, ticker);
+        registry.onDeleted(lostBranches::forget);
         threads.repeat(lostBranches::expire, Duration.ofSeconds(5));
         threads.repeat(duplicates::check, Duration.ofSeconds(2));
         return new GatewayService(

@@ -288,6 +288,11 @@ public final class Audit implements AutoCloseable {
         return access.count(reason);
     }
 
+    /** Logs the pending summaries now, so that none of them is dated after a namespace's deletion. Never blocks. */
+    public void flushSummaries() {
+        trail.enqueueGuaranteed(limiter.drainAll());
+    }
+
     /** Returns the listener that records reloads of configuration files. */
     public ReloadListener reloads() {
         return new ReloadAudit(trail, clock);
@@ -331,7 +336,7 @@ public final class Audit implements AutoCloseable {
             awaitTermination(maintenance);
             trail.flush();
             changes.finishSummaries();
-            trail.enqueueGuaranteed(limiter.drainAll());
+            flushSummaries();
             trail.record(AuditEvent.of(clock.instant(), Kind.GATEWAY_STOPPED));
             checkpoints.writeIfChanged();
         } finally {

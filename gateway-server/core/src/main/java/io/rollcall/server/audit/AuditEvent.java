@@ -59,6 +59,8 @@ public final class AuditEvent {
         NAMESPACE_OPENED,
         /** A namespace is no longer served. */
         NAMESPACE_CLOSED,
+        /** A deleted namespace's nodes and history were erased. The event has the revisions that the erasure used. */
+        NAMESPACE_ERASED,
         /** The audit log was found to be modified, corrupted or incomplete. */
         CHAIN_BROKEN,
         /** The heads of all chains. */
@@ -223,6 +225,7 @@ public final class AuditEvent {
                             RESTORED,
                             NAMESPACE_OPENED,
                             NAMESPACE_CLOSED,
+                            NAMESPACE_ERASED,
                             CHAIN_BROKEN,
                             RECORDS_DELETED,
                             RESUMED,

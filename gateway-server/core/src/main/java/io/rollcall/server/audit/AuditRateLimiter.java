@@ -106,7 +106,7 @@ public final class AuditRateLimiter {
         return summaries;
     }
 
-    /** Removes and returns all summary events, even if their counting period has not ended. Called at shutdown. */
+    /** Removes and returns all summary events, even if their counting period has not ended.  */
     List<AuditEvent> drainAll() {
         List<AuditEvent> summaries = drain(true);
         summaries.addAll(registrations.drainAll());

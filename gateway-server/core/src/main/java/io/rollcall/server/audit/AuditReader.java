@@ -45,10 +45,11 @@ public final class AuditReader implements AutoCloseable {
 
     /** SQLite reads each scope's part of the index only until its entries are too old to be in the result. */
     static final String SELECT_LISTED = "SELECT id, seq, text, scope, category, number FROM audit_record WHERE id IN"
-            + " (SELECT id FROM audit_record WHERE " + IN_SCOPES + " AND number <= ? AND (number < ? OR scope < ?)"
+            + " (SELECT id FROM audit_record WHERE " + IN_SCOPES
+            + " AND number > ? AND number <= ? AND (number < ? OR scope < ?)"
             + " ORDER BY number DESC, scope DESC LIMIT ?)";
 
-    static final String SELECT_OLDEST = "SELECT min(number) FROM audit_record WHERE " + IN_SCOPES;
+    static final String SELECT_OLDEST = "SELECT min(number) FROM audit_record WHERE " + IN_SCOPES + " AND number > ?";
 
     /** Subtracts the pages of all other tables from the pages in use, which avoids reading the audit tables. */
     private static final String SELECT_DISK_BYTES = """
@@ -84,6 +85,10 @@ public final class AuditReader implements AutoCloseable {
      * @param text the record as JSON
      */
     public record ListedRecord(long id, long seq, String text, String scope, Category category, long number) {
+        public static final Comparator<ListedRecord> NEWEST_FIRST = Comparator.comparingLong(ListedRecord::number)
+                .thenComparing(ListedRecord::scope)
+                .reversed();
+
         /** Returns whether the text is a record that matches its own hash. */
         public boolean isIntact() {
             return AuditRecord.parse(text).filter(AuditRecord::isHashValid).isPresent();
@@ -158,21 +163,22 @@ public final class AuditReader implements AutoCloseable {
     /**
      * Returns the newest listed records that precede a position, ordered by descending number and scope. The cost
      * depends on the limit and on the number of scopes, but not on the size of the log.
+     *
+     * @param after only records with a higher number are returned
      */
     public List<ListedRecord> listedBefore(
-            long number, String scope, Collection<String> scopes, Set<Category> categories, int limit)
+            long after, long number, String scope, Collection<String> scopes, Set<Category> categories, int limit)
             throws IOException {
         List<ListedRecord> found = read(connection -> Queries.rows(
-                connection, SELECT_LISTED, ListedRecord::of, scopes, categories, number, number, scope, limit));
-        found.sort(Comparator.comparingLong(ListedRecord::number)
-                .thenComparing(ListedRecord::scope)
-                .reversed());
+                connection, SELECT_LISTED, ListedRecord::of, scopes, categories, after, number, number, scope, limit));
+        found.sort(ListedRecord.NEWEST_FIRST);
         return found;
     }
 
-    /** Returns the number of the oldest listed record in the scopes, or 0 if there is none. */
-    public long oldestListed(Collection<String> scopes) throws IOException {
-        return read(connection -> Queries.number(connection, SELECT_OLDEST, scopes, EnumSet.allOf(Category.class)));
+    /** Returns the lowest number above {@code after} of a listed record in the scopes, or 0 if there is none. */
+    public long oldestListed(long after, Collection<String> scopes) throws IOException {
+        return read(
+                connection -> Queries.number(connection, SELECT_OLDEST, scopes, EnumSet.allOf(Category.class), after));
     }
 
     /** Returns the records that the SQL clauses select, until their total length reaches the size of a batch. */

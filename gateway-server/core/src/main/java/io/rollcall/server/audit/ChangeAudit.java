@@ -158,6 +158,9 @@ final class ChangeAudit implements AuditSink, RegistryListener {
 
     private void addEvents(CommandOutcome outcome, List<AuditEvent> events) {
         List<LogEntry> entries = outcome.entries();
+        if (entries.isEmpty()) {
+            events.add(event(Kind.NAMESPACE_ERASED, outcome).with("registry", sharedRegistry));
+        }
         for (int from = 0; from < entries.size(); from += MAX_CHANGES_PER_RECORD) {
             List<LogEntry> part = entries.subList(from, Math.min(entries.size(), from + MAX_CHANGES_PER_RECORD));
             events.add(event(Kind.CHANGE, outcome)

@@ -51,6 +51,9 @@ final class CrossLogVerifier {
     /** The claims that were opened since the latest startup record, by log name. */
     private final Map<String, List<Claim>> sinceStartup = new HashMap<>();
 
+    /** The revisions that erasures used, by namespace and registry id. No claim is open during an erasure. */
+    private final Map<List<String>, RangeSet<Long>> erased = new HashMap<>();
+
     /** The records of one namespace in one log. */
     private static final class NamespaceLog {
         private final boolean isFromStart;
@@ -111,6 +114,9 @@ final class CrossLogVerifier {
             sinceStartup.put(log, new ArrayList<>());
         } else if (kind == Kind.GATEWAY_STOPPED) {
             sinceStartup.getOrDefault(log, List.of()).forEach(claim -> claim.hasStoppedGracefully = true);
+        } else if (kind == Kind.NAMESPACE_ERASED) {
+            erased(record.path("namespace").asText(), record.path("registry").asText())
+                    .add(range(record.path("request"), "first_revision", "last_revision"));
         } else if (kind != null && record.has("namespace")) {
             NamespaceLog namespace = namespaces
                     .computeIfAbsent(record.path("namespace").asText(), absent -> new TreeMap<>())
@@ -121,6 +127,10 @@ final class CrossLogVerifier {
                 add(namespace, namespace.current, kind, seq, record);
             }
         }
+    }
+
+    private RangeSet<Long> erased(String namespace, String registry) {
+        return erased.computeIfAbsent(List.of(namespace, registry), absent -> TreeRangeSet.create());
     }
 
     private void open(NamespaceLog namespace, String log, JsonNode record) {
@@ -200,7 +210,7 @@ final class CrossLogVerifier {
         return faults;
     }
 
-    private static Optional<String> fault(String namespace, Claim claim, long last) {
+    private Optional<String> fault(String namespace, Claim claim, long last) {
         Map.Entry<Long, Long> first = claim.records.firstEntry();
         if (first != null && first.getKey() <= claim.openedAt) {
             return Optional.of("revision " + first.getKey() + " of namespace " + namespace + " is in record "
@@ -216,6 +226,7 @@ final class CrossLogVerifier {
         RangeSet<Long> missing = TreeRangeSet.create(List.of(Range.closedOpen(claim.openedAt + 1, end + 1)));
         claim.records.keySet().forEach(revision -> missing.remove(Range.closedOpen(revision, revision + 1)));
         claim.summarized.forEach(missing::removeAll);
+        missing.removeAll(erased(namespace, claim.registry));
         return missing.asRanges().stream()
                 .findFirst()
                 .map(gap -> "revision " + gap.lowerEndpoint() + " of namespace " + namespace

@@ -96,8 +96,7 @@ final class RegistrationSummarizer {
     }
 
     /**
-     * Stops tracking all nodes, even if their time windows have not ended, and returns their summary events. Called at
-     * shutdown.
+     * Stops tracking all nodes, even if their time windows have not ended, and returns their summary events.
      */
     List<AuditEvent> drainAll() {
         return drainUpTo(ticker.read());

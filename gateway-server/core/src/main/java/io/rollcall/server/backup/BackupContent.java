@@ -17,7 +17,11 @@ record BackupContent(Optional<Instant> time, StoreContent store, Optional<String
     /** Returns a list for the operator, such as "2 namespaces, 40 nodes, 1 account". */
     String summary() {
         List<String> parts = new ArrayList<>();
-        parts.add(count(store.namespaces().size(), "namespace"));
+        parts.add(count(
+                store.namespaces().values().stream()
+                        .filter(namespace -> !namespace.state().isEmpty())
+                        .count(),
+                "namespace"));
         parts.add(count(
                 store.namespaces().values().stream()
                         .mapToLong(namespace -> namespace.state().nodes().size())

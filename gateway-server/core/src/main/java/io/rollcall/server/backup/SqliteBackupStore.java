@@ -54,7 +54,8 @@ final class SqliteBackupStore implements BackupStore {
             return RegistryCopy.read(copy);
         } catch (UnusableDatabaseException e) {
             throw new IOException(
-                    dataDir.resolve(SqliteStore.FILE) + " is damaged (" + e.problem() + "); restore an earlier backup",
+                    dataDir.resolve(SqliteStore.FILE) + " is damaged (" + e.problem()
+                            + "); restore an earlier backup. If only one namespace is damaged, you can delete it and try again",
                     e);
         }
     }

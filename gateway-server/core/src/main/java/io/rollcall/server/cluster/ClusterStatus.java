@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The state of a gateway cluster, as one of its gateways sees it.
@@ -44,5 +45,10 @@ public record ClusterStatus(
 
     public List<String> unownedNamespaces() {
         return namespacesOf("");
+    }
+
+    /** Returns the running gateways other than this one. */
+    public Stream<Member> peers() {
+        return members.stream().filter(member -> !member.id().equals(self));
     }
 }

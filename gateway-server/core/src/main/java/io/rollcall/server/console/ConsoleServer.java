@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.rollcall.adminui.AdminConsole;
 import io.rollcall.adminui.accounts.InitialPassword;
 import io.rollcall.net.HostPort;
+import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.cluster.Cluster;
 import io.rollcall.server.config.GatewayConfig;
@@ -160,6 +161,11 @@ public final class ConsoleServer implements Reloadable, AutoCloseable {
     /** See {@link AdminConsole#mayOperate}. */
     public boolean mayOperate(String user, String namespace) {
         return requireNonNull(console).mayOperate(user, namespace);
+    }
+
+    /** See {@link AdminConsole#removeRoles}. */
+    public void removeRoles(String namespace, List<ConsoleStore.Change> conditions) throws IOException {
+        requireNonNull(console).removeRoles(namespace, conditions);
     }
 
     /** Replaces the server certificate for new connections. */

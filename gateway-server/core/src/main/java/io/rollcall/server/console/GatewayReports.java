@@ -16,7 +16,6 @@ import io.rollcall.server.cluster.Cluster;
 import io.rollcall.server.cluster.ClusterStatus;
 import io.rollcall.server.cluster.membership.Member;
 import io.rollcall.server.console.events.AuditEvents;
-import io.rollcall.server.console.events.ReplicatedEvents;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NamespaceRegistry;
@@ -50,7 +49,7 @@ public final class GatewayReports implements ConsoleReports {
             Supplier<List<CertificateInfo>> ownCertificates,
             XdsApi xds,
             Audit audit,
-            ReplicatedEvents replicated,
+            AuditEvents events,
             Cluster cluster) {
         this.registry = registry;
         this.views = views;
@@ -59,7 +58,7 @@ public final class GatewayReports implements ConsoleReports {
         this.ownCertificates = ownCertificates;
         this.xds = xds;
         this.audit = audit;
-        this.events = new AuditEvents(audit, replicated);
+        this.events = events;
         this.cluster = cluster;
     }
 

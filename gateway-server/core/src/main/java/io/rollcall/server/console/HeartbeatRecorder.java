@@ -96,6 +96,11 @@ public final class HeartbeatRecorder {
         return recording.heartbeats();
     }
 
+    /** Discards the recordings of a deleted namespace. */
+    public void forget(NamespaceName namespace) {
+        recordings.asMap().keySet().removeIf(watched -> watched.namespace().equals(namespace));
+    }
+
     /** Polls for new heartbeats. Does not block. */
     public void poll() {
         recordings.asMap().forEach(this::poll); // iterating does not reset the entries' one-hour expiry

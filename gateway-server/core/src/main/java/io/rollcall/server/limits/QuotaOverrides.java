@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,6 +95,16 @@ public final class QuotaOverrides implements NamespaceQuotas.Overrides {
     /** Deletes an override, provided that all of the {@code conditions} hold. */
     public void remove(QuotaChange override, List<Change> conditions) throws IOException {
         replace(override.namespace(), override.quota(), Optional.of(override), null, conditions);
+    }
+
+    /** Deletes all overrides of a namespace, provided that all of the {@code conditions} hold. */
+    public void removeAll(String namespace, List<Change> conditions) throws IOException {
+        changes.removeAll(change -> change.namespace().equals(namespace), conditions);
+    }
+
+    /** Returns the namespaces that have an override. */
+    public Stream<String> namespaces() {
+        return changes.all().stream().map(QuotaChange::namespace);
     }
 
     private void replace(

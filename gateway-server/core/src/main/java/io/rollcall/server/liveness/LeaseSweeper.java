@@ -58,6 +58,7 @@ public final class LeaseSweeper implements AutoCloseable {
         this.pauses = new GatewayPauses(ticker, period(settings.nodeTimeout()), settings.nodeTimeout());
         this.rules = new LeaseRules(settings, pauses);
         this.clock = clock;
+        registry.onDeleted(sweeps::remove);
     }
 
     /**

@@ -36,6 +36,11 @@ public final class RemoteHeartbeatAges {
         namespaces.put(namespace, new Report(ages, ticker.read()));
     }
 
+    /** Discards the report on a deleted namespace. */
+    public void forget(NamespaceName namespace) {
+        namespaces.remove(namespace);
+    }
+
     /**
      * Returns the time since a node's last heartbeat, according to the namespace's owner. Returns empty if there is no
      * recent report or the report does not list the node. Owners report only nodes that have missed heartbeats.

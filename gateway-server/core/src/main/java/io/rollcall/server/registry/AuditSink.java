@@ -14,7 +14,7 @@ public interface AuditSink {
      * Logs the changes that are about to be committed. When this method returns, the audit records are either on disk
      * or will be saved by the store as part of the commit.
      *
-     * @param outcomes the outcomes of the commands to commit; each outcome contains at least one change
+     * @param outcomes the outcomes of the commands to commit; an outcome without entries is an erasure
      * @throws IOException if the records cannot be made durable, in which case nothing is committed
      */
     void recordIntent(List<CommandOutcome> outcomes) throws IOException;

@@ -32,6 +32,7 @@ final class Batch {
         private final NamespaceRegistry namespace;
         private final List<LogEntry> entries = new ArrayList<>();
         private NamespaceState after;
+        private boolean hasChanges;
 
         Part(NamespaceRegistry namespace, NamespaceState before) {
             this.namespace = namespace;
@@ -79,6 +80,7 @@ final class Batch {
         Part part = parts.get(parts.size() - 1);
         part.entries.addAll(decision.entries());
         part.after = decision.after();
+        part.hasChanges |= decision.hasChanges();
         decisions.add(decision);
         rows += decision.rows();
         bytes += decision.bytes();
@@ -87,7 +89,7 @@ final class Batch {
     /** Returns the changes to commit, or an empty list if there are none. */
     List<NamespaceChanges> changes() {
         return parts.stream()
-                .filter(part -> !part.entries.isEmpty())
+                .filter(part -> part.hasChanges)
                 .map(part -> new NamespaceChanges(part.namespace.name(), part.entries, part.after))
                 .toList();
     }
@@ -104,8 +106,8 @@ final class Batch {
 
     private List<CommandOutcome> selectOutcomes(boolean withChanges) {
         return decisions.stream()
+                .filter(decision -> decision.hasChanges() == withChanges)
                 .flatMap(decision -> decision.outcome().stream())
-                .filter(outcome -> outcome.entries().isEmpty() != withChanges)
                 .toList();
     }
 
@@ -140,7 +142,7 @@ final class Batch {
      */
     void reply() {
         Set<NamespaceRegistry> committedNamespaces = parts.stream()
-                .filter(part -> !part.entries.isEmpty())
+                .filter(part -> part.hasChanges)
                 .map(part -> part.namespace)
                 .collect(Collectors.toSet());
         for (Decision decision : decisions) {

@@ -49,15 +49,20 @@ record Decision(
                 state,
                 draft.state(),
                 draft.entries(),
-                outcome(namespace, pending, reply, draft.entries()),
+                outcome(
+                        namespace,
+                        pending,
+                        reply,
+                        draft.entries(),
+                        draft.state().revision() > state.revision()),
                 () -> pending.reply().complete(reply));
     }
 
     private static <R> Optional<CommandOutcome> outcome(
-            NamespaceRegistry namespace, Pending<R> pending, R reply, List<LogEntry> entries) {
+            NamespaceRegistry namespace, Pending<R> pending, R reply, List<LogEntry> entries, boolean hasChanges) {
         Command<R> command = pending.command();
         Optional<String> rejection = command.rejection(reply);
-        return entries.isEmpty() && rejection.isEmpty()
+        return !hasChanges && rejection.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new CommandOutcome(
                         namespace.name(),
@@ -67,6 +72,11 @@ record Decision(
                         entries,
                         rejection,
                         command.isAggregated(reply)));
+    }
+
+    /** Returns whether there is anything to commit. An {@linkplain EraseNamespace erasure} has no entries. */
+    boolean hasChanges() {
+        return after.revision() > before.revision();
     }
 
     boolean isInternal() {

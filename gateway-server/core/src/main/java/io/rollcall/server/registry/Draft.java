@@ -62,6 +62,17 @@ public final class Draft {
         }
     }
 
+    /** Replaces the state with an empty one, without a log entry. */
+    void erase(long revision, Branches branches, Instant now) {
+        state = NamespaceState.of(
+                revision,
+                Bootstrap.open(1),
+                LeaderRegister.empty(now),
+                NodeMap.empty(),
+                EndedSessions.none(),
+                branches.with(revision));
+    }
+
     private long nextRevision() {
         return state.revision() + 1;
     }

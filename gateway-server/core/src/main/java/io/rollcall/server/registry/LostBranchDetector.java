@@ -71,6 +71,11 @@ public final class LostBranchDetector {
         });
     }
 
+    /** Discards what was detected in a deleted namespace, so that the next one can raise its own alarm. */
+    public void forget(NamespaceName namespace) {
+        lastDetectedNanos.remove(namespace);
+    }
+
     private static Alarm.Subject subject(NamespaceName namespace) {
         return Alarm.Subject.of(Alarm.AlarmType.ROLLED_BACK, namespace);
     }

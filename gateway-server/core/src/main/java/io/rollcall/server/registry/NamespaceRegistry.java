@@ -51,6 +51,9 @@ public final class NamespaceRegistry {
     /** This gateway's ownership of the namespace, or null if this gateway is not the owner. */
     private volatile @Nullable Ownership ownership;
 
+    /** Whether the namespace is damaged or is being deleted. The writer then accepts only an erasure. */
+    private volatile boolean isSuspended;
+
     private volatile NamespaceState state;
     private final ReadBarrier barrier;
 
@@ -84,6 +87,14 @@ public final class NamespaceRegistry {
     /** @param newOwnership this gateway's ownership, or null if this gateway is no longer the owner */
     void setOwnership(@Nullable Ownership newOwnership) {
         ownership = newOwnership;
+    }
+
+    boolean isSuspended() {
+        return isSuspended;
+    }
+
+    void setSuspended(boolean suspended) {
+        isSuspended = suspended;
     }
 
     /** Returns the error with which a standby refuses a request that only the namespace's owner can handle. */

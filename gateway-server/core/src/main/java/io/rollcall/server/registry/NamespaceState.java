@@ -139,6 +139,14 @@ public record NamespaceState(
         return nodes.values().stream().filter(Node::isLive);
     }
 
+    /** Returns whether a node that registered now would find no trace of an earlier node or cluster. */
+    public boolean isEmpty() {
+        return nodes.size() == 0
+                && endedSessions.byNode().isEmpty()
+                && bootstrap.equals(Bootstrap.open(1))
+                && leader.term() == 0;
+    }
+
     public int liveCount() {
         return nodes.size() - failed;
     }

@@ -2,6 +2,7 @@ package io.rollcall.server.registry;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
@@ -10,13 +11,18 @@ import java.time.Clock;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The registries of all namespaces, which share one store and one writer. Thread-safe.
@@ -36,6 +42,17 @@ public final class Registry implements AutoCloseable {
      * {@code this}.
      */
     private final Map<NamespaceName, NamespaceRegistry> known = new HashMap<>();
+    /** The namespaces to serve, unless they are damaged or are being deleted. Guarded by {@code this}. */
+    private final Set<NamespaceName> requested = new HashSet<>();
+
+    /** The namespaces that are being deleted. Guarded by {@code this}. */
+    private final Set<NamespaceName> deleting = new HashSet<>();
+
+    /** The problem of each namespace whose stored data cannot be read. Updates are guarded by {@code this}. */
+    private final Map<NamespaceName, String> damaged = new ConcurrentHashMap<>();
+
+    private final List<Consumer<NamespaceName>> deletionListeners = new CopyOnWriteArrayList<>();
+
     /** The namespaces that this gateway currently serves. Updates replace the whole map (copy-on-write). */
     private volatile SortedMap<NamespaceName, NamespaceRegistry> served = Collections.emptySortedMap();
     /**
@@ -93,6 +110,7 @@ public final class Registry implements AutoCloseable {
         RegistryWriter writer = new RegistryWriter(store, audit, listeners, new StoreHealth(clock, ticker));
         Registry registry = new Registry(store, writer, listeners, clock, readTimeout);
         stored.forEach((name, namespace) -> registry.addNamespace(name, namespace.state()));
+        store.damaged().forEach(registry::markDamaged);
         store.follow(registry.new StoreFollower());
         writer.runScheduledTasks();
         names.forEach(name -> registry.serve(
@@ -111,17 +129,19 @@ public final class Registry implements AutoCloseable {
 
     /**
      * Starts serving a namespace from its last known state. Does nothing if the namespace is already served. No change
-     * history is loaded, so watchers of the namespace must start from a snapshot.
+     * history is loaded, so watchers of the namespace must start from a snapshot. A namespace that is damaged or is
+     * being deleted is served only once that condition has ended.
      */
     public void serve(NamespaceName name) {
         serve(name, List.of());
     }
 
     private synchronized void serve(NamespaceName name, List<LogEntry> history) {
-        if (served.containsKey(name)) {
+        requested.add(name);
+        NamespaceRegistry namespace = getOrCreate(name);
+        if (served.containsKey(name) || namespace.isSuspended()) {
             return;
         }
-        NamespaceRegistry namespace = getOrCreate(name);
         List<LogEntry> currentHistory = history.isEmpty()
                         || history.get(history.size() - 1).revision()
                                 == namespace.state().revision()
@@ -187,6 +207,11 @@ public final class Registry implements AutoCloseable {
         }
 
         @Override
+        public void damaged(NamespaceName name, String problem) {
+            writer.schedule(() -> markDamaged(name, problem));
+        }
+
+        @Override
         public void whenApplied(Runnable task) {
             writer.afterScheduledTasks(task);
         }
@@ -239,12 +264,14 @@ public final class Registry implements AutoCloseable {
     private void replace(NamespaceName name, StoredNamespace stored) {
         NamespaceRegistry namespace = getOrCreate(name);
         long before = namespace.state().revision();
+        NamespaceState state = stored.state();
         publishIfNewer(
                 namespace,
-                stored.state(),
+                namespace.isOwner() ? state.startedAs(store.branch(store.slot(name))) : state,
                 stored.history().stream()
                         .filter(entry -> entry.revision() > before)
                         .toList());
+        markIntact(name);
     }
 
     private void publishIfNewer(NamespaceRegistry namespace, NamespaceState state, List<LogEntry> entries) {
@@ -268,6 +295,11 @@ public final class Registry implements AutoCloseable {
      * again. Commands in flight are still executed.
      */
     public synchronized void unserve(NamespaceName name) {
+        requested.remove(name);
+        stopServing(name);
+    }
+
+    private void stopServing(NamespaceName name) {
         SortedMap<NamespaceName, NamespaceRegistry> updated = new TreeMap<>(served);
         if (updated.remove(name) != null) {
             served = Collections.unmodifiableSortedMap(updated);
@@ -276,6 +308,86 @@ public final class Registry implements AutoCloseable {
             }
             listeners.forEach(listener -> listener.end(name));
         }
+    }
+
+    private synchronized void markDamaged(NamespaceName name, String problem) {
+        damaged.put(name, problem);
+        updateSuspension(name);
+    }
+
+    private synchronized void markIntact(NamespaceName name) {
+        if (damaged.remove(name) != null) {
+            updateSuspension(name);
+        }
+    }
+
+    private void updateSuspension(NamespaceName name) {
+        boolean isSuspended = deleting.contains(name) || damaged.containsKey(name);
+        getOrCreate(name).setSuspended(isSuspended);
+        if (isSuspended) {
+            stopServing(name);
+        } else if (requested.contains(name)) {
+            serve(name);
+        }
+    }
+
+    /** Stops serving a namespace until {@link #endDeletion}, and refuses its queued commands. */
+    public synchronized void beginDeletion(NamespaceName name) {
+        deleting.add(name);
+        updateSuspension(name);
+    }
+
+    /**
+     * {@linkplain EraseNamespace Erases} a namespace that is being deleted and that this gateway {@link #owns}.
+     *
+     * @param expectedRevision the {@link #revision} that the namespace must still have
+     * @return a future with the revision of the empty state, which completes once that state is durable
+     */
+    public CompletableFuture<Long> erase(NamespaceName name, long expectedRevision) {
+        return getOrCreate(name)
+                .submit(new EraseNamespace(expectedRevision, damaged.containsKey(name), clock.instant()))
+                .thenApply(revision -> {
+                    markIntact(name);
+                    return revision;
+                });
+    }
+
+    /** Notifies the {@linkplain #onDeleted listeners}, and then allows the name to be served again. */
+    public synchronized void endDeletion(NamespaceName name) {
+        deletionListeners.forEach(listener -> listener.accept(name));
+        deleting.remove(name);
+        updateSuspension(name);
+    }
+
+    /**
+     * Adds a listener that discards what it has in memory about a deleted namespace. The listener must not block. State
+     * that is discarded in {@link RegistryListener#end} needs no such listener.
+     */
+    public void onDeleted(Consumer<NamespaceName> listener) {
+        deletionListeners.add(listener);
+    }
+
+    /** Returns the namespaces that are not served because their data cannot be read (D3), each with the problem. */
+    public Map<NamespaceName, String> damaged() {
+        return Map.copyOf(damaged);
+    }
+
+    /** Returns the states of the namespaces that have data, whether or not they are served. */
+    public synchronized Map<NamespaceName, NamespaceState> withData() {
+        return known.values().stream()
+                .filter(namespace -> !namespace.state().isEmpty())
+                .collect(Collectors.toMap(NamespaceRegistry::name, NamespaceRegistry::state));
+    }
+
+    /** Returns the latest known revision of a namespace, whether or not it is served. */
+    public synchronized long revision(NamespaceName name) {
+        NamespaceRegistry namespace = known.get(name);
+        return namespace == null ? 0 : namespace.state().revision();
+    }
+
+    /** Returns whether this gateway owns a namespace, whether or not it is served. */
+    public boolean owns(NamespaceName name) {
+        return ownerships.containsKey(store.slot(name));
     }
 
     /** Returns whether this gateway owns at least one slot (a group of namespaces with the same owner). */
@@ -305,9 +417,16 @@ public final class Registry implements AutoCloseable {
     public NamespaceRegistry of(NamespaceName name) {
         NamespaceRegistry namespace = served.get(name);
         if (namespace == null) {
-            throw Refusal.NOT_PERMITTED.because("the namespace is not served by this gateway");
+            throw damaged.containsKey(name)
+                    ? Refusal.STORE_UNAVAILABLE.because(
+                            "the namespace's stored data is damaged; contact the gateway's administrator")
+                    : notServed();
         }
         return namespace;
+    }
+
+    static RefusedException notServed() {
+        return Refusal.NOT_PERMITTED.because("the namespace is not served by this gateway");
     }
 
     /** Returns whether the state in memory is up to date with the store. */

@@ -53,11 +53,16 @@ public interface RegistryStore extends AutoCloseable {
 
     /**
      * Returns the committed state of every stored namespace, including those that this gateway does not serve. Treat a
-     * namespace that is absent from the result as empty.
+     * namespace that is absent from the result as empty, unless it is {@link #damaged}.
      *
-     * @throws IOException if the store cannot be read or is corrupt (D3); the message explains how to recover
+     * @throws IOException if the whole store is unreadable or corrupt (D3); the message explains how to recover
      */
     Map<NamespaceName, StoredNamespace> load() throws IOException;
+
+    /** Returns the namespaces that {@link #load} omitted because their data is corrupt, each with the problem. */
+    default Map<NamespaceName, String> damaged() {
+        return Map.of();
+    }
 
     /**
      * Starts notifying {@code follower} when ownership changes or another gateway commits. Called once, after
@@ -137,10 +142,13 @@ public interface RegistryStore extends AutoCloseable {
         void committed(NamespaceName namespace, long branch, List<LogEntry> entries);
 
         /**
-         * Called when this gateway has missed some changes and has reloaded the store. The argument is the current
-         * state of each namespace.
+         * Called when this gateway has missed some changes and has reloaded the store, or when a namespace was erased.
+         * The argument is the current state of the affected namespaces.
          */
         void reloaded(Map<NamespaceName, StoredNamespace> namespaces);
+
+        /** Called when a namespace's data cannot be read. No commit of it is reported until it has been reloaded. */
+        void damaged(NamespaceName namespace, String problem);
 
         /** Runs a task, which must not block, once everything that was reported earlier is visible to readers. */
         void whenApplied(Runnable task);
@@ -149,12 +157,17 @@ public interface RegistryStore extends AutoCloseable {
     /**
      * The changes that one batch makes to one namespace.
      *
-     * @param entries the changes in revision order; never empty
+     * @param entries the changes in revision order; empty only for an erasure
      * @param after the state after the changes
      */
     record NamespaceChanges(NamespaceName namespace, List<LogEntry> entries, NamespaceState after) {
         public NamespaceChanges {
             entries = List.copyOf(entries);
+        }
+
+        /** Returns whether all of the namespace's stored data must be replaced with the empty {@link #after}. */
+        public boolean isErasure() {
+            return entries.isEmpty();
         }
     }
 

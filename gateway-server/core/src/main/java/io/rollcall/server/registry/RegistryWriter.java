@@ -207,9 +207,13 @@ final class RegistryWriter implements AutoCloseable {
      */
     private void decide(NamespaceRegistry namespace, List<Decision> decisions) {
         NamespaceState state = namespace.state();
+        // The flag is read only once, so that an erasure never shares a commit with other changes of its namespace.
+        boolean isSuspended = namespace.isSuspended();
         for (Pending<?> pending : namespace.dequeue(COMMANDS_PER_TURN)) {
             if (!namespace.isOwner()) {
                 pending.reply().completeExceptionally(NamespaceRegistry.notOwner());
+            } else if (isSuspended != pending.command() instanceof EraseNamespace) {
+                pending.reply().completeExceptionally(Registry.notServed());
             } else if (inDoubt != null) {
                 pending.reply().completeExceptionally(notDurable());
             } else {

@@ -129,6 +129,8 @@ final class History {
     }
 
     private void compactTo(long revision) {
+        // An erasure can skip any number of revisions, so visit each slot at most once.
+        compactedRevision = Math.max(compactedRevision, revision - ring.length);
         for (; compactedRevision < revision; compactedRevision++) {
             int oldest = slot(compactedRevision + 1);
             LogEntry entry = ring[oldest];

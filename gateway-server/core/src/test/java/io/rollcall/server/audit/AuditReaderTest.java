@@ -26,10 +26,10 @@ class AuditReaderTest extends AuditTrailFixture {
                 }
             });
             long any = Long.MAX_VALUE;
-            Object[] parameters = {List.of(scopes), EnumSet.allOf(Category.class), any, any, "", 10};
+            Object[] parameters = {List.of(scopes), EnumSet.allOf(Category.class), 0, any, any, "", 10};
             assertThat(Queries.rows(connection, AuditReader.SELECT_LISTED, row -> "", parameters))
                     .hasSize(10);
-            Queries.number(connection, AuditReader.SELECT_OLDEST, parameters[0], parameters[1]);
+            Queries.number(connection, AuditReader.SELECT_OLDEST, parameters[0], parameters[1], 0);
         }
         return count[0];
     }

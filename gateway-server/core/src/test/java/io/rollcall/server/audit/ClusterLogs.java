@@ -92,6 +92,14 @@ final class ClusterLogs {
         write(gateway, ALPHA, "not-committed", Map.of("first_seq", seq, "last_seq", seq));
     }
 
+    void erased(String gateway, long first, long last) {
+        write(
+                gateway,
+                ALPHA,
+                "namespace-erased",
+                Map.of("registry", registry, "request", Map.of("first_revision", first, "last_revision", last)));
+    }
+
     void summarizing(String gateway) {
         write(gateway, ALPHA, "summarizing", Map.of());
     }

@@ -72,6 +72,16 @@ class CrossLogVerifierTest {
     }
 
     @Test
+    void anErasure_accountsOnlyForItsOwnRevisions() {
+        own("a", 5, 0, 2);
+        own("b", 9, 4, 6);
+        logs.erased("b", 4, 4);
+        assertThat(problems("a", "b")).containsExactly(gap(3, "a"));
+        logs.changed("a", 3);
+        assertThat(problems("a", "b")).isEmpty();
+    }
+
+    @Test
     void aRetractedRecord_doesNotCount_evenIfTheRetractionFollowsTheNextClaim() {
         own("a", 5, 0, 0);
         long record = logs.changed("a", 1);

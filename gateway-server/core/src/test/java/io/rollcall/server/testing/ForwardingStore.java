@@ -41,6 +41,11 @@ public class ForwardingStore implements RegistryStore {
     }
 
     @Override
+    public Map<NamespaceName, String> damaged() {
+        return delegate.damaged();
+    }
+
+    @Override
     public Limits limits() {
         return delegate.limits();
     }

@@ -32,6 +32,7 @@ final class HeartbeatMessages {
         this.registry = registry;
         this.duplicates = duplicates;
         this.envelope = new ReplyEnvelope(registry.id(), registry.freshness());
+        registry.onDeleted(acknowledgements::remove);
     }
 
     /** A cached acknowledgment and the revision for which it was built. */

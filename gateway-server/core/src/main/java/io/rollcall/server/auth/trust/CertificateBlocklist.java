@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Stores the client certificates that administrators have blocked. Each entry is keyed by the certificate's holder (a
@@ -77,6 +78,16 @@ public final class CertificateBlocklist {
     /** Deletes a block, provided that all of the {@code conditions} hold. */
     public void remove(CertificateBlock block, List<Change> conditions) throws IOException {
         blocks.replace(key(block.certificate()), block, null, conditions);
+    }
+
+    /** Deletes all blocks of a namespace, provided that all of the {@code conditions} hold. */
+    public void removeAll(String namespace, List<Change> conditions) throws IOException {
+        blocks.removeAll(block -> block.certificate().namespace().equals(namespace), conditions);
+    }
+
+    /** Returns the namespaces that have a block. */
+    public Stream<String> namespaces() {
+        return blocks.all().stream().map(block -> block.certificate().namespace());
     }
 
     private static String key(MemberCertificate certificate) {

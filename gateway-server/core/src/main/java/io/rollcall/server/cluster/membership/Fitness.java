@@ -20,10 +20,15 @@ import org.jspecify.annotations.Nullable;
  * @param untrusted the configured namespaces whose callers the gateway cannot authenticate, because it has not loaded
  *     their trust files. The gateway may still serve such a namespace for other gateways.
  * @param canWrite false while the gateway cannot write its audit log, and therefore refuses all changes
+ * @param configured the namespaces in the gateway's configuration file, or null if its version does not publish them
  */
-public record Fitness(@Nullable Set<String> namespaces, Set<String> untrusted, boolean canWrite) {
+public record Fitness(
+        @Nullable Set<String> namespaces,
+        Set<String> untrusted,
+        boolean canWrite,
+        @Nullable Set<String> configured) {
     /** The fitness of an older gateway version, which publishes none. Such a gateway is assumed to serve everything. */
-    public static final Fitness UNKNOWN = new Fitness(null, Set.of(), true);
+    public static final Fitness UNKNOWN = new Fitness(null, Set.of(), true, null);
 
     private static final Row<Fitness> ROW = Row.acrossVersions("fitness", Fitness.class);
 
@@ -37,6 +42,11 @@ public record Fitness(@Nullable Set<String> namespaces, Set<String> untrusted, b
 
     public boolean serves(String namespace) {
         return namespaces == null || namespaces.contains(namespace);
+    }
+
+    /** Returns whether the gateway's configuration file defines the namespace, or may define it. */
+    public boolean hasConfigured(String namespace) {
+        return configured != null ? configured.contains(namespace) : serves(namespace) || untrusted.contains(namespace);
     }
 
     /** Returns whether the gateway accepts calls from the namespace's nodes. */

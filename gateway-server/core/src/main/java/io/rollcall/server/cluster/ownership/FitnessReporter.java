@@ -39,6 +39,7 @@ public final class FitnessReporter {
     private final ScheduledExecutorService timer;
     private final Set<NamespaceName> trusted = new HashSet<>();
     private Set<NamespaceName> configured = Set.of();
+    private Set<String> inConfigFile = Set.of();
 
     public FitnessReporter(
             Membership membership,
@@ -66,6 +67,7 @@ public final class FitnessReporter {
 
     public synchronized void configure(GatewayConfig config) {
         configured = Set.copyOf(config.quotas().keySet());
+        inConfigFile = names(configured);
     }
 
     private synchronized void trust(Registry registry, NamespaceName namespace) {
@@ -94,8 +96,8 @@ public final class FitnessReporter {
         }
         List<NamespaceName> served =
                 registry.all().stream().map(NamespaceRegistry::name).toList();
-        publisher.reportFitness(
-                new Fitness(names(served), names(untrusted), writes.update(audit.isWritable(), audit.failures())));
+        publisher.reportFitness(new Fitness(
+                names(served), names(untrusted), writes.update(audit.isWritable(), audit.failures()), inConfigFile));
         alarm.check(served);
     }
 

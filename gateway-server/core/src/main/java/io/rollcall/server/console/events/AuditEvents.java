@@ -6,11 +6,11 @@ import io.rollcall.adminui.ConsoleReports.RefusalCount;
 import io.rollcall.adminui.EventId;
 import io.rollcall.adminui.EventQuery;
 import io.rollcall.server.audit.Audit;
-import io.rollcall.server.audit.AuditEvent;
 import io.rollcall.server.audit.AuditEvent.Category;
 import io.rollcall.server.audit.AuditReader.ListedRecord;
 import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.error.Refusal;
+import io.rollcall.server.namespace.NamespaceName;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,8 +46,12 @@ public final class AuditEvents {
 
     private final Audit audit;
     private final ReplicatedEvents replicated;
+    private final Function<NamespaceName, Optional<Instant>> deletedUntil;
 
-    public AuditEvents(Audit audit, ReplicatedEvents replicated) {
+    /** @param deletedUntil returns the time until which a name belonged to a deleted namespace */
+    public AuditEvents(
+            Audit audit, ReplicatedEvents replicated, Function<NamespaceName, Optional<Instant>> deletedUntil) {
+        this.deletedUntil = deletedUntil;
         this.replicated = replicated;
         this.audit = audit;
     }
@@ -84,10 +89,10 @@ public final class AuditEvents {
     }
 
     private EventPage search(EventQuery query) throws IOException {
-        List<String> scopes = scopes(query);
+        Scopes scopes = Scopes.of(query, audit.reader(), deletedUntil);
         Set<Category> categories = EnumSet.allOf(Category.class);
         categories.removeIf(category -> !query.kind().stream().allMatch(EventDescriber.kind(category)::equals));
-        long since = audit.reader().oldestListed(scopes);
+        long since = scopes.oldest();
         List<GatewayEvent> found = new ArrayList<>();
         boolean hasOlder = false;
         if (query.node().isEmpty() && query.reason().isEmpty() && query.text().isEmpty()) {
@@ -107,33 +112,20 @@ public final class AuditEvents {
                 since == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(since / 1_000)));
     }
 
-    private List<String> scopes(EventQuery query) throws IOException {
-        if (query.visible().isPresent()) {
-            return query.visible().get().stream()
-                    .filter(name -> !name.equals(AuditEvent.GATEWAY_SCOPE))
-                    .filter(name -> query.namespace().orElse(name).equals(name))
-                    .toList();
-        }
-        return query.namespace().isPresent()
-                ? List.of(query.namespace().get())
-                : audit.reader().scopes();
-    }
-
     /**
      * Adds the newest matching events to {@code found}, at most one more than the query's limit.
      *
      * @return the number of the last examined record if the scan was cut short, or empty otherwise
      */
     private OptionalLong scan(
-            EventQuery query, List<String> scopes, Set<Category> categories, int maxRecords, List<GatewayEvent> found)
+            EventQuery query, Scopes scopes, Set<Category> categories, int maxRecords, List<GatewayEvent> found)
             throws IOException {
         EventId position = query.before().orElse(new EventId("", Long.MAX_VALUE));
         int records = 0;
         int matches = 0;
         long bytes = 0;
         for (int size = Math.min(BATCH_SIZE - 1, query.limit()) + 1; ; size = BATCH_SIZE) {
-            List<ListedRecord> batch =
-                    audit.reader().listedBefore(position.number(), position.namespace(), scopes, categories, size);
+            List<ListedRecord> batch = scopes.before(position, categories, size);
             for (ListedRecord record : batch) {
                 if (records++ == maxRecords || bytes > MAX_SCANNED_BYTES) {
                     return OptionalLong.of(position.number());

@@ -130,6 +130,7 @@ final class EventDescriber {
                 isInCluster
                         ? "this gateway gave up the namespace, so that another gateway can take it over"
                         : "the gateway stopped serving the namespace";
+            case NAMESPACE_ERASED -> "the nodes and history of the deleted namespace were erased";
             case CHECKPOINT -> "a checkpoint was written to the audit log";
             case CHAIN_BROKEN -> "the audit log was modified or corrupted";
             case RECORDS_DELETED ->

@@ -25,7 +25,7 @@ final class LoggedChanges {
         // Each change has at most one record. The margin is for summaries, and for changes that failed to commit.
         int limit = 2 * historyLength + 100;
         for (ListedRecord record : audit.reader()
-                .listedBefore(Long.MAX_VALUE, "", List.of(namespace.value()), Set.of(Category.CHANGE), limit)) {
+                .listedBefore(0, Long.MAX_VALUE, "", List.of(namespace.value()), Set.of(Category.CHANGE), limit)) {
             if (!audit.trail().isUncommitted(record)
                     && EventDescriber.parse(record).get("changes") instanceof List<?> logged) {
                 logged.forEach(fields -> changes.add(key((Map<?, ?>) fields)));

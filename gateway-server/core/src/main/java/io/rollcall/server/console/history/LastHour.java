@@ -9,7 +9,6 @@ import io.rollcall.server.registry.RegistryListener;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,8 +37,8 @@ public final class LastHour implements RegistryListener {
     private final Clock clock;
     private final Map<NamespaceName, NamespaceHour> hours = new ConcurrentHashMap<>();
     private final Set<NamespaceName> excluded = ConcurrentHashMap.newKeySet();
-    /** The total heartbeat count of each namespace at the last sample. Accessed only by the timer thread. */
-    private final Map<NamespaceName, Long> heartbeatTotals = new HashMap<>();
+    /** The total heartbeat count of each namespace at the last sample.  */
+    private final Map<NamespaceName, Long> heartbeatTotals = new ConcurrentHashMap<>();
     /**
      * The gateway's p99 call latency in each sampling interval, in microseconds. Synchronize on this ring to access it.
      */
@@ -64,6 +63,11 @@ public final class LastHour implements RegistryListener {
     public void end(NamespaceName namespace) {
         hours.remove(namespace);
         excluded.remove(namespace);
+    }
+
+    /** Discards the heartbeat count of a deleted namespace, because the next one counts from zero. */
+    public void forget(NamespaceName namespace) {
+        heartbeatTotals.remove(namespace);
     }
 
     @Override

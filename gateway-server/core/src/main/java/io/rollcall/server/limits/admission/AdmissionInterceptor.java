@@ -157,6 +157,11 @@ public final class AdmissionInterceptor implements ServerInterceptor {
                                 : new NamespaceRateLimiter(limits, ticker, random));
     }
 
+    /** Discards the rate limiters of a deleted namespace. Its calls have ended, so nothing else is counted. */
+    public void forget(NamespaceName namespace) {
+        rateLimiters.remove(namespace);
+    }
+
     /** Returns the current resource usage of a namespace's open calls. */
     public OpenCalls.Usage usage(NamespaceName namespace) {
         return openCallsOf(namespace).usage();

@@ -98,6 +98,11 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         AUDIT_SHARE,
         /**
+         * A namespace's stored nodes or history cannot be read. The namespace is not served, and backups fail. Restore
+         * a backup, or delete the namespace.
+         */
+        NAMESPACE_DAMAGED,
+        /**
          * A client reported a revision that the registry never had. The store may have been restored to an earlier
          * state, in which case acknowledged changes were lost.
          */

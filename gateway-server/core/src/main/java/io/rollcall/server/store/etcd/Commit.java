@@ -5,6 +5,7 @@ import io.rollcall.server.leader.LeaderRegister;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Branches;
+import io.rollcall.server.registry.EndedSessions;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.NodeMap;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +62,30 @@ record Commit(
         Commit commit = ChecksummedValue.read(ROW, namespace.value(), 0, value);
         StoredFormat.requireSupported(Objects.requireNonNullElse(commit.format, StoredFormat.FIRST));
         return commit;
+    }
+
+    /** Like {@link #read}, but returns empty if the value is corrupt. {@link Snapshot} reports such damage. */
+    static Optional<Commit> readIfIntact(NamespaceName namespace, ByteString value)
+            throws StoredFormat.TooNewException {
+        try {
+            return Optional.of(read(namespace, value));
+        } catch (StoredFormat.TooNewException e) {
+            throw e;
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns whether this commit erased the namespace. An erasure needs no new {@link StoredFormat}: a version that
+     * does not know it finds a gap in the history, and reloads the registry.
+     */
+    boolean isErasure() {
+        return entries.isEmpty() && nodes == 0 && ended == 0;
+    }
+
+    NamespaceState state(NodeMap nodeMap, EndedSessions endedSessions) {
+        return NamespaceState.of(revision, bootstrap, leader, nodeMap, endedSessions, Branches.of(branches));
     }
 
     long firstRevision() {

@@ -151,9 +151,15 @@ final class CommitHistory implements Etcd.Listener {
         if (state == null || !isCurrentRegistry || value.getModRevision() > last) {
             return;
         }
+        Commit commit = Commit.readIfIntact(namespace, value.getValue()).orElse(null);
+        if (commit == null || commit.isErasure()) {
+            entries.remove(namespace);
+            limits.remove(namespace);
+            return;
+        }
         Deque<LogEntry> retained = entries.computeIfAbsent(namespace, name -> new ArrayDeque<>());
         RetainedEntries retention = limits.computeIfAbsent(namespace, name -> new RetainedEntries());
-        for (LogEntry entry : Commit.read(namespace, value.getValue()).entries(state.nodes())) {
+        for (LogEntry entry : commit.entries(state.nodes())) {
             if (retained.isEmpty() || entry.revision() == retained.getLast().revision() + 1) {
                 retained.addLast(entry);
                 long first = retention.add(List.of(entry), LogEntry::estimatedBytes);

@@ -3,6 +3,7 @@ package io.rollcall.server.store.etcd;
 import com.google.protobuf.ByteString;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
+import java.io.IOException;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -168,16 +169,27 @@ public record EtcdKeys(String prefix) {
         return key("r/");
     }
 
+    ByteString rows(NamespaceName namespace) {
+        return key("r/" + namespace + "/");
+    }
+
     ByteString node(NamespaceName namespace, NodeId id) {
         return key("r/" + namespace + "/" + HexFormat.of().toHexDigits(id.value()));
     }
 
-    /** The namespace and node id, as parsed from a node's etcd key. Node keys start with the {@link #rows} prefix. */
-    record RowKey(NamespaceName namespace, NodeId id) {}
+    /** Extracts the namespace from a key that starts with the {@link #rows()} prefix. */
+    NamespaceName rowNamespace(ByteString key) {
+        return new NamespaceName(name(key).split("/", -1)[1]);
+    }
 
-    RowKey rowKey(ByteString key) {
-        String[] parts = key.toStringUtf8().substring(prefix.length()).split("/", -1);
-        return new RowKey(new NamespaceName(parts[1]), NodeId.of(Integer.parseInt(parts[2], 16)));
+    /** Extracts the node id from the key of one of the namespace's nodes. */
+    NodeId rowId(NamespaceName namespace, ByteString key) throws IOException {
+        try {
+            return NodeId.of(Integer.parseUnsignedInt(
+                    key.substring(rows(namespace).size()).toStringUtf8(), 16));
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the key " + key.toStringUtf8() + " does not end with a node id", e);
+        }
     }
 
     ByteString consoleRecords() {

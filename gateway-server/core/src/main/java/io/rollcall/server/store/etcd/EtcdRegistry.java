@@ -57,6 +57,11 @@ public final class EtcdRegistry {
         if (snapshot.watched().stream().noneMatch(value -> value.getKey().equals(keys.meta()))) {
             throw RegistryPresence.unfinishedRestore(keys); // the restore began after the check above
         }
+        if (!snapshot.damaged().isEmpty()) {
+            throw new IOException("the registry in etcd is damaged ("
+                    + String.join("; ", snapshot.damaged().values())
+                    + "); restore an earlier backup, or delete the damaged namespace and try again");
+        }
         return new StoreContent(
                 snapshot.namespaces(), Optional.of(EtcdConsoleStore.readAll(etcd, keys, snapshot.revision())));
     }

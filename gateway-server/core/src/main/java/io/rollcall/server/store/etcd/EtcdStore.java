@@ -69,6 +69,7 @@ public final class EtcdStore implements RegistryStore {
     /** The placeholder for a slot that this gateway has never claimed. */
     private final Claim unclaimed;
 
+    private Map<NamespaceName, String> damaged = Map.of();
     private @Nullable Snapshot loaded;
     private @Nullable PendingCommit pending;
 
@@ -206,7 +207,13 @@ public final class EtcdStore implements RegistryStore {
     public Map<NamespaceName, StoredNamespace> load() throws IOException {
         Snapshot snapshot = Snapshot.read(etcd, keys);
         loaded = snapshot;
+        damaged = snapshot.damaged();
         return snapshot.namespaces();
+    }
+
+    @Override
+    public Map<NamespaceName, String> damaged() {
+        return damaged;
     }
 
     @Override
@@ -336,6 +343,9 @@ public final class EtcdStore implements RegistryStore {
                             Commit.write(changes.namespace(), changes.after(), changes.entries(), format.written()),
                             0))
                     .addFailure(Requests.read(key));
+            if (changes.isErasure()) {
+                request.addSuccess(Requests.deleteAll(keys.rows(changes.namespace())));
+            }
             for (NodeId id : ChangedNodes.of(changes.entries()).keySet()) {
                 request.addSuccess(node(changes, id));
             }

@@ -141,8 +141,12 @@ final class PendingCommit {
         for (int i = 0; i < changes.size(); i++) {
             Change change = changes.get(i);
             for (KeyValue value : read(response, claims.size() + i)) {
-                Commit last = Commit.read(change.namespace(), value.getValue());
-                if (last.branchOf(change.revision()) == change.branch()) {
+                // The erasure of a damaged namespace finds the corrupt value if it has had no effect.
+                Commit last = change.entries().isEmpty()
+                        ? Commit.readIfIntact(change.namespace(), value.getValue())
+                                .orElse(null)
+                        : Commit.read(change.namespace(), value.getValue());
+                if (last != null && last.branchOf(change.revision()) == change.branch()) {
                     boolean isLast = last.revision() == change.revision();
                     return new Outcome(isLast ? value.getModRevision() : 0, isLast ? List.of() : lost(response), "");
                 }

@@ -5,7 +5,9 @@ import com.google.protobuf.ByteString;
 import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.EndedSessions;
 import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.RegistryStore.Follower;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +40,9 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     private final RollbackDetector rollbacks;
     private final Runnable onStop;
     private final Map<NamespaceName, LatestCommit> commits = new ConcurrentHashMap<>();
+    /** The namespaces whose commits cannot be applied, because their earlier state could not be read. */
+    private final Set<NamespaceName> damaged = ConcurrentHashMap.newKeySet();
+
     private volatile @Nullable Follower follower;
     private volatile long appliedRevision;
     private volatile long cursorRevision;
@@ -79,13 +85,17 @@ final class Replica implements Etcd.Listener, AutoCloseable {
     }
 
     private void applySnapshot(Snapshot snapshot) {
+        damaged.clear();
+        damaged.addAll(snapshot.damaged().keySet());
+        damaged.forEach(commits::remove); // The namespace's key may no longer exist.
         for (KeyValue value : snapshot.watched()) {
             NamespaceName namespace = keys.commitNamespace(value.getKey()).orElse(null);
             if (namespace != null) {
                 StoredNamespace stored = snapshot.namespaces().get(namespace);
-                if (stored != null) {
-                    committed(namespace, value.getModRevision(), stored.state().revision());
-                }
+                committed(
+                        namespace,
+                        value.getModRevision(),
+                        stored == null ? 0 : stored.state().revision());
             }
         }
         snapshot.watched().forEach(format::apply);
@@ -196,12 +206,25 @@ final class Replica implements Etcd.Listener, AutoCloseable {
 
     private void applyCommit(NamespaceName namespace, KeyValue value) throws IOException {
         LatestCommit known = commits.getOrDefault(namespace, new LatestCommit(0, 0));
-        if (value.getModRevision() <= known.etcdRevision()) {
+        // This gateway may have erased a damaged namespace, and then records the commit before the watch reports it.
+        if (value.getModRevision() <= known.etcdRevision() && !damaged.contains(namespace)) {
             return; // already applied: this gateway made the commit, or the event is a duplicate
         }
         Commit commit = Commit.read(namespace, value.getValue());
         List<LogEntry> entries = commit.entries(NodeMap.empty());
         rollbacks.received(namespace, value.getModRevision(), commit, entries);
+        if (commit.isErasure()) {
+            committed(namespace, value.getModRevision(), commit.revision());
+            damaged.remove(namespace);
+            NamespaceState empty = commit.state(NodeMap.empty(), EndedSessions.none());
+            Objects.requireNonNull(follower).reloaded(Map.of(namespace, new StoredNamespace(empty, List.of())));
+            return;
+        }
+        if (damaged.contains(namespace)) {
+            // A gateway that loaded the namespace before the damage can still commit.
+            committed(namespace, value.getModRevision(), commit.revision());
+            return;
+        }
         if (commit.firstRevision() > known.revision() + 1) {
             throw new IOException("the history of namespace " + namespace + " has a gap: received revision "
                     + commit.firstRevision() + " after revision " + known.revision());
@@ -229,6 +252,7 @@ final class Replica implements Etcd.Listener, AutoCloseable {
                 rollbacks.check();
                 applySnapshot(snapshot);
                 Objects.requireNonNull(follower).reloaded(snapshot.namespaces());
+                snapshot.damaged().forEach(follower::damaged);
                 watchAfter(snapshot);
                 return;
             } catch (RolledBackException e) {

@@ -138,11 +138,14 @@ public final class RollbackDetector {
         return value == null ? "" : value.getValue().toStringUtf8();
     }
 
-    /** Returns whether the stored value is the expected version, or a successor of that version. */
+    /** Returns whether the stored value is the expected version, or a successor. A damaged commit is no rollback. */
     private boolean includes(KeyValue stored, Version expected) throws IOException {
         NamespaceName namespace = keys.commitNamespace(stored.getKey()).orElse(null);
         return stored.getModRevision() >= expected.modRevision()
-                && (namespace == null || expected.isAncestorOf(Commit.read(namespace, stored.getValue())));
+                && (namespace == null
+                        || Commit.readIfIntact(namespace, stored.getValue())
+                                .map(expected::isAncestorOf)
+                                .orElse(true));
     }
 
     private String describeLoss(ByteString key, Version expected) {
@@ -157,8 +160,9 @@ public final class RollbackDetector {
         ByteString key = value.getKey();
         NamespaceName namespace = keys.commitNamespace(key).orElse(null);
         if (namespace != null) {
-            Commit commit = Commit.read(namespace, value.getValue());
-            remember(key, new Version(value.getModRevision(), commit.revision(), commit.branch()), false);
+            Commit.readIfIntact(namespace, value.getValue())
+                    .ifPresent(commit -> remember(
+                            key, new Version(value.getModRevision(), commit.revision(), commit.branch()), false));
         } else if (key.startsWith(keys.slots()) || key.startsWith(keys.consoleWrite(""))) {
             remember(key, new Version(value.getModRevision(), 0, 0), !key.startsWith(keys.slots()));
         }

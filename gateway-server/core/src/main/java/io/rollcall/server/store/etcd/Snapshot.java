@@ -5,7 +5,7 @@ import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.RangeRequest;
 import io.rollcall.etcd.RangeResponse;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.registry.Branches;
+import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.EndedSessions;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
@@ -23,9 +23,14 @@ import java.util.Map;
  *
  * @param revision the etcd revision
  * @param watched the keys that gateways watch, with their values
- * @param namespaces the state of each namespace, with the history that has not been compacted
+ * @param namespaces the state of each intact namespace, with the history that has not been compacted
+ * @param damaged the problem of each namespace whose values are corrupt or incomplete
  */
-record Snapshot(long revision, List<KeyValue> watched, Map<NamespaceName, StoredNamespace> namespaces) {
+record Snapshot(
+        long revision,
+        List<KeyValue> watched,
+        Map<NamespaceName, StoredNamespace> namespaces,
+        Map<NamespaceName, String> damaged) {
 
     /**
      * The number of keys per range request. The number is large because etcd scans the whole remaining range for each
@@ -39,47 +44,65 @@ record Snapshot(long revision, List<KeyValue> watched, Map<NamespaceName, Stored
     private static final class Rows {
         private final List<Node> nodes = new ArrayList<>(); // sorted by id, like the nodes' etcd keys
         private EndedSessions ended = EndedSessions.none();
+
+        void add(NodeId id, StoredNode stored) {
+            if (stored.node() != null) {
+                nodes.add(stored.node());
+            }
+            if (!stored.ended().isEmpty()) {
+                ended = ended.with(id, stored.ended());
+            }
+        }
     }
 
-    /** @throws IOException if etcd is unreachable or a value is corrupt */
+    /** @throws IOException if etcd is unreachable, or the registry has a newer format */
     static Snapshot read(Etcd etcd, EtcdKeys keys) throws IOException {
         List<KeyValue> watched = new ArrayList<>();
         long revision = forEach(etcd, keys.watched(), 0, watched::add);
         StoredFormat.requireSupported(keys, watched);
-        Map<NamespaceName, Rows> rows = rows(etcd, keys, revision);
+        Map<NamespaceName, String> damaged = new HashMap<>();
+        Map<NamespaceName, Rows> rows = rows(etcd, keys, revision, damaged);
         Map<NamespaceName, NamespaceState> states = new HashMap<>();
         for (KeyValue value : watched) {
             NamespaceName namespace = keys.commitNamespace(value.getKey()).orElse(null);
-            if (namespace != null) {
-                Commit last = Commit.read(namespace, value.getValue());
-                states.put(namespace, state(namespace, last, rows.getOrDefault(namespace, new Rows())));
+            if (namespace != null && !damaged.containsKey(namespace)) {
+                try {
+                    Commit last = Commit.read(namespace, value.getValue());
+                    states.put(namespace, state(namespace, last, rows.getOrDefault(namespace, new Rows())));
+                } catch (StoredFormat.TooNewException e) {
+                    throw e;
+                } catch (IOException e) {
+                    damaged.put(namespace, String.valueOf(e.getMessage()));
+                }
             }
         }
         for (NamespaceName namespace : rows.keySet()) {
             if (!states.containsKey(namespace)) {
-                throw new IOException("etcd has nodes of namespace " + namespace + ", but the namespace's key "
-                        + keys.commit(namespace).toStringUtf8() + " is missing; restore a backup, or restore an intact"
-                        + " etcd snapshot and run rollcall-gateway adopt-restore");
+                damaged.putIfAbsent(
+                        namespace,
+                        "etcd has nodes of namespace " + namespace + ", but the namespace's key "
+                                + keys.commit(namespace).toStringUtf8() + " is missing");
             }
         }
         Map<NamespaceName, List<LogEntry>> histories = CommitHistory.read(etcd, keys, watched, states);
         Map<NamespaceName, StoredNamespace> namespaces = new HashMap<>();
         states.forEach((name, state) ->
                 namespaces.put(name, new StoredNamespace(state, histories.getOrDefault(name, List.of()))));
-        return new Snapshot(revision, watched, namespaces);
+        return new Snapshot(revision, watched, namespaces, damaged);
     }
 
-    private static Map<NamespaceName, Rows> rows(Etcd etcd, EtcdKeys keys, long revision) throws IOException {
+    /** @param damaged receives the problem of each namespace that has a corrupt row */
+    private static Map<NamespaceName, Rows> rows(
+            Etcd etcd, EtcdKeys keys, long revision, Map<NamespaceName, String> damaged) throws IOException {
         Map<NamespaceName, Rows> all = new HashMap<>();
         forEach(etcd, keys.rows(), revision, row -> {
-            EtcdKeys.RowKey key = keys.rowKey(row.getKey());
-            Rows rows = all.computeIfAbsent(key.namespace(), name -> new Rows());
-            StoredNode stored = StoredNode.read(key.namespace(), key.id(), row.getValue());
-            if (stored.node() != null) {
-                rows.nodes.add(stored.node());
-            }
-            if (!stored.ended().isEmpty()) {
-                rows.ended = rows.ended.with(key.id(), stored.ended());
+            NamespaceName namespace = keys.rowNamespace(row.getKey());
+            try {
+                NodeId id = keys.rowId(namespace, row.getKey());
+                all.computeIfAbsent(namespace, name -> new Rows())
+                        .add(id, StoredNode.read(namespace, id, row.getValue()));
+            } catch (IOException e) {
+                damaged.putIfAbsent(namespace, String.valueOf(e.getMessage()));
             }
         });
         return all;
@@ -89,17 +112,9 @@ record Snapshot(long revision, List<KeyValue> watched, Map<NamespaceName, Stored
         if (rows.nodes.size() != last.nodes() || rows.ended.byNode().size() != last.ended()) {
             throw new IOException("etcd has " + rows.nodes.size() + " nodes and "
                     + rows.ended.byNode().size() + " ended-session records for namespace " + name + ", but should have "
-                    + last.nodes()
-                    + " nodes and " + last.ended()
-                    + " ended-session records; restore an intact etcd snapshot and run rollcall-gateway adopt-restore");
+                    + last.nodes() + " nodes and " + last.ended() + " ended-session records");
         }
-        return NamespaceState.of(
-                last.revision(),
-                last.bootstrap(),
-                last.leader(),
-                NodeMap.of(rows.nodes),
-                rows.ended,
-                Branches.of(last.branches()));
+        return last.state(NodeMap.of(rows.nodes), rows.ended);
     }
 
     interface KeyValueConsumer {

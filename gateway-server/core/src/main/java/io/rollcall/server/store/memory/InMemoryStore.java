@@ -33,11 +33,16 @@ public final class InMemoryStore implements RegistryStore {
      */
     private static final class NamespaceData {
         private final Deque<LogEntry> history = new ArrayDeque<>();
-        private final RetainedEntries retained = new RetainedEntries();
+        private RetainedEntries retained = new RetainedEntries();
         private @Nullable NamespaceState state;
 
         void add(NamespaceChanges changes) {
             state = changes.after();
+            if (changes.isErasure()) {
+                history.clear();
+                retained = new RetainedEntries();
+                return;
+            }
             history.addAll(changes.entries());
             long from = retained.add(changes.entries(), LogEntry::estimatedBytes);
             while (!history.isEmpty() && history.getFirst().revision() < from) {

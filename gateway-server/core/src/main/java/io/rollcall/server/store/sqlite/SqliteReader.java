@@ -26,8 +26,7 @@ import java.util.Map;
 
 /**
  * Reads the whole store. While reading, this class verifies the checksum of each row, and checks that each namespace
- * has the expected number of rows and no gaps in its history. If the store is corrupt, an {@link IOException} describes
- * the problem.
+ * has the expected number of rows and no gaps in its history.
  */
 final class SqliteReader {
     private final Connection connection;
@@ -39,15 +38,36 @@ final class SqliteReader {
         this.hasBranches = Queries.number(connection, "PRAGMA user_version") >= Schema.WITH_BRANCHES;
     }
 
+    /** @param damaged the problem of each namespace that is corrupt, and therefore absent from {@code intact} */
+    record Namespaces(Map<NamespaceName, StoredNamespace> intact, Map<NamespaceName, String> damaged) {}
+
+    /** Reads a store in which every namespace must be intact. */
     Map<NamespaceName, StoredNamespace> read() throws SQLException, IOException {
-        Map<NamespaceName, StoredNamespace> namespaces = new HashMap<>();
+        Namespaces namespaces = readEach();
+        if (!namespaces.damaged().isEmpty()) {
+            throw new IOException(namespaces.damaged().values().iterator().next());
+        }
+        return namespaces.intact();
+    }
+
+    /** @throws IOException if the store has damage that cannot be attributed to a namespace */
+    Namespaces readEach() throws SQLException, IOException {
+        Namespaces namespaces = new Namespaces(new HashMap<>(), new HashMap<>());
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT number, name, body, checksum FROM namespace")) {
             while (row.next()) {
                 int number = row.getInt(1);
                 String name = row.getString(2);
-                NamespaceBody body = Row.NAMESPACE.read(name, number, row.getBytes(3), row.getLong(4));
-                namespaces.put(new NamespaceName(name), read(number, name, body));
+                NamespaceBody body = null;
+                try {
+                    body = Row.NAMESPACE.read(name, number, row.getBytes(3), row.getLong(4));
+                    namespaces.intact().put(new NamespaceName(name), read(number, name, body));
+                } catch (IOException e) {
+                    if (body == null && !isNameIntact(number, name)) {
+                        throw e; // The namespace with the original name would appear to be empty.
+                    }
+                    namespaces.damaged().put(new NamespaceName(name), String.valueOf(e.getMessage()));
+                }
             }
         }
         for (String table : List.of("node", "ended")) {
@@ -57,6 +77,17 @@ final class SqliteReader {
             }
         }
         return namespaces;
+    }
+
+    /** Every checksum covers the namespace's name, so any intact row proves it. Every namespace has a branch row. */
+    private boolean isNameIntact(int number, String name) throws SQLException {
+        return hasBranches
+                && Queries.rows(
+                                connection,
+                                "SELECT first, body, checksum FROM branch WHERE namespace = ?",
+                                row -> Row.BRANCH.checksum(name, row.getLong(1), row.getString(2)) == row.getLong(3),
+                                number)
+                        .contains(true);
     }
 
     private StoredNamespace read(int number, String name, NamespaceBody body) throws SQLException, IOException {

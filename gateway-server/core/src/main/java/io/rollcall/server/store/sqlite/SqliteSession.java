@@ -80,8 +80,23 @@ final class SqliteSession {
     /** Writes a batch of changes. Must be called in a transaction. */
     void write(List<NamespaceChanges> batch) throws SQLException, IOException {
         for (NamespaceChanges changes : batch) {
-            write(changes);
+            if (changes.isErasure()) {
+                erase(changes.namespace(), changes.after());
+            } else {
+                write(changes);
+            }
         }
+    }
+
+    private void erase(NamespaceName namespace, NamespaceState empty) throws SQLException, IOException {
+        for (Row<?> rows : List.of(Row.NODE, Row.ENDED, Row.LOG_ENTRY, Row.BRANCH)) {
+            Queries.execute(
+                    connection,
+                    "DELETE FROM " + rows.table() + " WHERE namespace = (SELECT number FROM namespace WHERE name = ?)",
+                    namespace.value());
+        }
+        retained.remove(namespace);
+        fill(namespace, new StoredNamespace(empty, List.of()));
     }
 
     /** Writes whole namespaces into empty tables. Must be called in a transaction. */

@@ -4,15 +4,16 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.RegistryIds;
+import io.rollcall.server.store.sqlite.SqliteReader.Namespaces;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,20 +46,17 @@ public final class SqliteStore implements RegistryStore {
     private final long branch;
     private Database.Committer committer;
     private SqliteSession session;
+    private Map<NamespaceName, String> damaged = Map.of();
 
     /**
      * A cached result for {@link #load}. After a crash, the integrity check reads all namespaces, and keeping them here
      * avoids a second read. Null if the check did not read them, if {@link #load} has already returned them, or if a
      * commit has made them stale.
      */
-    private @Nullable Map<NamespaceName, StoredNamespace> preloaded;
+    private @Nullable Namespaces preloaded;
 
     private SqliteStore(
-            DatabaseFile file,
-            SqliteSession session,
-            String registryId,
-            long branch,
-            @Nullable Map<NamespaceName, StoredNamespace> preloaded)
+            DatabaseFile file, SqliteSession session, String registryId, long branch, @Nullable Namespaces preloaded)
             throws IOException {
         this.file = file;
         this.database = new Database(file, session.connection());
@@ -108,7 +106,7 @@ public final class SqliteStore implements RegistryStore {
             if (file.isBackup()) {
                 new BackupAdoption(file, schema).adopt(random);
             }
-            Map<NamespaceName, StoredNamespace> preloaded = isNew ? null : checkIntegrity(file, schema);
+            Namespaces preloaded = isNew ? null : checkIntegrity(file, schema);
             Connection connection = Sqlite.connect(file);
             try {
                 int version = schema.upgrade(connection);
@@ -150,17 +148,43 @@ public final class SqliteStore implements RegistryStore {
      *
      * @return all namespaces, or null if the check did not need to read them
      */
-    private static @Nullable Map<NamespaceName, StoredNamespace> checkIntegrity(DatabaseFile file, Schema schema)
+    private static @Nullable Namespaces checkIntegrity(DatabaseFile file, Schema schema)
             throws SQLException, IOException {
         try (Connection connection = Sqlite.connectReadOnly(file)) {
             Sqlite.checkRegistry(file, connection);
             schema.requireSupported(connection);
             // If a write-ahead log (WAL) exists, read and verify every row. This detects a WAL that was left behind by
             // a different database.
-            return file.hasWal() ? read(file, connection) : null;
+            Namespaces namespaces = file.hasWal() ? readEach(file, connection) : null;
+            if (namespaces != null && !namespaces.damaged().isEmpty()) {
+                requireDamagedWithoutWal(file, namespaces.damaged());
+            }
+            return namespaces;
         }
     }
 
+    /** Damage that appears only with the write-ahead log means that the log belongs to another database. */
+    private static void requireDamagedWithoutWal(DatabaseFile file, Map<NamespaceName, String> damaged)
+            throws SQLException, IOException {
+        try (Connection connection = Sqlite.connectReadOnlyWithoutWal(file)) {
+            Map<NamespaceName, String> inFile = readEach(file, connection).damaged();
+            for (Map.Entry<NamespaceName, String> problem : damaged.entrySet()) {
+                if (!inFile.containsKey(problem.getKey())) {
+                    throw file.damaged(problem.getValue());
+                }
+            }
+        }
+    }
+
+    private static Namespaces readEach(DatabaseFile file, Connection connection) throws SQLException, IOException {
+        try {
+            return new SqliteReader(connection).readEach();
+        } catch (IOException e) {
+            throw file.damaged(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Reads a store in which every namespace must be intact. */
     static Map<NamespaceName, StoredNamespace> read(DatabaseFile file, Connection connection)
             throws SQLException, IOException {
         try {
@@ -194,14 +218,18 @@ public final class SqliteStore implements RegistryStore {
 
     @Override
     public Map<NamespaceName, StoredNamespace> load() throws IOException {
-        Map<NamespaceName, StoredNamespace> cached = preloaded;
-        preloaded = null;
-        if (cached != null) {
-            return cached;
+        if (preloaded == null) {
+            database.use(connection -> preloaded = readEach(file, connection));
         }
-        Map<NamespaceName, StoredNamespace> loaded = new LinkedHashMap<>();
-        database.use(connection -> loaded.putAll(read(file, connection)));
-        return loaded;
+        Namespaces loaded = Objects.requireNonNull(preloaded);
+        preloaded = null;
+        damaged = loaded.damaged();
+        return loaded.intact();
+    }
+
+    @Override
+    public Map<NamespaceName, String> damaged() {
+        return damaged;
     }
 
     @Override

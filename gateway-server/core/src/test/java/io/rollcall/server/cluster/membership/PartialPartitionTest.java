@@ -93,7 +93,7 @@ class PartialPartitionTest {
                         null,
                         reports.contains("old:" + id)
                                 ? Fitness.UNKNOWN
-                                : new Fitness(Set.of(), Set.of(), !reports.contains("full:" + id)),
+                                : new Fitness(Set.of(), Set.of(), !reports.contains("full:" + id), null),
                         new Reachability(addresses(reports, id + ">"), addresses(reports, id + "!")),
                         reports.contains("down:" + id),
                         reports.contains("ends:" + id),

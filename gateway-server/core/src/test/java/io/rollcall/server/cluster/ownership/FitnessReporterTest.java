@@ -76,6 +76,6 @@ class FitnessReporterTest {
             publisher.publish(false, 0);
         }
         membership.reset(etcd.range(Requests.all(keys.watched()).build()).getKvsList(), etcd.etcd.revision());
-        assertThat(membership.all().get(0).fitness()).isEqualTo(new Fitness(Set.of("alpha"), Set.of(), true));
+        assertThat(membership.all().get(0).fitness()).isEqualTo(new Fitness(Set.of("alpha"), Set.of(), true, Set.of()));
     }
 }

@@ -49,7 +49,7 @@ final class SimulatedFitness {
     }
 
     Fitness report(NamespaceName namespace) {
-        return new Fitness(hasNamespace() ? Set.of(namespace.value()) : Set.of(), Set.of(), !hasWriteFailed);
+        return new Fitness(hasNamespace() ? Set.of(namespace.value()) : Set.of(), Set.of(), !hasWriteFailed, null);
     }
 
     /** Puts the audit log of a new process on the simulated disk. The writes of the previous process are lost. */

@@ -115,12 +115,12 @@ class SlotClaimerTest {
         }
 
         Gateway serving(String... namespaces) {
-            publisher.reportFitness(new Fitness(Set.of(namespaces), Set.of(), true));
+            publisher.reportFitness(new Fitness(Set.of(namespaces), Set.of(), true, null));
             return this;
         }
 
         void unableToWrite(String... namespaces) {
-            publisher.reportFitness(new Fitness(Set.of(namespaces), Set.of(), false));
+            publisher.reportFitness(new Fitness(Set.of(namespaces), Set.of(), false, null));
         }
 
         int slotOf(String namespace) {

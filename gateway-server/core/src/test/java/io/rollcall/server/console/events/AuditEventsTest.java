@@ -27,8 +27,11 @@ import io.rollcall.server.testing.ForwardingStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -44,6 +47,7 @@ class AuditEventsTest extends AuditTrailFixture {
     private static final EventQuery CHANGES = EventQuery.newest(100).ofKind(EventKind.CHANGE);
 
     private final List<EventPage> shownAtCommit = new ArrayList<>();
+    private final Map<String, Instant> deletedUntil = new HashMap<>();
     private boolean isDiskFull;
 
     private EventPage find(EventQuery query) {
@@ -51,7 +55,10 @@ class AuditEventsTest extends AuditTrailFixture {
     }
 
     private AuditEvents standalone(Audit audit) {
-        return new AuditEvents(audit, new ReplicatedEvents(audit, Optional::empty, namespace -> {}, clock));
+        return new AuditEvents(
+                audit,
+                new ReplicatedEvents(audit, Optional::empty, namespace -> {}, clock),
+                name -> Optional.ofNullable(deletedUntil.get(name.value())));
     }
 
     private void restart() throws IOException {
@@ -107,6 +114,24 @@ class AuditEventsTest extends AuditTrailFixture {
         assertThat(find(CHANGES).events())
                 .map(event -> event.descriptions().get(0))
                 .containsExactly("changes were written to the audit log, but were not committed", "node 1 registered");
+    }
+
+    @Test
+    void i1_theEventsOfADeletedNamespace_areVisibleOnlyToUsersOfAllNamespaces() throws Exception {
+        trail.record(refusal("beta", 1));
+        trail.record(refusal("alpha", 2));
+        deletedUntil.put("alpha", clock.instant());
+        EventQuery refusals = EventQuery.newest(9).ofKind(EventKind.REFUSAL);
+        assertThat(find(refusals.within(Set.of("alpha")))).isEqualTo(new EventPage(List.of(), false, Optional.empty()));
+
+        clock.advance(Duration.ofMillis(1));
+        trail.record(refusal("alpha", 3));
+        assertThat(find(refusals.within(Set.of("alpha", "beta"))).events())
+                .map(GatewayEvent::message)
+                .containsExactly("3", "1");
+        assertThat(find(refusals.inNamespace("alpha")).events())
+                .map(GatewayEvent::message)
+                .containsExactly("3", "2");
     }
 
     @Test

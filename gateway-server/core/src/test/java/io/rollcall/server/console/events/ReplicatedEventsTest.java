@@ -45,7 +45,7 @@ class ReplicatedEventsTest extends AuditTrailFixture {
     @BeforeEach
     void joinCluster() {
         replicated = new ReplicatedEvents(log.audit, () -> Optional.of(status), namespace -> {}, clock);
-        events = new AuditEvents(log.audit, replicated);
+        events = new AuditEvents(log.audit, replicated, name -> Optional.empty());
     }
 
     @Test

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.rollcall.etcd.RangeRequest;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
+import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.CommitInDoubtException;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the stores of two gateways on a real etcd: commits, their replication to the standby, and fencing. */
 class EtcdSharingTest {
@@ -266,6 +268,53 @@ class EtcdSharingTest {
         assertThat(second.received)
                 .extracting(EtcdStoreFixture.ReceivedEntry::entry)
                 .isEqualTo(committed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"w/ns/alpha", "r/alpha/00000001", "r/alpha/nonsense"})
+    void d3_aDamagedNamespace_isReported_andCanBeErased_withoutARollback(String key) throws Exception {
+        ScriptedNamespace beta = new ScriptedNamespace("beta");
+        EtcdStoreFixture first = store(etcd(), "a").awaitOwnership().awaitOwnership(beta.name());
+        startOn(first);
+        beta.startAs(first.store.branch(first.store.slot(beta.name())));
+        first.store.commit(
+                List.of(alpha.register(1, 11).take(), beta.register(1, 12).take()));
+        first.store.rollbackDetector().save(first.store.appliedRevision());
+        first.close();
+        etcd().txn(TxnRequest.newBuilder()
+                .addSuccess(Requests.put(new EtcdKeys(prefix).key(key), ByteString.copyFromUtf8("damaged"), 0))
+                .build());
+
+        EtcdStoreFixture restarted = store(etcd(), "a").awaitOwnership();
+        EtcdStoreFixture standby = store(etcd(), "b");
+        assertThat(restarted.store.load()).containsOnlyKeys(beta.name());
+        assertThat(restarted.store.damaged()).containsOnlyKeys(alpha.name());
+        assertThatThrownBy(new EtcdRegistry(etcd(), prefix)::read).hasMessageContaining("delete the damaged namespace");
+
+        startOn(restarted);
+        restarted.store.commit(List.of(alpha.erase()));
+        NamespaceChanges successor = alpha.register(2, 21).take();
+        restarted.store.commit(List.of(successor));
+        await().until(() -> !standby.received.isEmpty());
+        assertThat(standby.reloads).singleElement().satisfies(erased -> assertThat(erased)
+                .containsOnlyKeys(alpha.name()));
+        assertStateMatches(stored());
+        assertThat(stored().history()).isEqualTo(successor.entries());
+        standby.store.rollbackDetector().check();
+    }
+
+    @Test
+    void d3_aDamagedCommitOnTheWatch_isReported_andOtherNamespacesAreStillReplicated() throws Exception {
+        EtcdStoreFixture first = store(etcd(), "a").awaitOwnership();
+        startOn(first);
+        EtcdStoreFixture standby = store(etcd(), "b");
+        NamespaceName beta = new NamespaceName("beta");
+        etcd().txn(TxnRequest.newBuilder()
+                .addSuccess(Requests.put(new EtcdKeys(prefix).commit(beta), ByteString.copyFromUtf8("damaged"), 0))
+                .build());
+        await().until(() -> standby.damaged.containsKey(beta));
+        first.store.commit(List.of(alpha.register(1, 11).take()));
+        await().until(() -> !standby.received.isEmpty());
     }
 
     private List<LogEntry> commitAtRandom(EtcdStoreFixture store, int times) throws IOException {

@@ -39,6 +39,9 @@ final class EtcdStoreFixture implements Follower, AutoCloseable {
     final List<ReceivedEntry> received = new CopyOnWriteArrayList<>();
 
     final List<Map<NamespaceName, StoredNamespace>> reloads = new CopyOnWriteArrayList<>();
+
+    /** The damage that was found when the registry was reloaded. */
+    final Map<NamespaceName, String> damaged = new ConcurrentHashMap<>();
     /** This gateway's ownership of the namespace alpha, or null if this gateway is not the owner. */
     volatile @Nullable Ownership ownership;
 
@@ -129,6 +132,11 @@ final class EtcdStoreFixture implements Follower, AutoCloseable {
     @Override
     public void reloaded(Map<NamespaceName, StoredNamespace> namespaces) {
         reloads.add(namespaces);
+    }
+
+    @Override
+    public void damaged(NamespaceName namespace, String problem) {
+        damaged.put(namespace, problem);
     }
 
     @Override

@@ -13,10 +13,10 @@ import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +58,17 @@ class DamageTest {
         }
     }
 
+    /** Returns the problem of the namespace alpha, or null if the store opens and alpha is unchanged. */
+    private @Nullable String damageOfAlpha() throws IOException {
+        try (RegistryStore store = SqliteStore.open(dir, new SecureRandom())) {
+            StoredNamespace loaded = store.load().get(alpha.name());
+            String problem = store.damaged().get(alpha.name());
+            assertThat(loaded == null ? null : loaded.state().startedAs(branch))
+                    .isEqualTo(problem == null ? alpha.state() : null);
+            return problem;
+        }
+    }
+
     private void assertRefused(String... fragments) {
         assertThatThrownBy(this::openAndLoad)
                 .isInstanceOf(IOException.class)
@@ -79,11 +90,11 @@ class DamageTest {
     }
 
     @Test
-    void d3_aFlippedByte_isRefused_orChangesNothing() throws Exception {
+    void d3_aFlippedByte_isReported_orChangesNothing() throws Exception {
         fill();
         byte[] original = Files.readAllBytes(database());
         Random random = new Random(3);
-        List<String> unnoticed = new ArrayList<>();
+
         int refused = 0;
         for (int i = 0; i < FLIPS; i++) {
             byte[] flipped = original.clone();
@@ -91,34 +102,58 @@ class DamageTest {
             flipped[offset] ^= (byte) (1 << random.nextInt(8));
             Files.write(database(), flipped);
             try {
-                if (!openAndLoad().get(alpha.name()).state().startedAs(branch).equals(alpha.state())) {
-                    unnoticed.add("byte " + offset);
-                }
+                refused += damageOfAlpha() == null ? 0 : 1;
             } catch (IOException e) {
                 assertThat(e).hasMessageContaining(database().toString());
                 refused++;
             }
         }
-        assertThat(unnoticed).isEmpty();
+
         assertThat(refused)
                 .as("most bit flips hit stored data and are detected")
                 .isGreaterThan(FLIPS / 2);
     }
 
     @Test
-    void d3_aLostRow_isRefused() throws Exception {
+    void d3_aLostRow_isReported() throws Exception {
         fill();
         byte[] original = Files.readAllBytes(database());
         for (String table : List.of("node", "ended")) {
             sql("DELETE FROM " + table + " WHERE id = (SELECT max(id) FROM " + table + ")");
-            assertRefused("damaged", "alpha has a", "count that does not match its stored rows");
+            assertThat(damageOfAlpha()).contains("alpha has a", "count that does not match its stored rows");
             Files.write(database(), original);
         }
         sql("DELETE FROM branch");
-        assertRefused("damaged", "alpha has a branch count that does not match its stored rows");
+        assertThat(damageOfAlpha()).contains("alpha has a branch count that does not match its stored rows");
         Files.write(database(), original);
         sql("DELETE FROM step WHERE revision = 290");
-        assertRefused("damaged", "alpha has a row out of sequence (table \"step\", key 291)");
+        assertThat(damageOfAlpha()).contains("alpha has a row out of sequence (table \"step\", key 291)");
+    }
+
+    @Test
+    void d3_aDamagedNamespace_isReportedAfterACrashToo_andPreventsABackup() throws Exception {
+        fill();
+        sql("UPDATE namespace SET checksum = 1");
+        ScriptedNamespace beta = new ScriptedNamespace("beta");
+        Path crashed = Files.createDirectory(dir.resolve("crashed"));
+        try (RegistryStore store = SqliteStore.open(dir, new SecureRandom())) {
+            store.commit(List.of(beta.startAs(store.branch(0)).register(1, 1).take()));
+            for (String file : List.of(SqliteStore.FILE, SqliteStore.FILE + "-wal")) {
+                Files.copy(dir.resolve(file), crashed.resolve(file));
+            }
+        }
+        try (RegistryStore store = SqliteStore.open(crashed, new SecureRandom())) {
+            assertThat(store.load()).containsOnlyKeys(beta.name());
+            assertThat(store.damaged()).containsOnlyKeys(alpha.name());
+        }
+        assertThatThrownBy(() -> RegistryCopy.read(database())).hasMessageContaining("alpha has a checksum mismatch");
+    }
+
+    @Test
+    void d3_aChangedNamespaceName_isRefused_becauseTheNamespaceWouldAppearEmpty() throws Exception {
+        fill();
+        sql("UPDATE namespace SET name = 'alpho'");
+        assertRefused("damaged", "checksum mismatch");
     }
 
     @Test

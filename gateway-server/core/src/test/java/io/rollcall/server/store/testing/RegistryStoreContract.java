@@ -145,6 +145,24 @@ public abstract class RegistryStoreContract {
     }
 
     @Test
+    void i1_anErasure_leavesOnlyTheRevision_andLaterChangesStartANewHistory() throws IOException {
+        commit(List.of(
+                alpha.register(1, 11).register(1, 12).lead(1, 7).take(),
+                beta.register(1, 13).take()));
+        store.commit(List.of(alpha.erase()));
+        assertThat(stateOf(alpha)).isEqualTo(alpha.state());
+        assertThat(loaded(alpha).history()).isEmpty();
+
+        NamespaceChanges successor = alpha.register(2, 21).take();
+        commit(List.of(successor));
+        reopen();
+        assertThat(stateOf(alpha)).isEqualTo(alpha.state());
+        assertThat(loaded(alpha).history()).isEqualTo(successor.entries());
+        assertThat(stateOf(beta)).isEqualTo(beta.state());
+        assertThat(loaded(beta).history()).hasSize(1);
+    }
+
+    @Test
     void w1_theHistory_leadsToTheState_withoutAGap() throws IOException {
         List<LogEntry> committed = new ArrayList<>();
         Random random = new Random(4);

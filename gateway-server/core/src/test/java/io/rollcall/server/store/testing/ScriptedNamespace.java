@@ -7,11 +7,14 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
 import io.rollcall.server.registry.Bootstrap;
+import io.rollcall.server.registry.Branches;
 import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.EndedSessions;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RegistryStore.Limits;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
@@ -83,6 +86,20 @@ public final class ScriptedNamespace {
     public ScriptedNamespace raiseEpoch() {
         Bootstrap raised = new Bootstrap(state.bootstrap().epoch() + 1, null, false);
         return add(new Change.BootstrapChanged(next(), raised));
+    }
+
+    /** Erases the namespace, and returns that change as a batch. */
+    public NamespaceChanges erase() {
+        List<Branches.Branch> branches =
+                List.of(new Branches.Branch(state.branches().current(), next()));
+        state = NamespaceState.of(
+                next(),
+                new Bootstrap(1, null, false),
+                LeaderRegister.empty(NOW),
+                NodeMap.empty(),
+                EndedSessions.none(),
+                new Branches(branches, state.branches().current()));
+        return take();
     }
 
     /** Makes random changes of all kinds. */

@@ -1,0 +1,111 @@
+package io.rollcall.server.deletion;
+
+import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.NamespaceDeletion;
+import io.rollcall.records.NamespaceDeletion.Completion;
+import io.rollcall.server.cluster.ClusterStatus;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.watchdog.SharedTimer;
+import io.rollcall.server.registry.Registry;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out the pending deletions of the namespaces that this gateway owns, on a dedicated thread. */
+public final class DeletionWorker implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(DeletionWorker.class);
+    private static final long POLL_MILLIS = 100;
+    private static final long ERASE_TIMEOUT_SECONDS = 10;
+
+    private final Deletions deletions;
+    private final Registry registry;
+    private final Supplier<Optional<ClusterStatus>> cluster;
+    private final List<NamespaceRecords> records;
+    private final Clock clock;
+    private final SharedTimer thread = new SharedTimer("namespace-deletion");
+
+    /** The names whose last attempt failed, so that a lasting failure is logged only once. */
+    private final Set<NamespaceName> failing = new HashSet<>();
+
+    /**
+     * @param cluster supplies the state of the gateway cluster, or empty for a standalone gateway
+     * @param records the records to remove, in this order
+     */
+    public DeletionWorker(
+            Deletions deletions,
+            Registry registry,
+            Supplier<Optional<ClusterStatus>> cluster,
+            List<NamespaceRecords> records,
+            Clock clock) {
+        this.deletions = deletions;
+        this.registry = registry;
+        this.cluster = cluster;
+        this.records = List.copyOf(records);
+        this.clock = clock;
+    }
+
+    public void start() {
+        var unused = thread.scheduleWithFixedDelay(this::poll, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    void poll() {
+        for (NamespaceName name : deletions.pending()) {
+            try {
+                if (registry.owns(name) && !isServedByAPeer(name)) {
+                    complete(name);
+                }
+                failing.remove(name);
+            } catch (IOException | ExecutionException | TimeoutException e) {
+                if (failing.add(name)) {
+                    log.atWarn()
+                            .addKeyValue("namespace", name)
+                            .setCause(e)
+                            .log("cannot complete the deletion of namespace {}; retrying", name);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            }
+            deletions.tryEnd(name);
+        }
+    }
+
+    /** Such a peer could still forward a call from the deleted namespace into the next one. */
+    private boolean isServedByAPeer(NamespaceName name) {
+        return cluster.get().stream().flatMap(ClusterStatus::peers).anyMatch(peer -> peer.fitness()
+                .serves(name.value()));
+    }
+
+    private void complete(NamespaceName name)
+            throws IOException, ExecutionException, TimeoutException, InterruptedException {
+        // Read the revision before the record. If another gateway completes the deletion afterwards, any data of the
+        // name's next user has a later revision, and the erasure is refused.
+        long revision = registry.revision(name);
+        NamespaceDeletion deletion = deletions.refresh(name).orElse(null);
+        if (deletion == null || deletion.isComplete()) {
+            return;
+        }
+        List<Change> whileIncomplete = List.of(deletions.change(name, deletion, deletion));
+        long erased = registry.erase(name, revision).get(ERASE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        for (NamespaceRecords kind : records) {
+            kind.removeAll(name.value(), whileIncomplete);
+        }
+        deletions.replace(deletion, deletion.with(new Completion(clock.instant(), registry.id(), erased)), List.of());
+        log.atInfo().addKeyValue("namespace", name).log("namespace {} has been deleted", name);
+    }
+
+    /** The thread is not interrupted, because an interrupt would make a running disk flush fail. */
+    @Override
+    public void close() {
+        thread.shutdown();
+    }
+}

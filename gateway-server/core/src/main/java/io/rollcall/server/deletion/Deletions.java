@@ -1,0 +1,137 @@
+package io.rollcall.server.deletion;
+
+import com.google.common.collect.Comparators;
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.NamespaceDeletion;
+import io.rollcall.records.NamespaceDeletion.Completion;
+import io.rollcall.records.StoredRecords;
+import io.rollcall.records.WriteConflictException;
+import io.rollcall.server.audit.Audit;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.registry.Registry;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the deletion records, and applies them at this gateway. A name is not served from the moment at which its
+ * record arrives until the record is complete and the erasure has reached this gateway's registry. Thread-safe.
+ */
+public final class Deletions {
+    private final Registry registry;
+    private final Audit audit;
+    private final Alarms alarms;
+    private final Clock clock;
+    private final StoredRecords<NamespaceDeletion> records;
+
+    /** The deletions that have not ended at this gateway. Updates are guarded by {@code this}. */
+    private final Map<NamespaceName, CompletableFuture<Void>> pending = new ConcurrentHashMap<>();
+
+    /** The deletions that have ended at this gateway. Updates are guarded by {@code this}. */
+    private final Map<NamespaceName, Ended> ended = new ConcurrentHashMap<>();
+
+    /** @param at the time until which this gateway may have logged events of the deleted namespace */
+    private record Ended(NamespaceDeletion deletion, Instant at) {}
+
+    /** @throws IOException if the store is unreadable or corrupt */
+    public Deletions(ConsoleStore store, Registry registry, Audit audit, Alarms alarms, Clock clock)
+            throws IOException {
+        this.registry = registry;
+        this.audit = audit;
+        this.alarms = alarms;
+        this.clock = clock;
+        records =
+                new StoredRecords<>(store, ConsoleStore.Kind.NAMESPACE_DELETION, NamespaceDeletion.class, this::apply);
+        records.all().forEach(this::applyAtStartup);
+    }
+
+    private synchronized void applyAtStartup(NamespaceDeletion deletion) {
+        NamespaceName name = new NamespaceName(deletion.namespace());
+        Completion completion = deletion.completion();
+        if (completion != null && hasReached(name, completion)) {
+            ended.putIfAbsent(name, new Ended(deletion, completion.at()));
+        } else {
+            apply(deletion);
+        }
+    }
+
+    /** A record that is already complete counts too, because this gateway may have been cut off in the meantime. */
+    private synchronized void apply(NamespaceDeletion deletion) {
+        NamespaceName name = new NamespaceName(deletion.namespace());
+        Ended last = ended.get(name);
+        if ((last == null || !last.deletion().equals(deletion)) && !pending.containsKey(name)) {
+            pending.put(name, new CompletableFuture<>());
+            registry.beginDeletion(name);
+            audit.flushSummaries();
+        }
+    }
+
+    /** Ends a pending deletion at this gateway, if its record is complete and the erasure has arrived. */
+    synchronized void tryEnd(NamespaceName name) {
+        NamespaceDeletion deletion = find(name).orElse(null);
+        Completion completion = deletion == null ? null : deletion.completion();
+        CompletableFuture<Void> end = pending.get(name);
+        if (end != null && deletion != null && completion != null && hasReached(name, completion)) {
+            audit.flushSummaries();
+            alarms.forNamespace(Optional.of(name)).forEach(alarm -> alarms.clear(alarm.subject()));
+            ended.put(name, new Ended(deletion, Comparators.max(completion.at(), clock.instant())));
+            registry.endDeletion(name);
+            pending.remove(name);
+            end.complete(null);
+        }
+    }
+
+    /** The revisions of another registry are not comparable, and those of a damaged namespace are unknown. */
+    private boolean hasReached(NamespaceName name, Completion completion) {
+        return !completion.registry().equals(registry.id())
+                || registry.revision(name) >= completion.revision()
+                || registry.damaged().containsKey(name);
+    }
+
+    /** Returns the time until which the audit events under a name belong to a deleted namespace (I1), if any do. */
+    public Optional<Instant> deletedUntil(NamespaceName name) {
+        return pending.containsKey(name)
+                ? Optional.of(clock.instant())
+                : Optional.ofNullable(ended.get(name)).map(Ended::at);
+    }
+
+    /** Returns the names whose deletion has not ended at this gateway. */
+    public Set<NamespaceName> pending() {
+        return Set.copyOf(pending.keySet());
+    }
+
+    /** Returns a future that completes once no deletion of the name is pending at this gateway. */
+    CompletableFuture<Void> whenEnded(NamespaceName name) {
+        return pending.getOrDefault(name, CompletableFuture.completedFuture(null));
+    }
+
+    Optional<NamespaceDeletion> find(NamespaceName name) {
+        return records.get(name.value());
+    }
+
+    /** Reads a record from the store, because the cached record may lag behind another gateway's change. */
+    Optional<NamespaceDeletion> refresh(NamespaceName name) throws IOException {
+        records.refresh(name.value());
+        return find(name);
+    }
+
+    /** Returns the change for another write's transaction. Call {@link #refresh} after that write. */
+    Change change(NamespaceName name, @Nullable NamespaceDeletion expected, @Nullable NamespaceDeletion next)
+            throws WriteConflictException {
+        return records.change(name.value(), expected, next);
+    }
+
+    void replace(@Nullable NamespaceDeletion expected, NamespaceDeletion next, List<Change> conditions)
+            throws IOException {
+        records.replace(next.namespace(), expected, next, conditions);
+    }
+}

@@ -1,0 +1,51 @@
+package io.rollcall.server.registry;
+
+import io.rollcall.server.error.Refusal;
+import java.time.Instant;
+import java.util.Map;
+
+/**
+ * Erases the nodes, ended sessions, bootstrap state, leader and change history of a namespace that is being deleted.
+ * The reply is the revision of the empty state.
+ *
+ * <p>The revision keeps counting, so an erasure is an ordinary commit to replicas, to the checks for a rollback, and to
+ * clients that remember a revision. The commit has no log entries, so no watch can resume across it.
+ *
+ * @param expectedRevision the revision at which the deletion was known to be unfinished. A later revision may belong
+ *     to a new namespace of the same name.
+ * @param isDamaged whether the stored data could not be read, so that its revision is unknown
+ */
+record EraseNamespace(long expectedRevision, boolean isDamaged, Instant now) implements Command<Long> {
+
+    @Override
+    public String name() {
+        return "EraseNamespace";
+    }
+
+    @Override
+    public Map<String, Object> parameters() {
+        return Map.of("first_revision", expectedRevision + 1, "last_revision", revision());
+    }
+
+    @Override
+    public Long decide(Draft draft) {
+        NamespaceState before = draft.state();
+        if (before.revision() != expectedRevision) {
+            throw Refusal.STORE_UNAVAILABLE.because("the namespace changed before it could be erased; try again");
+        }
+        if (isDamaged) {
+            draft.erase(revision(), Branches.none().startedAs(before.branches().current()), now);
+        } else if (!before.isEmpty()) {
+            draft.erase(revision(), before.branches(), now);
+        }
+        return draft.state().revision();
+    }
+
+    /**
+     * Other gateways may remember a damaged namespace's last revision, and would report a lower one as a rollback. No
+     * namespace has made one change per millisecond since 1970, so the current time is a safe revision to skip to.
+     */
+    private long revision() {
+        return Math.max(expectedRevision + 1, isDamaged ? now.toEpochMilli() : 0);
+    }
+}
