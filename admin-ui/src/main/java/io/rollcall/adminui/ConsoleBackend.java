@@ -46,6 +46,9 @@ public interface ConsoleBackend extends StateFreshness {
     /** Returns the operations with which an administrator blocks certificates and changes quotas. */
     ConsoleAdmission admission();
 
+    /** Returns the managed namespaces, with their join tokens and enrolled identities. */
+    ConsoleEnrollment enrollment();
+
     /**
      * Subscribes to changes. The listener receives a namespace's name after each change to that namespace, and
      * {@link #GATEWAY} after a change to the gateway's own state. The listener runs on the thread that made the change,

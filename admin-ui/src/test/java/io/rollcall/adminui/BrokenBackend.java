@@ -63,6 +63,11 @@ final class BrokenBackend implements ConsoleBackend {
     }
 
     @Override
+    public ConsoleEnrollment enrollment() {
+        throw new IllegalStateException("simulated failure");
+    }
+
+    @Override
     public Subscription onChange(Consumer<String> listener) {
         return () -> {};
     }

@@ -103,6 +103,11 @@ public final class FakeBackend implements ConsoleBackend {
     }
 
     @Override
+    public ConsoleEnrollment enrollment() {
+        return new DisabledEnrollment();
+    }
+
+    @Override
     public Subscription onChange(Consumer<String> listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);

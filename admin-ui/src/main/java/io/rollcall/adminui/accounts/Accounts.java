@@ -72,7 +72,10 @@ public final class Accounts {
             throws IOException {
         FirstAdministrator firstAdministrator = new FirstAdministrator(dataDir, host, initialPassword);
         StoredRecords<Account> accounts = new StoredRecords<>(
-                store, ConsoleStore.Kind.ACCOUNT, Account.class, firstAdministrator::accountChanged);
+                store,
+                ConsoleStore.Kind.ACCOUNT,
+                Account.class,
+                (account, before, after) -> firstAdministrator.accountChanged(account));
         Accounts opened = new Accounts(accounts, random, clock, firstAdministrator);
         opened.all().forEach(opened::addMissingExpiry);
         firstAdministrator.prepare(opened, random);

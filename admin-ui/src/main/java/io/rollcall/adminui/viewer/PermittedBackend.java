@@ -3,6 +3,11 @@ package io.rollcall.adminui.viewer;
 import io.rollcall.adminui.ConsoleActions;
 import io.rollcall.adminui.ConsoleAdmission;
 import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.adminui.ConsoleBackend.GatewayView;
+import io.rollcall.adminui.ConsoleBackend.NamespaceDetail;
+import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
+import io.rollcall.adminui.ConsoleBackend.Subscription;
+import io.rollcall.adminui.ConsoleEnrollment;
 import io.rollcall.adminui.ConsoleReports;
 import io.rollcall.adminui.OverviewBackend;
 import java.time.Duration;
@@ -15,7 +20,7 @@ import java.util.function.Consumer;
  * not to exist.
  *
  * <p>This class must override every method of {@link ConsoleBackend}, including default methods.
- * {@link PermittedOverview}, {@link PermittedReports}, {@link PermittedActions} and {@link PermittedAdmission} must
+ * The wrappers that it returns must
  * likewise override every method of their interfaces. A test enforces this rule. A query must filter its result with
  * {@link Access#canView}, and an action must first check {@link Access#allows}.
  */
@@ -92,6 +97,11 @@ final class PermittedBackend implements ConsoleBackend {
     @Override
     public ConsoleAdmission admission() {
         return new PermittedAdmission(gateway.admission(), access);
+    }
+
+    @Override
+    public ConsoleEnrollment enrollment() {
+        return new PermittedEnrollment(gateway.enrollment(), access);
     }
 
     @Override

@@ -2,8 +2,10 @@ package io.rollcall.server;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.net.HostPort;
+import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.api.GatewayService;
 import io.rollcall.server.api.NodePort;
+import io.rollcall.server.api.enroll.EnrollPort;
 import io.rollcall.server.api.httpsd.HttpSdPort;
 import io.rollcall.server.api.xds.XdsApi;
 import io.rollcall.server.api.xds.XdsContext;
@@ -21,6 +23,7 @@ import io.rollcall.server.config.Setting;
 import io.rollcall.server.console.AdmissionConsole;
 import io.rollcall.server.console.ConsoleChanges;
 import io.rollcall.server.console.ConsoleServer;
+import io.rollcall.server.console.EnrollmentConsole;
 import io.rollcall.server.console.GatewayReports;
 import io.rollcall.server.console.GatewaySummary;
 import io.rollcall.server.console.HeartbeatRecorder;
@@ -37,11 +40,14 @@ import io.rollcall.server.deletion.DamageAlarms;
 import io.rollcall.server.deletion.DeletionWorker;
 import io.rollcall.server.deletion.Deletions;
 import io.rollcall.server.deletion.NamespaceRecords;
+import io.rollcall.server.enroll.Enrollment;
+import io.rollcall.server.enroll.state.ChangeRefusedException;
 import io.rollcall.server.limits.NamespaceQuotas;
 import io.rollcall.server.limits.QuotaOverrides;
 import io.rollcall.server.liveness.DuplicateNodeDetector;
 import io.rollcall.server.liveness.LeaseSweeper;
 import io.rollcall.server.liveness.Leases;
+import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.alarm.OpenFilesAlarm;
 import io.rollcall.server.ops.health.Readiness;
@@ -108,6 +114,7 @@ public final class Gateway implements AutoCloseable {
     private final QuotaOverrides quotaOverrides;
     private final NamespaceQuotas quotas;
     private final CertificateBlocklist blocklist;
+    private final Enrollment enrollment;
     private final Auth auth;
     private final NodeCredentialMonitor nodeCredentials;
     private final Leases leases;
@@ -124,8 +131,10 @@ public final class Gateway implements AutoCloseable {
     private final GatewayMetrics metrics;
     private final NodePort nodePort;
     private final RegistryActions actions;
+    private final EnrollmentConsole enrollmentConsole;
     private final ConsoleServer console;
     private final HttpSdPort httpSd;
+    private final EnrollPort enrollPort;
     private final Reloader reloader;
 
     /**
@@ -240,6 +249,18 @@ public final class Gateway implements AutoCloseable {
             policies.advanceGeneration(namespace);
             consoleChanges.reported(Optional.of(namespace));
         });
+        // Managed namespaces are loaded first, because they take precedence over those in the configuration file.
+        enrollment = lifecycle.register(new Enrollment(
+                config,
+                cluster.consoleStore(),
+                store.freshness(),
+                policies,
+                quotas,
+                audit,
+                reports,
+                namespace -> consoleChanges.reported(Optional.of(namespace)),
+                clock,
+                ticker));
         auth = Auth.start(
                 config.identity(),
                 policies,
@@ -324,6 +345,7 @@ public final class Gateway implements AutoCloseable {
                 config, policies, nodePort.endpoint()::certificates, forwarding::expiringFiles, alarms, clock);
         metrics.addExpiryMetrics(fileExpiry, nodeCredentials, clock);
         actions = new RegistryActions(registry, forwarding, forwarding.noOwnerRetry(), cluster::dismiss, clock);
+        enrollmentConsole = new EnrollmentConsole(enrollment, this::requireUnusedName, registry, actions);
         console = lifecycle.register(new ConsoleServer(config, reports, clock));
         console.start(cluster, consoleBackend(), audit, readiness, metrics);
         httpSd = lifecycle.register(new HttpSdPort(
@@ -337,6 +359,8 @@ public final class Gateway implements AutoCloseable {
                 threads.lists,
                 console.threads()::requestFailed,
                 ticker));
+        enrollPort =
+                lifecycle.register(new EnrollPort(config, enrollment, this::address, console.threads()::requestFailed));
 
         reloader = new Reloader(config, reports, reloadables(ownCertificates, certificateFiles, fileExpiry, reports));
     }
@@ -363,6 +387,7 @@ public final class Gateway implements AutoCloseable {
         List<EventLoops> eventLoops = new ArrayList<>(forwarding.eventLoops());
         eventLoops.add(nodePort.eventLoops());
         lifecycle.register(sweeper).start(() -> EventLoops.whenAllCaughtUp(eventLoops));
+        enrollment.start(nodePort.endpoint().port(), enrollPort.port(), threads);
         lifecycle.register(reloader).start();
         startDeletions();
         schedulePeriodicTasks();
@@ -457,7 +482,15 @@ public final class Gateway implements AutoCloseable {
                 new OverviewConsole(registry, lastHour, endpoint::certificateExpiry),
                 reports,
                 actions,
-                new AdmissionConsole(blocklist, quotaOverrides, quotas, clock));
+                new AdmissionConsole(blocklist, quotaOverrides, quotas, clock),
+                enrollmentConsole);
+    }
+
+    private List<ConsoleStore.Change> requireUnusedName(NamespaceName name) throws ChangeRefusedException {
+        if (registry.find(name).isPresent()) {
+            throw new ChangeRefusedException("the configuration file already defines the namespace " + name);
+        }
+        return List.of();
     }
 
     /** Returns the features that apply a changed configuration or credential file, in the order in which they do so. */
@@ -475,6 +508,7 @@ public final class Gateway implements AutoCloseable {
                 changed -> quotas.replace(changed.quotas()),
                 new CertificateRenewal(ownCertificates, reports),
                 new CertificateReloader(config, certificateFiles, this::installCertificate, reports),
+                enrollment,
                 auth.reloader(),
                 console,
                 fileExpiry,
@@ -490,6 +524,7 @@ public final class Gateway implements AutoCloseable {
         Runnable applyToNodePort = nodePort.endpoint().prepareCertificate(certificate, key);
         console.reloadCertificate(certificate, key);
         httpSd.reloadCertificate(certificate, key);
+        enrollPort.reloadCertificate(certificate, key);
         applyToNodePort.run();
     }
 
@@ -519,6 +554,11 @@ public final class Gateway implements AutoCloseable {
     /** Returns the URL for Prometheus HTTP service discovery, or empty if {@code sd-port} is not set. */
     public Optional<String> discoveryUrl() {
         return httpSd.url();
+    }
+
+    /** Returns the address of the enrollment port as {@code host:port}, or empty if the gateway has no master key. */
+    public Optional<String> enrollAddress() {
+        return enrollPort.address();
     }
 
     /**

@@ -75,6 +75,9 @@ class ArchitectureTest {
             "store.etcd",
             "api.xds",
             "audit",
+            "enroll.keys",
+            "enroll.state",
+            "enroll",
             "backup",
             "cluster.membership",
             "pki",
@@ -91,6 +94,7 @@ class ArchitectureTest {
             "api.heartbeat",
             "api.watch",
             "api.httpsd",
+            "api.enroll",
             "api",
             "console.history",
             "console.events",
@@ -176,17 +180,17 @@ class ArchitectureTest {
             .resideInAPackage("..server.auth..");
 
     @ArchTest
-    static final ArchRule onlyAuth_usesTheJwtLibrary = noClasses()
+    static final ArchRule onlyAuthAndEnrollment_useTheJwtLibrary = noClasses()
             .that()
-            .resideOutsideOfPackage("..auth..")
+            .resideOutsideOfPackages("..auth..", "..server.enroll..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("com.nimbusds..");
 
     @ArchTest
-    static final ArchRule onlyAuthAndTransport_useTls = noClasses()
+    static final ArchRule onlyAuthEnrollmentAndTransport_useTls = noClasses()
             .that()
-            .resideOutsideOfPackages("..auth..", "..transport..", "..cluster.peer")
+            .resideOutsideOfPackages("..auth..", "..server.enroll..", "..transport..", "..cluster.peer")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("javax.net.ssl..", "java.security.cert..", "io.netty.handler.ssl..");
@@ -203,7 +207,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyHttpEndpoints_dependOnTheWebServer = noClasses()
             .that()
-            .resideOutsideOfPackages("..api.httpsd", "..ops.health", "..ops.metrics")
+            .resideOutsideOfPackages("..api.httpsd", "..api.enroll", "..ops.health", "..ops.metrics")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.javalin..", "org.eclipse.jetty..", "gg.jte..");

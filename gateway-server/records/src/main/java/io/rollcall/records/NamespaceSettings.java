@@ -27,4 +27,9 @@ public record NamespaceSettings(
             throw new IllegalArgumentException("invalid credential lifetime (expected: 30s to 7d, in whole seconds)");
         }
     }
+
+    /** Returns the node ids that are reserved for pods, or null if there are none. */
+    public @Nullable NodeIdRange podIds() {
+        return kubernetes == null ? null : kubernetes.nodeIds();
+    }
 }

@@ -22,7 +22,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +56,7 @@ public final class StoredRecords<T> {
     private final ConsoleStore store;
     private final Kind kind;
     private final Class<T> type;
-    private final Consumer<T> onChange;
+    private final Listener<T> listener;
     private final Map<String, Cached<T>> byKey = new ConcurrentHashMap<>();
 
     /**
@@ -70,22 +69,31 @@ public final class StoredRecords<T> {
     /** @param json the value in the store, which is older than {@code value} or null if a best-effort write failed */
     private record Cached<T>(T value, @Nullable String json) {}
 
-    /** @throws IOException if the store cannot be read or contains a record that cannot be parsed as {@code type} */
-    public StoredRecords(ConsoleStore store, Kind kind, Class<T> type) throws IOException {
-        this(store, kind, type, changed -> {});
+    /**
+     * Receives each change after it is visible, and before {@link #replace} returns. The listener may run on any thread
+     * and must not block or throw.
+     */
+    @FunctionalInterface
+    public interface Listener<T> {
+        /**
+         * @param record the new record, or the removed one
+         * @param before the previous record, or null if there was none
+         * @param after the new record, or null if it was removed
+         */
+        void changed(T record, @Nullable T before, @Nullable T after);
     }
 
-    /**
-     * Loads the records and registers a change listener.
-     *
-     * @param onChange called with each added or removed record, after the change is visible and before
-     *     {@link #replace} returns. The callback may run on any thread and must not block or throw
-     */
-    public StoredRecords(ConsoleStore store, Kind kind, Class<T> type, Consumer<T> onChange) throws IOException {
+    /** @throws IOException if the store cannot be read or contains a record that cannot be parsed as {@code type} */
+    public StoredRecords(ConsoleStore store, Kind kind, Class<T> type) throws IOException {
+        this(store, kind, type, (record, before, after) -> {});
+    }
+
+    /** Loads the records and registers a listener for later changes. */
+    public StoredRecords(ConsoleStore store, Kind kind, Class<T> type, Listener<T> listener) throws IOException {
         this.store = store;
         this.kind = kind;
         this.type = type;
-        this.onChange = onChange;
+        this.listener = listener;
         synchronized (this) { // Holding this lock makes onStoreChange() wait for the initial load.
             for (Map.Entry<String, String> stored :
                     store.all(kind, this::onStoreChange).entrySet()) {
@@ -245,13 +253,13 @@ public final class StoredRecords<T> {
 
     private void cache(String key, @Nullable T value, @Nullable String json) {
         if (value != null) {
-            byKey.put(key, new Cached<>(value, json));
-            onChange.accept(value);
+            Cached<T> before = byKey.put(key, new Cached<>(value, json));
+            listener.changed(value, before == null ? null : before.value(), value);
             return;
         }
         Cached<T> removed = byKey.remove(key);
         if (removed != null) {
-            onChange.accept(removed.value());
+            listener.changed(removed.value(), removed.value(), null);
         }
     }
 

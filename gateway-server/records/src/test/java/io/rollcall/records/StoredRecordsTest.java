@@ -68,7 +68,8 @@ class StoredRecordsTest {
     @BeforeEach
     void open() throws IOException {
         local = new StoredRecords<>(store, Kind.ACCOUNT, Word.class);
-        remote = new StoredRecords<>(store, Kind.ACCOUNT, Word.class, word -> notifications.add(word.text()));
+        remote = new StoredRecords<>(
+                store, Kind.ACCOUNT, Word.class, (word, before, after) -> notifications.add(word.text()));
     }
 
     @Test

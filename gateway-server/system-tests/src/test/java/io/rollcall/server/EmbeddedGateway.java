@@ -1,6 +1,7 @@
 package io.rollcall.server;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.adminui.ConsoleEnrollment;
 import io.rollcall.server.command.Serve;
 import io.rollcall.server.config.ConfigSource;
 import io.rollcall.server.config.GatewayConfig;
@@ -88,6 +89,15 @@ public final class EmbeddedGateway {
         new Thread(hang, "hanging-disk").start();
         hasStarted.join();
         return () -> hasEnded.complete(null);
+    }
+
+    /** Returns the operations behind the console's enrollment pages, without the check of the user's roles. */
+    public ConsoleEnrollment enrollment() {
+        try {
+            return (ConsoleEnrollment) field(gateway, "enrollmentConsole");
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("Gateway has no field enrollmentConsole", e);
+        }
     }
 
     private static Object field(Object owner, String name) throws ReflectiveOperationException {

@@ -60,7 +60,8 @@ final class AccessAudit implements IdentityListener, RefusalListener {
             HandshakeFailure.Reason.CERTIFICATE_EXPIRED,
             HandshakeFailure.Reason.CERTIFICATE_NOT_YET_VALID,
             HandshakeFailure.Reason.CERTIFICATE_REVOKED,
-            HandshakeFailure.Reason.CERTIFICATE_BLOCKED);
+            HandshakeFailure.Reason.CERTIFICATE_BLOCKED,
+            HandshakeFailure.Reason.KEY_NOT_ENROLLED);
 
     private final AuditTrail trail;
     private final AuditRateLimiter limiter;

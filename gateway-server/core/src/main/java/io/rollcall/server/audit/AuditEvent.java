@@ -94,6 +94,8 @@ public final class AuditEvent {
         TOKEN,
         /** An xDS client rejected an update. */
         NACK,
+        /** A key was enrolled, or a request on the enrollment port was refused. */
+        ENROLLMENT,
         SIGN_IN,
         SIGN_OUT,
         CONSOLE_ACTION,
@@ -209,7 +211,8 @@ public final class AuditEvent {
         return Optional.ofNullable(
                 switch (kind) {
                     case CHANGE, NOT_COMMITTED, SUMMARIZING, LIKELY_CAUSE -> Category.CHANGE;
-                    case CONNECTION, TOKEN -> fields.containsKey("reason") ? Category.REFUSAL : Category.ACCESS;
+                    case CONNECTION, TOKEN, ENROLLMENT ->
+                        fields.containsKey("reason") ? Category.REFUSAL : Category.ACCESS;
                     case REFUSAL, CERTIFICATE_REFUSED, DISCONNECTED, NACK -> Category.REFUSAL;
                     case SUMMARY ->
                         Kind.CHANGE.logName().equals(fields.get("summarized_event"))

@@ -126,7 +126,10 @@ final class ServeCommand extends Subcommand {
      */
     static String readyLine(Gateway gateway) {
         return "Gateway ready: nodes " + gateway.address() + ", console " + gateway.consoleUrl()
-                + gateway.discoveryUrl().map(address -> ", http_sd " + address).orElse("");
+                + gateway.discoveryUrl().map(address -> ", http_sd " + address).orElse("")
+                + gateway.enrollAddress()
+                        .map(address -> ", enrollment " + address)
+                        .orElse("");
     }
 
     private static void shutDown(Gateway gateway) {

@@ -81,6 +81,11 @@ public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces,
                 .toList();
     }
 
+    /** Returns the quotas of a namespace that has no entry in the configuration file. */
+    public Settings defaultQuotas() {
+        return settings.quotas();
+    }
+
     /** Returns the rules for validating certificates and tokens. */
     public IdentityConfig identity() {
         return IdentityConfig.from(settings, namespaces);

@@ -3,6 +3,12 @@ package io.rollcall.server.console;
 import io.rollcall.adminui.ConsoleActions;
 import io.rollcall.adminui.ConsoleAdmission;
 import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.adminui.ConsoleBackend.GatewayView;
+import io.rollcall.adminui.ConsoleBackend.LeaderView;
+import io.rollcall.adminui.ConsoleBackend.NamespaceDetail;
+import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
+import io.rollcall.adminui.ConsoleBackend.Subscription;
+import io.rollcall.adminui.ConsoleEnrollment;
 import io.rollcall.adminui.ConsoleReports;
 import io.rollcall.adminui.OverviewBackend;
 import io.rollcall.server.namespace.NamespaceName;
@@ -29,7 +35,8 @@ public record RegistryConsole(
         OverviewBackend overview,
         ConsoleReports reports,
         ConsoleActions actions,
-        ConsoleAdmission admission)
+        ConsoleAdmission admission,
+        ConsoleEnrollment enrollment)
         implements ConsoleBackend {
 
     @Override

@@ -49,8 +49,11 @@ public final class Deletions {
         this.audit = audit;
         this.alarms = alarms;
         this.clock = clock;
-        records =
-                new StoredRecords<>(store, ConsoleStore.Kind.NAMESPACE_DELETION, NamespaceDeletion.class, this::apply);
+        records = new StoredRecords<>(
+                store,
+                ConsoleStore.Kind.NAMESPACE_DELETION,
+                NamespaceDeletion.class,
+                (deletion, before, after) -> apply(deletion));
         records.all().forEach(this::applyAtStartup);
     }
 

@@ -34,7 +34,7 @@ public final class QuotaOverrides implements NamespaceQuotas.Overrides {
                 store,
                 ConsoleStore.Kind.QUOTA_CHANGE,
                 QuotaChange.class,
-                change -> onChange.accept(new NamespaceName(change.namespace())));
+                (change, before, after) -> onChange.accept(new NamespaceName(change.namespace())));
     }
 
     /**

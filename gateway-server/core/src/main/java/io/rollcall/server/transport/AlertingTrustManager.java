@@ -44,7 +44,8 @@ final class AlertingTrustManager extends ChainTrustManager {
     private static int verificationError(Reason reason) {
         return switch (reason) {
             case CERTIFICATE_EXPIRED -> CertificateVerifier.X509_V_ERR_CERT_HAS_EXPIRED;
-            case CERTIFICATE_REVOKED, CERTIFICATE_BLOCKED -> CertificateVerifier.X509_V_ERR_CERT_REVOKED;
+            case CERTIFICATE_REVOKED, CERTIFICATE_BLOCKED, KEY_NOT_ENROLLED ->
+                CertificateVerifier.X509_V_ERR_CERT_REVOKED;
             case CERTIFICATE_UNTRUSTED, NAMESPACE_UNKNOWN ->
                 CertificateVerifier.X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY;
             default -> CertificateVerifier.X509_V_ERR_CERT_REJECTED;

@@ -218,6 +218,7 @@ class AuthenticatorTest {
                         current.material(),
                         current.tokens(),
                         isAllowed,
+                        current.enrolledKeys(),
                         0));
     }
 

@@ -29,6 +29,7 @@ public final class GatewayBuilder {
     private final List<String> options = new ArrayList<>();
     private DevCerts certs;
     private List<NodeRange> nodes = List.of(NodeRange.parse("alpha:1-5"), NodeRange.parse("beta:1-5"));
+    private boolean hasEnrollment;
     private boolean isOnEtcd = isEtcdRun();
     private UnaryOperator<RegistryStore> store = UnaryOperator.identity();
     private Supplier<GatewayClock> clock = GatewayClock::new;
@@ -87,6 +88,12 @@ public final class GatewayBuilder {
         return this;
     }
 
+    /** Enables enrollment. Gateways that are built with the same {@link #certs} share one master key. */
+    public GatewayBuilder enrollment() {
+        hasEnrollment = true;
+        return this;
+    }
+
     /** Wraps the store of an in-process gateway, to inject faults. */
     public GatewayBuilder wrapStore(UnaryOperator<RegistryStore> wrapper) {
         store = wrapper;
@@ -131,6 +138,13 @@ public final class GatewayBuilder {
                     "--etcd-endpoints=" + SharedEtcd.get().endpoints(),
                     "--etcd-prefix=/" + prefix + "/",
                     "--etcd-compact=off"));
+        }
+        if (hasEnrollment) {
+            arguments.addAll(List.of(
+                    "--master-key=" + EnrollingGateway.masterKey(certs.dir().resolve("master.key")),
+                    "--tls-ca=" + certs.dir().resolve("gateway/ca.pem"),
+                    "--public-addresses=localhost",
+                    "--enroll-port=0"));
         }
         arguments.addAll(options);
         return arguments;

@@ -1,5 +1,6 @@
 package io.rollcall.systemtests.harness;
 
+import io.rollcall.adminui.ConsoleEnrollment;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.server.EmbeddedGateway;
 import io.rollcall.server.registry.RegistryStore;
@@ -74,6 +75,10 @@ public final class InProcessGateway extends RunningGateway {
     /** Blocks all writes to {@code audit.db}, as a hanging disk does, until the result is closed. */
     public AutoCloseable hangAuditLog() throws ReflectiveOperationException {
         return gateway.hangAuditLog();
+    }
+
+    ConsoleEnrollment enrollment() {
+        return gateway.enrollment();
     }
 
     @Override

@@ -29,8 +29,8 @@ public abstract class RunningGateway implements AutoCloseable {
      */
     public static final int SLOTS = 64;
 
-    private static final Pattern READY =
-            Pattern.compile("Gateway ready: nodes (\\S+:(\\d+)), console (\\S+?)(?:, http_sd (\\S+))?");
+    private static final Pattern READY = Pattern.compile(
+            "Gateway ready: nodes (\\S+:(\\d+)), console (\\S+?)(?:, http_sd (\\S+?))?(?:, enrollment (\\S+))?");
 
     private final DevCerts certs;
     private final Path dataDir;
@@ -38,6 +38,7 @@ public abstract class RunningGateway implements AutoCloseable {
     private final int port;
     private final String consoleUrl;
     private final @Nullable String httpSdUrl;
+    private final @Nullable String enrollAddress;
 
     RunningGateway(String readyLine, DevCerts certs, Path dataDir) {
         Matcher ready = READY.matcher(readyLine);
@@ -50,6 +51,7 @@ public abstract class RunningGateway implements AutoCloseable {
         this.port = Integer.parseInt(ready.group(2));
         this.consoleUrl = ready.group(3);
         this.httpSdUrl = ready.group(4);
+        this.enrollAddress = ready.group(5);
     }
 
     /** Returns a snapshot of the lines that the gateway has logged. */
@@ -93,6 +95,11 @@ public abstract class RunningGateway implements AutoCloseable {
      */
     public String httpSdUrl() {
         return Objects.requireNonNull(httpSdUrl, "the gateway was started without --sd-port");
+    }
+
+    /** Returns the {@code host:port} of the enrollment port, which {@link GatewayBuilder#enrollment} enables. */
+    public String enrollAddress() {
+        return Objects.requireNonNull(enrollAddress, "the gateway was started without --master-key");
     }
 
     /**

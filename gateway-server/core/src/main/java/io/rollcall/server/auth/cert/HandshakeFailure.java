@@ -49,6 +49,8 @@ public record HandshakeFailure(
         CERTIFICATE_REVOKED(true),
         /** An administrator has blocked the certificate in the console. */
         CERTIFICATE_BLOCKED(true),
+        /** In a managed namespace, the identity was revoked or forgotten, or has enrolled another key. */
+        KEY_NOT_ENROLLED(true),
         /** The certificate violates a path length, name or key usage constraint of a CA in its path (RFC 5280 §6.1). */
         CERTIFICATE_CONSTRAINT(true),
         /** The certification path contains a key that is too short or a signature with a weak hash. */

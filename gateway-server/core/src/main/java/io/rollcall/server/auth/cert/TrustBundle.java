@@ -58,6 +58,14 @@ public final class TrustBundle {
                         name(source, ca) + "is a development CA; use a production CA, or start with --dev");
             }
         }
+        return of(source, authorities);
+    }
+
+    /**
+     * @param source a description of the bundle for error messages
+     * @throws IllegalArgumentException if the certificates are not a valid bundle or exceed a limit
+     */
+    static TrustBundle of(String source, List<X509Certificate> authorities) {
         if (authorities.size() > MAX_CAS) {
             throw new IllegalArgumentException(source + " contains " + authorities.size() + " CAs (expected: at most "
                     + MAX_CAS + "); remove the CAs that do not issue client certificates");

@@ -4,9 +4,11 @@ import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.IdentityConfig;
 import io.rollcall.server.config.NamespaceConfig;
 import io.rollcall.server.config.Setting;
+import io.rollcall.server.namespace.NamespaceName;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -24,6 +26,11 @@ public record TrustMaterial(TrustBundle bundle, RevocationList revocations) {
         TrustBundle bundle =
                 TrustBundle.load("trust bundle of " + namespace.name(), namespace.trustBundle(), config.dev());
         return withCrls(bundle, "revocation list of " + namespace.name(), namespace.crl(), now);
+    }
+
+    /** Returns the material of a managed namespace, which revokes by key instead of with CRLs. */
+    public static TrustMaterial ofManaged(NamespaceName namespace, List<X509Certificate> authorities) {
+        return new TrustMaterial(TrustBundle.of("CAs of " + namespace, authorities), RevocationList.NONE);
     }
 
     /** Loads {@code peer-ca}, which must be set, and {@code peer-crl}. */

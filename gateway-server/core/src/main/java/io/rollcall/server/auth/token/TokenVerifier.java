@@ -54,10 +54,16 @@ public final class TokenVerifier {
      * @param maxLifetime the maximum time between a token's issue and its expiry
      */
     public TokenVerifier(NamespaceConfig namespace, String audience, Duration maxLifetime, KeySource keys) {
-        this.issuer = namespace.issuer();
+        this(namespace.issuer(), namespace.requireTokenBinding(), audience, maxLifetime, keys);
+    }
+
+    /** @param issuer the value that a token's {@code iss} claim must have, or empty to skip this check */
+    public TokenVerifier(
+            Optional<String> issuer, boolean requireBinding, String audience, Duration maxLifetime, KeySource keys) {
+        this.issuer = issuer;
         this.audience = audience;
         this.maxLifetime = maxLifetime;
-        this.requireBinding = namespace.requireTokenBinding();
+        this.requireBinding = requireBinding;
         this.keys = keys;
         this.signatures = new SignatureVerifier(requireBinding, keys::onUnknownKey);
     }

@@ -32,7 +32,8 @@ public final class CertificateBlocklist {
                 store,
                 ConsoleStore.Kind.CERTIFICATE_BLOCK,
                 CertificateBlock.class,
-                block -> onChange.accept(new NamespaceName(block.certificate().namespace())));
+                (block, before, after) ->
+                        onChange.accept(new NamespaceName(block.certificate().namespace())));
     }
 
     /**

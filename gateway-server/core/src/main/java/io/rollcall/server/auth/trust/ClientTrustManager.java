@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Read the SPIFFE ID from the leaf certificate, such as {@code spiffe://example.org/ns/alpha/node/3}.
  *   <li>Look up the trust bundle (the CAs) of the namespace in that ID, here {@code alpha}.
  *   <li>Validate the certification path from the leaf to a CA in that bundle.
- *   <li>Check for revocation, using the namespace's CRLs and the administrators' certificate blocklist.
+ *   <li>Check for revocation, using the namespace's CRLs or enrolled keys, and the certificate blocklist.
  * </ol>
  *
  * The certification path is validated against that one bundle only. One tenant's CA can therefore never issue a valid
@@ -132,6 +132,12 @@ public final class ClientTrustManager extends ChainTrustManager {
             throw new CertificateRefusedException(
                     Reason.CERTIFICATE_BLOCKED,
                     "the certificate was blocked by an administrator; see the console's security page for the reason");
+        }
+        if (policy.enrolledKeys()
+                .filter(keys -> !keys.contains(validation.id().caller(), chain[0].getPublicKey()))
+                .isPresent()) {
+            throw new CertificateRefusedException(
+                    Reason.KEY_NOT_ENROLLED, "the identity was revoked or forgotten, or has enrolled another key");
         }
         cache.put(chainHash, validation);
         return validation;

@@ -69,8 +69,17 @@ public final class TrustPolicies {
         return active.get(namespace);
     }
 
-    /** Activates a policy, atomically replacing the namespace's previous policy. */
-    void put(TrustPolicy loaded) {
+    /**
+     * Activates a policy, atomically replacing the namespace's previous policy.
+     *
+     * @throws IllegalArgumentException if a policy from files would replace that of a managed namespace
+     */
+    public synchronized void put(TrustPolicy loaded) {
+        if (isManaged(loaded.namespace()) && !loaded.isManaged()) {
+            throw new IllegalArgumentException("namespaces." + loaded.namespace() + " is ignored, because a managed"
+                    + " namespace has the same name; remove it from the configuration file, or delete the managed"
+                    + " namespace");
+        }
         onServed.accept(loaded.namespace());
         active.put(loaded.namespace(), loaded.withGeneration(generations.incrementAndGet()));
         onChange.run();
@@ -95,8 +104,26 @@ public final class TrustPolicies {
         return isBlocked.test(holder, serial);
     }
 
-    /** Stops serving a namespace, so that all of its callers are refused. */
-    void remove(NamespaceName namespace) {
+    /** Stops serving a namespace that was removed from the configuration file, unless it is a managed namespace. */
+    synchronized void remove(NamespaceName namespace) {
+        if (!isManaged(namespace)) {
+            drop(namespace);
+        }
+    }
+
+    /** Stops serving a managed namespace. Has no effect on any other namespace. */
+    public synchronized void removeManaged(NamespaceName namespace) {
+        if (isManaged(namespace)) {
+            drop(namespace);
+        }
+    }
+
+    private boolean isManaged(NamespaceName namespace) {
+        TrustPolicy policy = active.get(namespace);
+        return policy != null && policy.isManaged();
+    }
+
+    private void drop(NamespaceName namespace) {
         active.remove(namespace);
         onDropped.accept(namespace);
         onChange.run();

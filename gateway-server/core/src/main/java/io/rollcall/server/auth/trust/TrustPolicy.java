@@ -8,12 +8,14 @@ import io.rollcall.server.auth.token.TokenVerifier;
 import io.rollcall.server.config.IdentityConfig;
 import io.rollcall.server.config.NamespaceConfig;
 import io.rollcall.server.namespace.NamespaceName;
+import java.util.Optional;
 
 /**
  * The rules for authenticating the callers of one namespace: its trust anchors, CRLs and token verifier. The policy is
  * immutable, so readers never see a partial update.
  *
  * @param allowsDiscoveryWithoutToken whether xDS and http_sd accept a client certificate without a token
+ * @param enrolledKeys present if and only if the namespace is managed
  * @param generation a version number that changes whenever any part of the policy changes, including signing keys
  *     fetched over HTTPS
  */
@@ -23,6 +25,7 @@ public record TrustPolicy(
         TrustMaterial material,
         TokenVerifier tokens,
         boolean allowsDiscoveryWithoutToken,
+        Optional<EnrolledKeys> enrolledKeys,
         long generation)
         implements TokenCache.Policy {
 
@@ -35,11 +38,18 @@ public record TrustPolicy(
                 material,
                 tokens,
                 namespace.allowsCertificateOnlyDiscovery(),
+                Optional.empty(),
                 0);
     }
 
     TrustPolicy withGeneration(long generation) {
-        return new TrustPolicy(namespace, trustDomain, material, tokens, allowsDiscoveryWithoutToken, generation);
+        return new TrustPolicy(
+                namespace, trustDomain, material, tokens, allowsDiscoveryWithoutToken, enrolledKeys, generation);
+    }
+
+    /** Returns whether the namespace is defined in the store instead of the configuration file. */
+    public boolean isManaged() {
+        return enrolledKeys.isPresent();
     }
 
     /**

@@ -171,7 +171,8 @@ public final class TrustPolicyReload implements Reloadable {
                             "no namespace is served",
                             "all nodes are refused",
                             namespaces.isEmpty()
-                                    ? "no namespace is configured; add one to the configuration file"
+                                    ? "no namespace exists; create one with 'rollcall namespace create', or add one"
+                                            + " to the configuration file"
                                     : "fix the problems that the other alarms report for these namespaces: "
                                             + namespaces.keySet());
         } else {

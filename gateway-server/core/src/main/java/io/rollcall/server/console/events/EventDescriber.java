@@ -152,6 +152,14 @@ final class EventDescriber {
             case DISCONNECTED -> callerName("a caller") + " was disconnected";
             case CERTIFICATE_REFUSED -> "a certificate was refused";
             case TOKEN -> "a token from " + callerName("a caller") + " was accepted";
+            case ENROLLMENT ->
+                isRefused
+                        ? "a request for credentials from " + callerName("a caller") + " was refused"
+                        : callerName("a caller") + " enrolled "
+                                + (text("replaced_key").isEmpty() ? "" : "a new key ")
+                                + (text("pod").isEmpty()
+                                        ? "with join token " + text("join_token")
+                                        : "as pod " + text("pod"));
             case NACK -> callerName("an xDS client") + " rejected the " + text("resources") + " that it received";
             case SIGN_IN ->
                 isRefused

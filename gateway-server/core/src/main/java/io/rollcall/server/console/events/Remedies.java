@@ -101,6 +101,9 @@ public final class Remedies {
             case CERTIFICATE_BLOCKED ->
                 "if the caller should regain access, unblock the certificate on the Security page,"
                         + " or issue a new certificate";
+            case KEY_NOT_ENROLLED ->
+                "if the caller should regain access, forget its identity if it is revoked, and enroll it again with a"
+                        + " new join token and an empty credentials directory";
             case CERTIFICATE_CONSTRAINT -> "issue a certificate that satisfies the constraints in the CA's certificate";
             case CERTIFICATE_WEAK -> "reissue the certificate with a longer key, and sign it using SHA-256 or stronger";
             case GATEWAY_UNTRUSTED -> "configure the client to trust the CA that issued the gateway's certificate";

@@ -63,6 +63,13 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          * remain active. If no valid files were ever loaded, the namespace is not served.
          */
         TRUST_POLICY,
+        /**
+         * The gateway's master key is missing, or does not decrypt the CAs of some managed namespaces. Their nodes
+         * cannot enroll or renew their credentials at this gateway.
+         */
+        MASTER_KEY,
+        /** The changed file of the tls-ca setting cannot be used. Nodes receive the previous CA certificates. */
+        TLS_CA,
         /** A namespace's active trust bundle, or peer-ca, contains an expired CA certificate. */
         CA_EXPIRED,
         /** The gateway serves no namespace, because none is configured or none has valid trust files. */

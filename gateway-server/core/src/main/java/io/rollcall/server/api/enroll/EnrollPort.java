@@ -1,0 +1,104 @@
+package io.rollcall.server.api.enroll;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.javalin.Javalin;
+import io.javalin.http.HttpStatus;
+import io.rollcall.https.ClientLimits;
+import io.rollcall.https.HttpsConnector;
+import io.rollcall.https.HttpsServer;
+import io.rollcall.https.PemIdentity;
+import io.rollcall.https.limits.Caller;
+import io.rollcall.net.HostPort;
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.Setting;
+import io.rollcall.server.enroll.Enrollment;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens {@code enroll-port} if the gateway has a master key. All clients of this port are unauthenticated, so they have
+ * the same connection limits as visitors of the console's sign-in page. The constructor opens the port.
+ */
+public final class EnrollPort implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(EnrollPort.class);
+    private static final int MAX_REQUEST_BYTES = 16 * 1024;
+
+    private final String host;
+    private final Optional<Listening> listening;
+
+    private record Listening(Javalin server, SslContextFactory.Server tls) {}
+
+    /**
+     * @param nodeAddress supplies the address that a gRPC client should have used
+     * @param onError receives each {@link Error} that a request fails with, and may exit the process
+     * @throws IOException if the address cannot be bound, or the server certificate cannot be used
+     */
+    public EnrollPort(
+            GatewayConfig config, Enrollment enrollment, Supplier<String> nodeAddress, Consumer<Error> onError)
+            throws IOException {
+        host = config.get(Setting.HOST);
+        if (enrollment.issuing().isEmpty()) {
+            listening = Optional.empty();
+            return;
+        }
+        int port = config.get(Setting.ENROLL_PORT);
+        SslContextFactory.Server tls =
+                HttpsConnector.tls(PemIdentity.read(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY)));
+        Javalin server = Javalin.create(javalin -> {
+            javalin.startup.showJavalinBanner = false;
+            javalin.startup.showOldJavalinVersionWarning = false;
+            javalin.router.javaLangErrorHandler((response, error) -> {
+                onError.accept(error);
+                log.error("An enrollment request failed with an internal error", error);
+                response.setStatus(HttpStatus.INTERNAL_SERVER_ERROR.getCode());
+            });
+            HttpsServer.configure(
+                    javalin,
+                    host,
+                    port,
+                    config.balancersOf("enroll"),
+                    tls,
+                    MAX_REQUEST_BYTES,
+                    request -> Caller.ANONYMOUS,
+                    ClientLimits.defaults(),
+                    Ticker.systemTicker(),
+                    nodeAddress);
+            new EnrollmentRoutes(enrollment.issuing().orElseThrow()).register(javalin.routes);
+        });
+        listening = Optional.of(new Listening(server, tls));
+        try {
+            server.start();
+        } catch (RuntimeException e) {
+            server.stop();
+            throw HttpsServer.cannotListen("the enrollment port", host, port, "--enroll-port", e);
+        }
+    }
+
+    /** Returns the port that is open, or 0 if there is none. */
+    public int port() {
+        return listening.map(open -> open.server().port()).orElse(0);
+    }
+
+    /** Returns the address as {@code host:port}, or empty if the port is not open. */
+    public Optional<String> address() {
+        return listening.map(open -> HostPort.text(host, port()));
+    }
+
+    /** Replaces the server certificate for new connections. */
+    public void reloadCertificate(Path certificate, Path key) throws IOException {
+        if (listening.isPresent()) {
+            HttpsConnector.reload(listening.get().tls(), PemIdentity.read(certificate, key));
+        }
+    }
+
+    @Override
+    public void close() {
+        listening.ifPresent(open -> open.server().stop());
+    }
+}

@@ -1,0 +1,78 @@
+package io.rollcall.server.api.enroll;
+
+import com.google.common.collect.ImmutableMap;
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.Header;
+import io.javalin.http.HttpResponseException;
+import io.javalin.http.HttpStatus;
+import io.rollcall.https.Problem;
+import io.rollcall.https.SecurityHeaders;
+import io.rollcall.net.HostPort;
+import io.rollcall.server.enroll.Enroller;
+import io.rollcall.server.enroll.Enrollment;
+import io.rollcall.server.enroll.EnrollmentRefusedException;
+import io.rollcall.server.enroll.EnrollmentRefusedException.Reason;
+import io.rollcall.server.enroll.IssuedCredentials;
+import io.rollcall.server.enroll.PublicEndpoint;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves the two paths of {@code docs/reference/enrollment-protocol.md}. */
+final class EnrollmentRoutes {
+    private static final Logger log = LoggerFactory.getLogger(EnrollmentRoutes.class);
+
+    private final Enroller enroller;
+    private final PublicEndpoint endpoint;
+
+    EnrollmentRoutes(Enrollment.Issuing issuing) {
+        this.enroller = issuing.enroller();
+        this.endpoint = issuing.endpoint();
+    }
+
+    void register(RoutesConfig routes) {
+        SecurityHeaders.register(routes);
+        routes.get("/v1/ca", ctx -> ctx.contentType("application/x-pem-file").result(endpoint.gatewayCa()));
+        routes.post("/v1/enroll", this::enroll);
+        routes.exception(EnrollmentRefusedException.class, EnrollmentRoutes::refuse);
+        routes.exception(
+                HttpResponseException.class,
+                (e, ctx) -> Problem.json(
+                        ctx,
+                        HttpStatus.forStatus(e.getStatus()),
+                        "this is the enrollment port of a Rollcall gateway, which serves only GET /v1/ca and POST /v1/enroll"));
+        routes.exception(Exception.class, (e, ctx) -> {
+            log.error("An enrollment request failed with an internal error", e);
+            Problem.json(ctx, HttpStatus.INTERNAL_SERVER_ERROR, "internal error; see the gateway's log for details");
+        });
+    }
+
+    private void enroll(Context ctx) throws EnrollmentRefusedException {
+        String address = HostPort.text(
+                ctx.req().getRemoteAddr().replaceAll("[\\[\\]]", ""), ctx.req().getRemotePort());
+        IssuedCredentials issued = enroller.handle(new String(ctx.bodyAsBytes(), StandardCharsets.UTF_8), address);
+        ctx.json(ImmutableMap.of(
+                "identity", issued.identity().toString(),
+                "certificate", issued.signed().certificate(),
+                "token", issued.signed().token(),
+                "bundle", issued.bundle(),
+                "gateway_ca", endpoint.gatewayCa(),
+                "targets", text(endpoint.targets()),
+                "enroll_addresses", text(endpoint.enrollAddresses()),
+                "renew_after", issued.renewAfter().toSeconds()));
+    }
+
+    private static List<String> text(List<HostPort> addresses) {
+        return addresses.stream().map(HostPort::toString).toList();
+    }
+
+    private static void refuse(EnrollmentRefusedException refusal, Context ctx) {
+        if (refusal.reason() == Reason.TOO_MANY_REQUESTS) {
+            ctx.header(Header.RETRY_AFTER, "1");
+        }
+        ctx.status(refusal.reason().status())
+                .json(new Problem(refusal.reason().code(), String.valueOf(refusal.getMessage())));
+    }
+}

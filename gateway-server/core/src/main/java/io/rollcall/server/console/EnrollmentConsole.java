@@ -1,0 +1,201 @@
+package io.rollcall.server.console;
+
+import io.rollcall.adminui.ConsoleActions;
+import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
+import io.rollcall.adminui.ConsoleActions.Actor;
+import io.rollcall.adminui.ConsoleEnrollment;
+import io.rollcall.join.JoinToken;
+import io.rollcall.records.EnrolledIdentity;
+import io.rollcall.records.IdentityName;
+import io.rollcall.records.JoinTokenOptions;
+import io.rollcall.records.JoinTokenRecord;
+import io.rollcall.records.ManagedNamespace;
+import io.rollcall.records.NamespaceSettings;
+import io.rollcall.server.enroll.Enrollment;
+import io.rollcall.server.enroll.state.Administrator;
+import io.rollcall.server.enroll.state.ChangeRefusedException;
+import io.rollcall.server.enroll.state.EnrollmentState;
+import io.rollcall.server.enroll.state.JoinTokens;
+import io.rollcall.server.enroll.state.ManagedNamespaces.NameCheck;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.Registry;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives the console and its API access to managed namespaces, join tokens and enrolled identities. Thread-safe. */
+public final class EnrollmentConsole implements ConsoleEnrollment {
+    private static final Logger log = LoggerFactory.getLogger(EnrollmentConsole.class);
+
+    private final Enrollment enrollment;
+    private final EnrollmentState state;
+    private final NameCheck nameCheck;
+    private final Registry registry;
+    private final ConsoleActions actions;
+
+    public EnrollmentConsole(Enrollment enrollment, NameCheck nameCheck, Registry registry, ConsoleActions actions) {
+        this.enrollment = enrollment;
+        this.state = enrollment.state();
+        this.nameCheck = nameCheck;
+        this.registry = registry;
+        this.actions = actions;
+    }
+
+    @Override
+    public boolean isEnabled() {
+        return enrollment.issuing().isPresent();
+    }
+
+    @Override
+    public Optional<ManagedNamespace> namespace(String name) {
+        return state.namespaces().find(name);
+    }
+
+    @Override
+    public void createNamespace(Actor actor, String name, NamespaceSettings settings)
+            throws IOException, ActionRefusedException {
+        try {
+            state.namespaces().create(administrator(actor), parse(name), settings, nameCheck);
+        } catch (ChangeRefusedException e) {
+            throw refused(e);
+        }
+        enrollment.applyChanges();
+    }
+
+    private static NamespaceName parse(String name) throws ChangeRefusedException {
+        try {
+            return new NamespaceName(name);
+        } catch (IllegalArgumentException e) {
+            throw new ChangeRefusedException("the name is invalid (" + e.getMessage() + ")");
+        }
+    }
+
+    @Override
+    public void configureNamespace(Actor actor, ManagedNamespace previous, NamespaceSettings settings)
+            throws IOException {
+        state.namespaces().configure(administrator(actor), previous, settings);
+        enrollment.applyChanges();
+    }
+
+    @Override
+    public ManagedNamespace rotateCa(Actor actor, String namespace, boolean immediately)
+            throws IOException, ActionRefusedException {
+        ManagedNamespace rotated =
+                change(namespace, managed -> state.namespaces().rotateCa(administrator(actor), managed, immediately));
+        enrollment.applyChanges();
+        return rotated;
+    }
+
+    @Override
+    public Optional<JoinToken> kubernetesJoinToken(String namespace) {
+        return namespace(namespace)
+                .filter(managed -> managed.settings().kubernetes() != null)
+                .flatMap(managed -> enrollment.issuing())
+                .map(issuing -> issuing.endpoint().joinToken(namespace, Optional.empty()));
+    }
+
+    @Override
+    public List<JoinTokenRecord> joinTokens(String namespace) {
+        return namespace(namespace)
+                .map(managed -> state.tokens().all(managed.ref()))
+                .orElse(List.of());
+    }
+
+    @Override
+    public CreatedToken createJoinToken(Actor actor, String namespace, JoinTokenOptions options)
+            throws IOException, ActionRefusedException {
+        JoinTokens.Created created = change(namespace, managed -> {
+            state.namespaces().requireCanIssue(managed);
+            state.identities().requireCanEnroll(managed, options);
+            return state.tokens().create(administrator(actor), managed.ref(), options);
+        });
+        return new CreatedToken(
+                enrollment.issuing().orElseThrow().endpoint().joinToken(namespace, Optional.of(created.secret())),
+                created.stored());
+    }
+
+    @Override
+    public void revokeJoinToken(Actor actor, String namespace, String id, String reason)
+            throws IOException, ActionRefusedException {
+        var unused = change(namespace, managed -> {
+            state.tokens().revoke(administrator(actor), managed.ref(), id, reason);
+            return id;
+        });
+    }
+
+    @Override
+    public List<EnrolledIdentity> identities(String namespace) {
+        return namespace(namespace).stream()
+                .flatMap(managed -> state.identities().all(managed.ref()).stream())
+                .map(state.renewals()::withLastRenewal)
+                .sorted(Comparator.comparing(EnrolledIdentity::name))
+                .toList();
+    }
+
+    @Override
+    public Optional<EnrolledIdentity> identity(String namespace, IdentityName name) {
+        return namespace(namespace)
+                .flatMap(managed -> state.identities().find(managed.ref(), name))
+                .map(state.renewals()::withLastRenewal);
+    }
+
+    @Override
+    public Optional<String> revoke(Actor actor, String namespace, IdentityName name, String reason)
+            throws IOException, ActionRefusedException {
+        Optional<String> token = change(
+                namespace, managed -> state.identities().revoke(administrator(actor), managed.ref(), name, reason));
+        name.nodeId().ifPresent(node -> removeIfListed(actor, namespace, node));
+        return token;
+    }
+
+    /** Peers would otherwise keep discovering a revoked node until its lease expires. */
+    private void removeIfListed(Actor actor, String namespace, int node) {
+        if (registry.find(new NamespaceName(namespace))
+                .flatMap(found -> found.state().node(NodeId.of(node)))
+                .isPresent()) {
+            try {
+                actions.removeNode(actor, namespace, node);
+            } catch (ActionRefusedException e) {
+                log.atWarn()
+                        .addKeyValue("namespace", namespace)
+                        .addKeyValue("node", node)
+                        .log("The revoked node stays listed until its lease expires: {}", e.getMessage());
+            }
+        }
+    }
+
+    @Override
+    public void forget(Actor actor, String namespace, IdentityName name) throws IOException, ActionRefusedException {
+        var unused = change(namespace, managed -> {
+            state.identities().forget(administrator(actor), managed.ref(), name);
+            return name;
+        });
+    }
+
+    private interface NamespaceChange<T> {
+        T apply(ManagedNamespace namespace) throws IOException, ChangeRefusedException;
+    }
+
+    private <T> T change(String namespace, NamespaceChange<T> change) throws IOException, ActionRefusedException {
+        try {
+            return change.apply(state.namespaces()
+                    .findLatest(namespace)
+                    .orElseThrow(() -> new ChangeRefusedException(namespace + " is not a managed namespace; if it is"
+                            + " defined in the configuration file, its own CA issues and revokes its credentials")));
+        } catch (ChangeRefusedException e) {
+            throw refused(e);
+        }
+    }
+
+    private static Administrator administrator(Actor actor) {
+        return new Administrator(actor.user(), actor.conditions());
+    }
+
+    private static ActionRefusedException refused(ChangeRefusedException refusal) {
+        return new ActionRefusedException("Nothing was changed: " + refusal.getMessage() + ".");
+    }
+}

@@ -1,0 +1,158 @@
+package io.rollcall.server.enroll;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.server.audit.Audit;
+import io.rollcall.server.auth.trust.TrustPolicies;
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.IdentityConfig;
+import io.rollcall.server.config.Setting;
+import io.rollcall.server.enroll.keys.Authorities;
+import io.rollcall.server.enroll.keys.MasterKey;
+import io.rollcall.server.enroll.state.EnrollmentState;
+import io.rollcall.server.enroll.state.Identities;
+import io.rollcall.server.enroll.state.JoinTokens;
+import io.rollcall.server.enroll.state.ManagedNamespaces;
+import io.rollcall.server.enroll.state.RenewalLog;
+import io.rollcall.server.limits.NamespaceQuotas;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.reload.ReloadReports;
+import io.rollcall.server.ops.reload.Reloadable;
+import io.rollcall.server.ops.reload.WatchedFiles;
+import io.rollcall.server.ops.watchdog.SharedExecutors;
+import io.rollcall.server.ops.watchdog.SharedTimer;
+import io.rollcall.server.registry.Freshness;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Creates and connects the parts of enrollment. Every gateway serves the managed namespaces in its store, but only a
+ * gateway with a master key issues credentials. Thread-safe.
+ */
+public final class Enrollment implements Reloadable, AutoCloseable {
+    private static final Duration UPDATE_INTERVAL = Duration.ofSeconds(1);
+    private static final long PRUNE_INTERVAL_SECONDS = 10;
+
+    private final EnrollmentState state;
+    private final ManagedPolicies managedPolicies;
+    private final Optional<Issuing> issuing;
+
+    /** Runs the background writes, which may wait for the store. */
+    private final SharedTimer writer = new SharedTimer("enrollment-records");
+
+    private volatile GatewayConfig config;
+    private volatile Runnable onNamespaceChange = () -> {};
+
+    /** The parts that need a master key. */
+    public record Issuing(Enroller enroller, PublicEndpoint endpoint) {}
+
+    /**
+     * Loads the stored records, and activates the trust policies of the managed namespaces.
+     *
+     * @param onChange receives the namespace of each changed record, and must not block
+     * @throws IOException if the store or the master key cannot be read
+     */
+    public Enrollment(
+            GatewayConfig initial,
+            ConsoleStore store,
+            Freshness freshness,
+            TrustPolicies policies,
+            NamespaceQuotas quotas,
+            Audit audit,
+            ReloadReports reports,
+            Consumer<NamespaceName> onChange,
+            Clock clock,
+            Ticker ticker)
+            throws IOException {
+        config = initial;
+        SecureRandom random = new SecureRandom();
+        Supplier<IdentityConfig> identity = () -> config.identity();
+        Optional<Path> keyFile = initial.get(Setting.MASTER_KEY);
+        Optional<Authorities> authorities = keyFile.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Authorities(MasterKey.load(keyFile.get()), clock));
+
+        Consumer<String> changed = name -> onChange.accept(new NamespaceName(name));
+        ManagedNamespaces namespaces = new ManagedNamespaces(
+                store,
+                authorities,
+                () -> config.get(Setting.TRUST_DOMAIN),
+                changed.andThen(name -> onNamespaceChange.run()),
+                random,
+                clock);
+        JoinTokens tokens = new JoinTokens(store, changed, random, clock);
+        Identities identities = new Identities(
+                store, tokens, changed, name -> policies.advanceGeneration(new NamespaceName(name)), clock);
+        state = new EnrollmentState(namespaces, tokens, identities, new RenewalLog(identities));
+        managedPolicies = new ManagedPolicies(state, policies, quotas, () -> config, reports.alarms(), clock);
+        managedPolicies.update();
+
+        issuing = authorities.map(keys -> new Issuing(
+                new Enroller(
+                        state,
+                        new CredentialIssuer(keys, state.renewals(), identity, random, clock),
+                        new EnrollmentLimits(quotas::of, ticker),
+                        new EnrollmentAudit(audit, identity, clock),
+                        managedPolicies::isServed,
+                        freshness,
+                        clock),
+                new PublicEndpoint(() -> config, reports)));
+    }
+
+    /** Starts to follow changes. Call this method once the registry and the ports are open. */
+    public void start(int nodePort, int enrollPort, SharedExecutors threads) {
+        issuing.ifPresent(parts -> parts.endpoint().listeningOn(nodePort, enrollPort));
+        onNamespaceChange = () -> threads.timers.execute(managedPolicies::update);
+        threads.repeat(managedPolicies::update, UPDATE_INTERVAL);
+        var unused = writer.scheduleWithFixedDelay(state.renewals()::flush, 1, 1, TimeUnit.SECONDS);
+        unused = writer.scheduleWithFixedDelay(
+                state::prune, PRUNE_INTERVAL_SECONDS, PRUNE_INTERVAL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    public EnrollmentState state() {
+        return state;
+    }
+
+    /** Returns empty if the gateway has no master key. */
+    public Optional<Issuing> issuing() {
+        return issuing;
+    }
+
+    /** Applies a change to a managed namespace now, so that it is in effect when the administrator gets the reply. */
+    public void applyChanges() {
+        managedPolicies.update();
+    }
+
+    @Override
+    public void configure(GatewayConfig changed) {
+        // The master key is read only at startup. A file without one may also lack the addresses that nodes need.
+        if (issuing.isEmpty() || changed.get(Setting.MASTER_KEY).isPresent()) {
+            config = changed;
+        } else {
+            config = new GatewayConfig(
+                    changed.settings().with(Setting.PUBLIC_ADDRESSES, config.get(Setting.PUBLIC_ADDRESSES)),
+                    changed.namespaces(),
+                    changed.quotas());
+        }
+        managedPolicies.update();
+    }
+
+    @Override
+    public List<WatchedFiles> files() {
+        return issuing.stream().map(parts -> parts.endpoint().file()).toList();
+    }
+
+    @Override
+    public void close() {
+        onNamespaceChange = () -> {};
+        writer.shutdownNow();
+    }
+}

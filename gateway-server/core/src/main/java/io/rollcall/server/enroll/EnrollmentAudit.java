@@ -1,0 +1,58 @@
+package io.rollcall.server.enroll;
+
+import io.rollcall.records.WriteConflictException;
+import io.rollcall.server.audit.Audit;
+import io.rollcall.server.audit.AuditEvent;
+import io.rollcall.server.audit.AuditRateLimiter;
+import io.rollcall.server.config.IdentityConfig;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.function.Supplier;
+
+/**
+ * Records enrollments and refusals in the audit log. Renewals are only counted, because the log already has the serial
+ * number of each certificate that connects. Thread-safe.
+ */
+final class EnrollmentAudit {
+    private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(50, 1);
+
+    private final Audit audit;
+    private final Supplier<IdentityConfig> config;
+    private final Clock clock;
+
+    EnrollmentAudit(Audit audit, Supplier<IdentityConfig> config, Clock clock) {
+        this.audit = audit;
+        this.config = config;
+        this.clock = clock;
+    }
+
+    /** A write to the store. */
+    interface Write {
+        void run() throws IOException;
+    }
+
+    /** Records an enrollment durably, and only then stores it. If the write fails, a second record says so. */
+    void enroll(Attempt attempt, Write write) throws IOException {
+        audit.trail().record(event(attempt).accepted());
+        try {
+            write.run();
+        } catch (IOException e) {
+            String outcome = e instanceof WriteConflictException
+                    ? "another request changed the join token or the identity first"
+                    : "the store did not confirm the enrollment";
+            audit.trail().enqueue(event(attempt).refused("FAILED").with("message", outcome));
+            throw e;
+        }
+    }
+
+    void refused(Attempt attempt, EnrollmentRefusedException refusal) {
+        String reason = refusal.reason().name();
+        if (audit.limiter().tryAcquire(AuditEvent.Kind.ENROLLMENT, attempt.namespace(), reason, REFUSAL_BUDGET)) {
+            audit.trail().enqueue(event(attempt).refused(reason).with("message", String.valueOf(refusal.getMessage())));
+        }
+    }
+
+    private AuditEvent event(Attempt attempt) {
+        return attempt.toEvent(config.get(), clock.instant());
+    }
+}

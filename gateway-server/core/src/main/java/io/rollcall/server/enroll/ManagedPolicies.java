@@ -1,0 +1,163 @@
+package io.rollcall.server.enroll;
+
+import io.rollcall.issuer.PemText;
+import io.rollcall.records.Authority;
+import io.rollcall.records.ManagedNamespace;
+import io.rollcall.records.NamespaceSettings;
+import io.rollcall.server.auth.cert.TrustMaterial;
+import io.rollcall.server.auth.token.KeySetReader;
+import io.rollcall.server.auth.token.KeySource;
+import io.rollcall.server.auth.token.TokenVerifier;
+import io.rollcall.server.auth.trust.TrustPolicies;
+import io.rollcall.server.auth.trust.TrustPolicy;
+import io.rollcall.server.config.GatewayConfig;
+import io.rollcall.server.config.IdentityConfig;
+import io.rollcall.server.config.KeySetConfig;
+import io.rollcall.server.config.Setting;
+import io.rollcall.server.config.Settings;
+import io.rollcall.server.enroll.keys.CredentialSigner;
+import io.rollcall.server.enroll.state.EnrollmentState;
+import io.rollcall.server.limits.NamespaceQuotas;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.alarm.Alarm.AlarmType;
+import io.rollcall.server.ops.alarm.Alarms;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves the managed namespaces: keeps their trust policies and quotas in step with the stored records. A policy needs
+ * only public keys, so a gateway without the master key still serves the nodes that other gateways have enrolled.
+ * Thread-safe.
+ */
+final class ManagedPolicies {
+    private static final Logger log = LoggerFactory.getLogger(ManagedPolicies.class);
+
+    private final EnrollmentState state;
+    private final TrustPolicies policies;
+    private final NamespaceQuotas quotas;
+    private final Supplier<GatewayConfig> config;
+    private final Alarms alarms;
+    private final Clock clock;
+    private final Map<String, Applied> applied = new ConcurrentHashMap<>();
+
+    /** Everything from which a namespace's policy was built. Time changes the list of trusted CAs. */
+    private record Applied(ManagedNamespace namespace, List<Authority> trusted, Settings settings) {}
+
+    ManagedPolicies(
+            EnrollmentState state,
+            TrustPolicies policies,
+            NamespaceQuotas quotas,
+            Supplier<GatewayConfig> config,
+            Alarms alarms,
+            Clock clock) {
+        this.state = state;
+        this.policies = policies;
+        this.quotas = quotas;
+        this.config = config;
+        this.alarms = alarms;
+        this.clock = clock;
+    }
+
+    boolean isServed(ManagedNamespace namespace) {
+        Applied current = applied.get(namespace.name());
+        return current != null && current.namespace().ref().equals(namespace.ref());
+    }
+
+    /** Applies all changes since the last call. Does not block on the store. */
+    synchronized void update() {
+        GatewayConfig current = config.get();
+        boolean isChanged = false;
+        for (Applied before : applied.values()) {
+            if (state.namespaces()
+                    .find(before.namespace().name())
+                    .filter(this::isServed)
+                    .isEmpty()) {
+                drop(before.namespace().name());
+                isChanged = true;
+            }
+        }
+        for (ManagedNamespace namespace : state.namespaces().all()) {
+            Applied wanted = new Applied(namespace, namespace.trusted(clock.instant()), current.settings());
+            if (!wanted.equals(applied.get(namespace.name()))) {
+                apply(wanted, current);
+                isChanged = true;
+            }
+        }
+        if (isChanged) {
+            checkMasterKey(current);
+        }
+    }
+
+    private void drop(String name) {
+        applied.remove(name);
+        policies.removeManaged(new NamespaceName(name));
+        log.atInfo().addKeyValue("namespace", name).log("{} is no longer served", name);
+    }
+
+    private void apply(Applied wanted, GatewayConfig current) {
+        NamespaceName name = new NamespaceName(wanted.namespace().name());
+        TrustPolicy policy = policy(name, wanted, current.identity());
+        quotas.replace(Map.of(name, current.defaultQuotas()));
+        policies.put(policy);
+        applied.put(name.value(), wanted);
+    }
+
+    private TrustPolicy policy(NamespaceName name, Applied wanted, IdentityConfig identity) {
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (Authority authority : wanted.trusted()) {
+            try {
+                certificates.add(PemText.certificate(authority.certificate()));
+            } catch (GeneralSecurityException e) {
+                throw new IllegalArgumentException("the stored CA of " + name + " cannot be parsed", e);
+            }
+        }
+        String jwks = wanted.trusted().stream()
+                .map(Authority::tokenKey)
+                .collect(Collectors.joining(",", "{\"keys\":[", "]}"));
+        KeySource.Keys keys = KeySource.Keys.ofFile(
+                new KeySetReader(KeySetConfig.DEFAULT_RSA_ALGORITHM).parse("signing keys of " + name, jwks));
+        TokenVerifier tokens = new TokenVerifier(
+                Optional.of(CredentialSigner.issuer(identity, name.value())),
+                true,
+                identity.audience(),
+                NamespaceSettings.MAX_CREDENTIAL_LIFETIME,
+                () -> keys);
+        return new TrustPolicy(
+                name,
+                identity.trustDomain(),
+                TrustMaterial.ofManaged(name, certificates),
+                tokens,
+                wanted.namespace().settings().certificateOnlyDiscovery(),
+                Optional.of(state.identities().keysOf(wanted.namespace().ref())),
+                0);
+    }
+
+    private void checkMasterKey(GatewayConfig current) {
+        List<String> affected = state.namespaces().all().stream()
+                .filter(namespace -> !state.namespaces().canIssue(namespace))
+                .map(ManagedNamespace::name)
+                .sorted()
+                .toList();
+        String names = affected.stream().limit(5).collect(Collectors.joining(", "))
+                + (affected.size() > 5 ? " and others" : "");
+        alarms.raiseIf(
+                !affected.isEmpty(),
+                AlarmType.MASTER_KEY,
+                current.get(Setting.MASTER_KEY).isPresent()
+                        ? "the master key does not decrypt the CAs of these managed namespaces: " + names
+                        : "master-key is not set, but these managed namespaces exist: " + names,
+                "their nodes cannot enroll or renew their credentials at this gateway",
+                "restart the gateway with the master key that created them; if that key is lost, install a new one and"
+                        + " run 'rollcall namespace rotate-ca --immediately' for each namespace");
+    }
+}

@@ -1,0 +1,83 @@
+package io.rollcall.systemtests.harness;
+
+import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
+import io.rollcall.adminui.ConsoleActions.Actor;
+import io.rollcall.adminui.ConsoleEnrollment;
+import io.rollcall.join.JoinToken;
+import io.rollcall.records.IdentityName;
+import io.rollcall.records.JoinTokenOptions;
+import io.rollcall.records.NamespaceSettings;
+import io.rollcall.records.NodeIdRange;
+import io.rollcall.server.enroll.keys.MasterKey;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Administers an in-process gateway that was built with {@link GatewayBuilder#enrollment}, without the console's
+ * sign-in, roles and rate limits. Join tokens lead to this gateway only, unless {@code --enroll-addresses} is set.
+ */
+public record EnrollingGateway(InProcessGateway gateway) implements AutoCloseable {
+    public static final Actor ADMIN = new Actor("admin", "127.0.0.1", List.of());
+
+    private static final AtomicInteger NAMES = new AtomicInteger();
+
+    public static EnrollingGateway start(GatewayBuilder builder) throws IOException {
+        return new EnrollingGateway(builder.enrollment().start());
+    }
+
+    /** Writes a new master key, unless the file exists. */
+    public static Path masterKey(Path file) {
+        try {
+            if (!Files.exists(file)) {
+                Files.createFile(
+                        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                Files.writeString(file, MasterKey.generate(new SecureRandom()));
+            }
+            return file;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns all operations. Pass {@link #ADMIN} as the actor. */
+    public ConsoleEnrollment admin() {
+        return gateway.enrollment();
+    }
+
+    /** Creates a managed namespace with a new name, and returns that name. */
+    public String newNamespace() throws IOException, ActionRefusedException {
+        return newNamespace(NamespaceSettings.DEFAULT);
+    }
+
+    public String newNamespace(NamespaceSettings settings) throws IOException, ActionRefusedException {
+        String name = "managed-" + NAMES.incrementAndGet();
+        admin().createNamespace(ADMIN, name, settings);
+        return name;
+    }
+
+    /** Creates a token for the next free node ids. */
+    public JoinToken token(String namespace, int uses) throws IOException, ActionRefusedException {
+        return token(namespace, new JoinTokenOptions(null, NodeIdRange.DEFAULT, uses, Duration.ofHours(1)));
+    }
+
+    /** Creates a token for one identity, such as {@code node/3}. */
+    public JoinToken token(String namespace, String identity) throws IOException, ActionRefusedException {
+        return token(namespace, new JoinTokenOptions(IdentityName.parse(identity), null, 1, Duration.ofHours(1)));
+    }
+
+    public JoinToken token(String namespace, JoinTokenOptions options) throws IOException, ActionRefusedException {
+        return admin().createJoinToken(ADMIN, namespace, options).token();
+    }
+
+    @Override
+    public void close() {
+        gateway.close();
+    }
+}
