@@ -87,10 +87,11 @@ final class Diagnostics implements AutoCloseable {
         }
     }
 
-    List<Step> steps(boolean shouldRegister) {
+    /** @param isEnrolled whether the certificate is renewed automatically, so that its short lifetime is no problem */
+    List<Step> steps(boolean shouldRegister, boolean isEnrolled) {
         List<Step> steps = new ArrayList<>(List.of(
                 this::files,
-                this::certificate,
+                () -> certificate(isEnrolled),
                 this::token,
                 this::dns,
                 this::connection,
@@ -111,7 +112,7 @@ final class Diagnostics implements AutoCloseable {
                         + " in namespace " + client.namespace());
     }
 
-    private Finding certificate() {
+    private Finding certificate(boolean isEnrolled) {
         Path file = files.certificate();
         Instant now = Instant.now();
         X509Certificate certificate;
@@ -137,7 +138,7 @@ final class Diagnostics implements AutoCloseable {
                             + "; check this machine's clock");
         }
         Duration remaining = Duration.between(now, expiresAt);
-        return remaining.compareTo(EXPIRY_WARNING) < 0
+        return !isEnrolled && remaining.compareTo(EXPIRY_WARNING) < 0
                 ? Finding.warning("certificate", file + " expires in " + Formats.duration(remaining) + "; renew it")
                 : Finding.ok("certificate", "valid for another " + Formats.duration(remaining));
     }

@@ -2,9 +2,13 @@ package io.rollcall.cli;
 
 import io.rollcall.cli.Diagnostics.Finding;
 import io.rollcall.client.CredentialsException;
+import io.rollcall.client.Enrollment;
+import io.rollcall.client.EnrollmentState;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,7 +19,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = {
             "Diagnoses why a node cannot connect.",
-            "Checks the credential files, expiry dates, DNS, connectivity, TLS, clock skew, stale state and"
+            "Checks the credential files, enrollment, expiry dates, DNS, connectivity, TLS, clock skew, stale state and"
                     + " permissions. Exits with 6 if a check fails, but not for a warning."
         },
         footerHeading = Main.EXAMPLES,
@@ -36,14 +40,28 @@ final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        boolean isOk = true;
+        Optional<Enrollment> enrollment;
+        try {
+            enrollment = gateway.enrollment();
+        } catch (CredentialsException e) {
+            print("", Finding.failure("enrollment", String.valueOf(e.getMessage())));
+            return ExitCode.CHECK_FAILED;
+        }
+        boolean isOk = enrollment.map(this::diagnose).orElse(true);
         for (String target : gateway.targets()) {
-            isOk &= diagnose(target);
+            isOk &= diagnose(target, enrollment.isPresent());
         }
         return isOk ? ExitCode.OK : ExitCode.CHECK_FAILED;
     }
 
-    private boolean diagnose(String target) {
+    private boolean diagnose(Enrollment enrollment) {
+        EnrollmentState state = enrollment.state().orElseThrow();
+        String addresses = String.join(",", state.enrollAddresses());
+        return print(addresses, EnrollmentDiagnostics.schedule(state, enrollment.isWritable(), Instant.now()))
+                && print(addresses, EnrollmentDiagnostics.renewal(enrollment));
+    }
+
+    private boolean diagnose(String target, boolean isEnrolled) {
         Diagnostics diagnostics;
         try {
             diagnostics = new Diagnostics(target, gateway.files(), gateway.timeout(), gateway.open(List.of(target)));
@@ -51,7 +69,7 @@ final class DoctorCommand implements Callable<Integer> {
             return print(target, Finding.failure("files", String.valueOf(e.getMessage())));
         }
         try (diagnostics) {
-            for (Diagnostics.Step step : diagnostics.steps(shouldRegister)) {
+            for (Diagnostics.Step step : diagnostics.steps(shouldRegister, isEnrolled)) {
                 if (!print(target, step.check())) {
                     return false; // Each step depends on the steps before it.
                 }

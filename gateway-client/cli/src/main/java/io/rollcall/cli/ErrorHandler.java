@@ -1,6 +1,7 @@
 package io.rollcall.cli;
 
 import io.rollcall.client.CredentialsException;
+import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.GatewayException;
 import io.rollcall.text.Printable;
 import java.io.PrintWriter;
@@ -45,6 +46,9 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
             details.put("code", e.code());
             e.reason().ifPresent(reason -> details.put("reason", reason));
             return fail(line, message, ExitCode.of(e), details);
+        }
+        if (problem instanceof EnrollmentException e) {
+            return fail(line, String.valueOf(e.getMessage()), ExitCode.of(e), Map.of("reason", e.reason()));
         }
         if (problem instanceof CredentialsException e) {
             return fail(line, String.valueOf(e.getMessage()), ExitCode.CREDENTIALS);

@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.GatewayException;
 
 /** The exit codes of the command-line client. The {@code --help} output describes each code. */
@@ -15,6 +16,17 @@ final class ExitCode {
     static final int WRITE_FAILED = 74;
 
     private ExitCode() {}
+
+    static int of(EnrollmentException failure) {
+        return switch (failure.reason()) {
+            case "unreachable", "unavailable", "wrong_port" -> UNREACHABLE;
+            case "directory_in_use" -> USAGE;
+            case "directory_unwritable" -> WRITE_FAILED;
+            case "no_free_node_id", "too_many_requests", "wrong_master_key", "malformed_request", "invalid_reply" ->
+                REFUSED;
+            default -> failure.isTransient() ? UNREACHABLE : CREDENTIALS;
+        };
+    }
 
     static int of(GatewayException failure) {
         return switch (failure.code()) {

@@ -1,5 +1,7 @@
 package io.rollcall.cli;
 
+import io.rollcall.client.Enrollment;
+import io.rollcall.client.EnrollmentState;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.NodeCredentials;
@@ -25,9 +27,10 @@ final class GatewayOptions {
             names = "--target",
             paramLabel = "HOST:PORT",
             split = ",",
-            defaultValue = "${env:ROLLCALL_TARGET:-localhost:8090}",
-            description = "Comma-separated gateway addresses. Default: localhost:8090.")
-    private List<String> targets = List.of();
+            defaultValue = "${env:ROLLCALL_TARGET}",
+            description =
+                    "Comma-separated gateway addresses. Default: those of an enrolled directory, or localhost:8090.")
+    private @Nullable List<String> targets;
 
     @Option(
             names = "--credentials",
@@ -65,7 +68,20 @@ final class GatewayOptions {
     private int timeout;
 
     List<String> targets() {
-        return targets;
+        List<String> specified = targets;
+        return specified != null
+                ? specified
+                : enrollment()
+                        .flatMap(Enrollment::state)
+                        .map(EnrollmentState::targets)
+                        .orElse(List.of("localhost:8090"));
+    }
+
+    /** Returns the enrollment of {@code --credentials}, or empty unless the certificate is an enrolled directory's. */
+    Optional<Enrollment> enrollment() {
+        return Optional.ofNullable(certificate == null ? credentials : null)
+                .map(directory -> Enrollment.in(directory, timeout()))
+                .filter(enrollment -> enrollment.state().isPresent());
     }
 
     Optional<String> serverName() {
@@ -99,7 +115,9 @@ final class GatewayOptions {
 
     /** Loads the credentials and returns a client, which connects on its first call. */
     GatewayClient open() {
-        return open(targets);
+        // Without addresses, the client uses those of an enrolled directory, after any renewal that it needs first.
+        return open(
+                targets == null && key == null && token == null && enrollment().isPresent() ? List.of() : targets());
     }
 
     GatewayClient open(List<String> addresses) {

@@ -8,6 +8,7 @@ import io.rollcall.client.NodeSession;
 import io.rollcall.client.Registration;
 import io.rollcall.client.SessionListener;
 import io.rollcall.client.Stats;
+import io.rollcall.net.HostPort;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -80,12 +81,10 @@ final class JoinCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         String gatewayHost = host;
-        List<String> targets = gatewayHost == null
-                ? gateway.targets()
-                : List.of((gatewayHost.contains(":") ? "[" + gatewayHost + "]" : gatewayHost) + ":" + port);
         ShutdownLatch shutdown = new ShutdownLatch();
         output.onWriteError(shutdown::stop);
-        try (GatewayClient client = gateway.open(targets)) {
+        try (GatewayClient client =
+                gatewayHost == null ? gateway.open() : gateway.open(List.of(HostPort.text(gatewayHost, port)))) {
             Integer expected = nodeId;
             if (expected != null && !client.nodeId().equals(OptionalInt.of(expected))) {
                 throw new IllegalArgumentException("--node-id is " + expected + ", but the certificate "

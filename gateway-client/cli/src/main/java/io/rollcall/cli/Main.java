@@ -27,12 +27,13 @@ import picocli.CommandLine.Model.UsageMessageSpec;
             "5:the node was not found, or there is no leader",
             "6:doctor found a problem",
             "70:internal error",
-            "74:standard output cannot be written"
+            "74:standard output or the credentials directory cannot be written"
         },
         footerHeading = "%nEnvironment:%n",
         footer = {
             "  ROLLCALL_TARGET, ROLLCALL_CREDENTIALS, ROLLCALL_SERVER_NAME   defaults for --target, --credentials and"
                     + " --server-name",
+            "  ROLLCALL_JOIN_TOKEN   default for the join token of 'enroll'",
         })
 public final class Main {
     /** The heading of the examples in the help of each subcommand. */
@@ -45,6 +46,7 @@ public final class Main {
     private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
     static {
+        COMMANDS.put("enroll", EnrollCommand.class);
         COMMANDS.put("join", JoinCommand.class);
         COMMANDS.put("nodes", NodesCommand.class);
         COMMANDS.put("leader", LeaderCommand.class);

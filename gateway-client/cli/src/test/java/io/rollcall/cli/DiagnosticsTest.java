@@ -75,7 +75,7 @@ class DiagnosticsTest {
         try (FakeGateway gateway = FakeGateway.startWith(
                         NettyServerBuilder.forAddress(address).intercept(interceptor));
                 Diagnostics diagnostics = new Diagnostics(gateway.target(), unused, timeout, gateway.client(7))) {
-            List<Diagnostics.Step> steps = diagnostics.steps(true);
+            List<Diagnostics.Step> steps = diagnostics.steps(true, false);
             return steps.get(steps.size() - 1).check();
         }
     }

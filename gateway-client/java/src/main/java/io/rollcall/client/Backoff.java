@@ -25,11 +25,16 @@ final class Backoff {
      * @param maxDelay the upper bound on the backoff. It does not limit a delay that the gateway requested.
      */
     Duration next(GatewayException failure, Duration maxDelay) {
-        long millis = Math.min(maxDelay.toMillis(), INITIAL_DELAY.toMillis() << Math.min(failures++, 20));
-        Duration delay = Duration.ofMillis(Math.round(millis * (0.5 + random.nextDouble() / 2)));
+        Duration delay = next(maxDelay);
         return failure.retryAfter()
                 .filter(requested -> requested.compareTo(delay) > 0)
                 .orElse(delay);
+    }
+
+    /** Returns the delay before the next attempt, which is at most {@code maxDelay}. */
+    Duration next(Duration maxDelay) {
+        long millis = Math.min(maxDelay.toMillis(), INITIAL_DELAY.toMillis() << Math.min(failures++, 20));
+        return Duration.ofMillis(Math.round(millis * (0.5 + random.nextDouble() / 2)));
     }
 
     void reset() {

@@ -50,8 +50,16 @@ final class BearerToken extends CallCredentials {
         this.header = new ReloadingSupplier<>(List.of(file), () -> read(file, thumbprint));
     }
 
+    /** @throws CredentialsException if the text is no token, or a token that is bound to a different certificate */
+    static void validate(String token, X509Certificate certificate, Path source) {
+        parse(token, source, thumbprint(certificate));
+    }
+
     private static Header read(Path file, String thumbprint) {
-        String token = new String(CredentialFile.read(file), StandardCharsets.US_ASCII).strip();
+        return parse(new String(CredentialFile.read(file), StandardCharsets.US_ASCII).strip(), file, thumbprint);
+    }
+
+    private static Header parse(String token, Path file, String thumbprint) {
         if (!TOKEN_PATTERN.matcher(token).matches()) {
             throw new CredentialsException(file + " does not contain a token (expected: one line, a signed JWT)");
         }

@@ -1,6 +1,7 @@
 package io.rollcall.client;
 
 import io.grpc.CallOptions;
+import io.grpc.Deadline;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.rollcall.v1.GatewayServiceGrpc;
@@ -119,11 +120,28 @@ final class ChannelPool implements AutoCloseable {
         }
         Dialer dialer = dialers.get();
         if (dialer != current) {
-            channels.values().forEach(ServerChannel::retire);
+            List<ServerChannel> previous = List.copyOf(channels.values());
             channels.clear();
             current = dialer;
+            if (!previous.isEmpty()) {
+                // Keep the streams open during the handshake. The gateway suspects a node whose heartbeat stream stays
+                // closed for a few seconds, and a busy gateway can take longer than that to accept a connection.
+                channelTo(preferredTarget()).afterConnecting(() -> previous.forEach(ServerChannel::retire));
+            }
         }
         return channelTo(preferredTarget());
+    }
+
+    /** Moves the open streams to a new connection if the credentials have changed. */
+    synchronized void reconnectIfCredentialsChanged() {
+        if (!closed && current != null) {
+            preferred();
+        }
+    }
+
+    /** See {@link Dialer#awaitRenewal}. */
+    boolean awaitRenewal(Deadline deadline) {
+        return dialers.get().awaitRenewal(deadline);
     }
 
     private Target preferredTarget() {

@@ -111,7 +111,10 @@ public final class ClusterWatch implements AutoCloseable {
             }
             cause = GatewayException.from(Status.INTERNAL.withCause(e).asRuntimeException());
         }
-        if (!isClosed) {
+        if (cause.hasCode(Status.Code.CANCELLED) && !stamps.equals(calls.credentialStamps())) {
+            // The client has moved to a connection with renewed credentials. That is not an outage.
+            scheduler.schedule(Duration.ZERO, this::runStream);
+        } else if (!isClosed) {
             reportOutage(cause);
             if (cause.needsIntervention()) {
                 longBackoff.schedule(LongBackoff.MAX_DELAY, cause, stamps, this::runStream);

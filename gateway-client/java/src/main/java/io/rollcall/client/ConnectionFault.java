@@ -58,6 +58,14 @@ record ConnectionFault(String message, boolean isTransient) {
         return Optional.empty();
     }
 
+    /** Returns whether a call failed because its certificate or token was refused. */
+    static boolean refusesCredentials(StatusRuntimeException failure) {
+        return failure.getStatus().getCode() == Status.Code.UNAUTHENTICATED
+                || causes(failure.getStatus().getCause()).stream()
+                        .anyMatch(cause -> ALERT.matcher(String.valueOf(cause.getMessage()))
+                                .find());
+    }
+
     private static Optional<ConnectionFault> of(Throwable cause, String gateway, NodeCredentials files) {
         if (cause instanceof UnknownHostException) {
             return Optional.of(new ConnectionFault(gateway + ": the host name cannot be resolved", true));
@@ -111,7 +119,7 @@ record ConnectionFault(String message, boolean isTransient) {
         return String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
     }
 
-    private static List<Throwable> causes(@Nullable Throwable first) {
+    static List<Throwable> causes(@Nullable Throwable first) {
         List<Throwable> causes = new ArrayList<>();
         for (Throwable cause = first; cause != null && !causes.contains(cause); cause = cause.getCause()) {
             causes.add(cause);

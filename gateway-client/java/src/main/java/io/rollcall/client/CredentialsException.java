@@ -1,10 +1,12 @@
 package io.rollcall.client;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Thrown when a certificate, key or token file cannot be used. The message names the file and what was expected, but
  * never includes the file's content.
  */
-public final class CredentialsException extends RuntimeException {
+public sealed class CredentialsException extends RuntimeException permits EnrollmentException {
 
     private static final long serialVersionUID = 1;
 
@@ -12,7 +14,7 @@ public final class CredentialsException extends RuntimeException {
         super(message);
     }
 
-    CredentialsException(String message, Throwable cause) {
+    CredentialsException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 }

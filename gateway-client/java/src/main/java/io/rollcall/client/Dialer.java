@@ -1,6 +1,7 @@
 package io.rollcall.client;
 
 import io.grpc.CallCredentials;
+import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
@@ -21,6 +22,15 @@ interface Dialer {
      * address or with the credential files.
      */
     Optional<ConnectionFault> fault(Target target, StatusRuntimeException failure);
+
+    /**
+     * Waits for the renewal that {@link #fault} has requested after a refusal of the credentials.
+     *
+     * @return whether the call should be repeated
+     */
+    default boolean awaitRenewal(Deadline deadline) {
+        return false;
+    }
 
     /** Returns the call credentials for methods that need a token, or null if no token is used. */
     @Nullable

@@ -47,18 +47,24 @@ public final class GatewayClient implements AutoCloseable {
     private final ChannelPool pool;
     private final RetryingCalls calls;
     private final Reads reads;
+    private final Runnable stopRenewals;
     private final CopyOnWriteArrayList<NodeSession> sessions = new CopyOnWriteArrayList<>();
 
     private final CopyOnWriteArrayList<ClusterWatch> watches = new CopyOnWriteArrayList<>();
 
     GatewayClient(SpiffeId identity, ChannelPool pool, CallLimits limits) {
+        this(identity, pool, limits, () -> {});
+    }
+
+    GatewayClient(SpiffeId identity, ChannelPool pool, CallLimits limits, Runnable stopRenewals) {
+        this.stopRenewals = stopRenewals;
         this.identity = identity;
         this.pool = pool;
         this.calls = new RetryingCalls(pool, limits);
         this.reads = new Reads(calls, pool);
     }
 
-    /** Returns a new builder. A gateway address and credentials must be set before building. */
+    /** Returns a new builder. It needs either a join token, or credentials and a gateway address. */
     public static GatewayClientBuilder builder() {
         return new GatewayClientBuilder();
     }
@@ -238,6 +244,7 @@ public final class GatewayClient implements AutoCloseable {
     public void close() {
         List.copyOf(watches).forEach(ClusterWatch::close);
         List.copyOf(sessions).forEach(NodeSession::close);
+        stopRenewals.run();
         pool.close();
     }
 }

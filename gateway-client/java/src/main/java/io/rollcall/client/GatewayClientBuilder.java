@@ -6,7 +6,10 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link GatewayClient}. Not thread-safe. */
@@ -14,6 +17,7 @@ public final class GatewayClientBuilder {
 
     private List<Target> targets = List.of();
     private @Nullable NodeCredentials credentials;
+    private @Nullable JoinRequest joinRequest;
     private @Nullable String serverName;
     private OptionalInt plaintextNodeId = OptionalInt.empty();
     private CallLimits limits = CallLimits.DEFAULT;
@@ -35,13 +39,50 @@ public final class GatewayClientBuilder {
      * that address has recovered.
      */
     public GatewayClientBuilder targets(List<String> targets) {
-        this.targets = targets.stream().map(Target::parse).distinct().toList();
+        this.targets = parse(targets);
         return this;
     }
 
-    /** Sets the client's credential files. */
+    private static List<Target> parse(List<String> targets) {
+        return targets.stream().map(Target::parse).distinct().toList();
+    }
+
+    /**
+     * Makes {@link #build} enroll the directory with a join token, unless the directory is already enrolled in the
+     * token's namespace. An application can therefore pass the same token at every start, even after it has expired.
+     * The client renews the credentials automatically, and needs no {@link #target}.
+     *
+     * @param directory where the key and the credentials are stored. It is created if it does not exist.
+     * @throws IllegalArgumentException if the text is not a join token with a secret
+     */
+    public GatewayClientBuilder enroll(String joinToken, Path directory) {
+        return enroll(JoinRequest.of(joinToken, directory, Optional.empty()));
+    }
+
+    /**
+     * Like {@link #enroll(String, Path)}, but for a Kubernetes pod.
+     *
+     * @param joinToken the namespace's join token for pods, which has no secret
+     * @param kubernetesToken the file with the pod's service account token
+     */
+    public GatewayClientBuilder enroll(String joinToken, Path directory, Path kubernetesToken) {
+        return enroll(JoinRequest.of(joinToken, directory, Optional.of(kubernetesToken)));
+    }
+
+    private GatewayClientBuilder enroll(JoinRequest request) {
+        credentials(NodeCredentials.fromDirectory(
+                request.directory(), request.directory().resolve(EnrollmentDirectory.GATEWAY_CA)));
+        this.joinRequest = request;
+        return this;
+    }
+
+    /**
+     * Sets the client's credential files. If they belong to an enrolled directory, the client renews them
+     * automatically, and the targets default to those that the gateway announced at the latest renewal.
+     */
     public GatewayClientBuilder credentials(NodeCredentials credentials) {
         this.credentials = credentials;
+        this.joinRequest = null;
         return this;
     }
 
@@ -101,20 +142,27 @@ public final class GatewayClientBuilder {
     }
 
     /**
-     * Reads the credential files and builds the client. The client connects when it makes its first call.
+     * Reads the credential files and builds the client, which connects when it makes its first call. This method blocks
+     * for about one {@link #deadline} if it has to enroll, or to renew credentials that have expired. If that renewal
+     * reaches no gateway, the client is still built, and its calls fail as in any other outage.
      *
      * @throws CredentialsException if a file cannot be used
-     * @throws IllegalStateException if no target or no credentials were set
+     * @throws EnrollmentException if the enrollment fails, or the renewal of expired credentials is refused
+     * @throws IllegalStateException if no credentials were set, or no target for a directory that is not enrolled
      */
     public GatewayClient build() {
-        if (targets.isEmpty()) {
+        if (joinRequest != null) {
+            joinRequest.enrollIfNeeded(limits.deadline());
+        }
+        NodeCredentials files = credentials;
+        Optional<EnrollmentDirectory> enrolled = Optional.ofNullable(files).flatMap(EnrollmentDirectory::containing);
+        if (targets.isEmpty() && (enrolled.isEmpty() || plaintextNodeId.isPresent())) {
             throw new IllegalStateException("no target is set (expected: at least one host:port)");
         }
         GrpcLogFilter.install();
         if (plaintextNodeId.isPresent()) {
             return plaintext(plaintextNodeId.getAsInt());
         }
-        NodeCredentials files = credentials;
         if (files == null) {
             throw new IllegalStateException(
                     "no credentials are set (expected: a certificate, a key, CA certificates and a token)");
@@ -122,27 +170,55 @@ public final class GatewayClientBuilder {
         String server = serverName;
         CallLimits callLimits = limits;
         List<ClientInterceptor> callInterceptors = List.copyOf(interceptors);
-        SpiffeId identity =
-                TlsDialer.read(files, server, callLimits, callInterceptors).identity();
-        ReloadingSupplier<TlsDialer> dialers = new ReloadingSupplier<>(
-                List.of(files.certificate(), files.key(), files.caCertificates()), List.of(files.token()), () -> {
-                    TlsDialer dialer = TlsDialer.read(files, server, callLimits, callInterceptors);
-                    if (!dialer.identity().equals(identity)) {
-                        throw new CredentialsException(files.certificate() + " now contains the identity "
-                                + dialer.identity().uri() + ", but a running client cannot change its identity from "
-                                + identity.uri());
+        Function<NodeCredentials, TlsDialer> reader = it -> TlsDialer.read(it, server, callLimits, callInterceptors);
+        if (enrolled.isPresent()) {
+            return renewing(enrolled.get(), files, reader);
+        }
+        SpiffeId identity = reader.apply(files).requireValid().identity();
+        Supplier<Dialer> dialers = () -> reader.apply(files).requireValid().requireIdentity(identity);
+        return new GatewayClient(identity, pool(targets, identity, files, dialers), limits);
+    }
+
+    /** Builds a client that renews its directory. The certificate may have expired, because a renewal replaces it. */
+    private GatewayClient renewing(
+            EnrollmentDirectory directory, NodeCredentials files, Function<NodeCredentials, TlsDialer> reader) {
+        Renewer renewer = Enrollment.in(directory.path(), limits.deadline()).renewer();
+        renewer.renewIfInvalid();
+        SpiffeId identity = reader.apply(renewer.state().files()).identity();
+        List<Target> addresses = targets.isEmpty() ? parse(renewer.state().targets()) : targets;
+        ChannelPool pool = pool(addresses, identity, files, () -> {
+            EnrollmentState state = directory.state();
+            NodeCredentials issued = new NodeCredentials(
+                    state.files().certificate(),
+                    files.key(),
+                    files.caCertificates(),
+                    state.files().token());
+            return new EnrolledDialer(reader.apply(issued).requireIdentity(identity), state, renewer);
+        });
+        renewer.start(
+                new RenewalListener() {
+                    @Override
+                    public void renewed(EnrollmentState state) {
+                        pool.reconnectIfCredentialsChanged(); // A client with only an idle watch makes no call that
+                        // would.
                     }
-                    return dialer;
-                });
+                },
+                false);
+        return new GatewayClient(identity, pool, limits, renewer::close);
+    }
+
+    /** @param dialers reads the files again after they have changed */
+    private static ChannelPool pool(
+            List<Target> targets, SpiffeId identity, NodeCredentials files, Supplier<Dialer> dialers) {
         List<Path> allFiles = List.of(files.certificate(), files.key(), files.caCertificates(), files.token());
-        return new GatewayClient(
-                identity,
-                new ChannelPool(
-                        TargetOrder.order(targets, identity.uri()),
-                        dialers,
-                        () -> ReloadingSupplier.stampsOf(allFiles),
-                        new SecureRandom()),
-                callLimits);
+        return new ChannelPool(
+                TargetOrder.order(targets, identity.uri()),
+                new ReloadingSupplier<>(
+                        List.of(files.certificate(), files.key(), files.caCertificates()),
+                        List.of(files.token()),
+                        dialers),
+                () -> ReloadingSupplier.stampsOf(allFiles),
+                new SecureRandom());
     }
 
     private GatewayClient plaintext(int nodeId) {

@@ -149,6 +149,11 @@ public final class GatewayException extends RuntimeException {
         return code == Status.Code.INVALID_ARGUMENT || "TOO_MUCH_METADATA".equals(reason);
     }
 
+    /** Returns whether the gateway refused the credentials of an enrolled directory, which are being renewed. */
+    boolean mayBeFixedByRenewal() {
+        return isTransient && getCause() instanceof StatusRuntimeException e && ConnectionFault.refusesCredentials(e);
+    }
+
     /** Returns whether the gateway refused the call because its state is too old. */
     boolean isBehind() {
         return "GATEWAY_BEHIND".equals(reason);

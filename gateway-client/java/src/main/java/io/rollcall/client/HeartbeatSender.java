@@ -157,6 +157,10 @@ final class HeartbeatSender {
             return;
         }
         stream = null;
+        if (broken.isOnRetiredChannel() && cause.hasCode(Status.Code.CANCELLED)) {
+            onBroken.accept(cause, Duration.ZERO); // The client canceled the stream itself, so no backoff is needed.
+            return;
+        }
         if (broken.responseCount() < 2 && cause.retryAfter().isEmpty()) {
             recordFailedStream(false);
         }

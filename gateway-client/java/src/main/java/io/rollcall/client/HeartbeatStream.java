@@ -96,6 +96,11 @@ final class HeartbeatStream implements StreamObserver<HeartbeatResponse> {
         return server == other && failure == null && !isClosed;
     }
 
+    /** Returns whether the client has replaced this stream's connection, for example after a renewal. */
+    boolean isOnRetiredChannel() {
+        return server.isRetired();
+    }
+
     /** Returns the number of responses received on this stream. */
     int responseCount() {
         return responseCount;

@@ -85,6 +85,18 @@ final class RetryingCalls {
     /** Like {@link #call(MethodDescriptor, Message, Duration)}, but also returns the channel that responded. */
     <Q extends Message, R extends Message> Response<R> exchange(
             MethodDescriptor<Q, R> method, Q request, Deadline deadline) {
+        try {
+            return tryEachAddress(method, request, deadline);
+        } catch (GatewayException e) {
+            if (e.mayBeFixedByRenewal() && pool.awaitRenewal(deadline)) {
+                return tryEachAddress(method, request, deadline);
+            }
+            throw e;
+        }
+    }
+
+    private <Q extends Message, R extends Message> Response<R> tryEachAddress(
+            MethodDescriptor<Q, R> method, Q request, Deadline deadline) {
         Set<Target> tried = new HashSet<>();
         @Nullable GatewayException bestFailure = null;
         // The address of the latest attempt, until that attempt fails or exceeds its share.

@@ -76,6 +76,20 @@ final class ServerChannel {
         failed.shutdown();
     }
 
+    /** Starts to connect, and runs the action once the connection is ready, has failed or was closed. */
+    void afterConnecting(Runnable action) {
+        afterConnecting(channel, action);
+    }
+
+    private static void afterConnecting(ManagedChannel channel, Runnable action) {
+        ConnectivityState state = channel.getState(true);
+        if (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING) {
+            channel.notifyWhenStateChanged(state, () -> afterConnecting(channel, action));
+        } else {
+            action.run();
+        }
+    }
+
     @Nullable
     CallCredentials token() {
         return dialer.token();

@@ -11,7 +11,6 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.rollcall.pem.CertificateChain;
-import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -68,8 +67,7 @@ final class TlsDialer implements Dialer {
     /**
      * Reads the credential files and creates a dialer for them.
      *
-     * @throws CredentialsException if a file cannot be used, the key or token does not match the certificate, or the
-     *     certificate is not currently valid
+     * @throws CredentialsException if a file cannot be used, or the key or token does not match the certificate
      */
     static TlsDialer read(
             NodeCredentials files,
@@ -84,7 +82,10 @@ final class TlsDialer implements Dialer {
                 .path()
                 .toArray(X509Certificate[]::new);
         SpiffeId identity = SpiffeId.of(chain[0], files.certificate());
-        Validity certificate = validity(files.certificate(), chain[0]);
+        Validity certificate = new Validity(
+                files.certificate(),
+                chain[0].getNotBefore().toInstant(),
+                chain[0].getNotAfter().toInstant());
         BearerToken token = new BearerToken(files.token(), chain[0]);
         try {
             SslContext tls = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.OPENSSL)
@@ -101,20 +102,26 @@ final class TlsDialer implements Dialer {
         }
     }
 
-    private static Validity validity(Path file, X509Certificate certificate) {
-        Validity validity = new Validity(
-                file,
-                certificate.getNotBefore().toInstant(),
-                certificate.getNotAfter().toInstant());
+    /** @throws CredentialsException if the certificate is not currently valid */
+    TlsDialer requireValid() {
         Instant now = Instant.now();
-        if (now.isAfter(validity.expiresAt())) {
-            throw new CredentialsException(validity.expiredMessage());
+        if (now.isAfter(certificate.expiresAt())) {
+            throw new CredentialsException(certificate.expiredMessage());
         }
-        if (now.isBefore(validity.notBefore())) {
-            throw new CredentialsException(
-                    file + " is not valid until " + validity.notBefore() + "; check this machine's clock");
+        if (now.isBefore(certificate.notBefore())) {
+            throw new CredentialsException(certificate.file() + " is not valid until " + certificate.notBefore()
+                    + "; check this machine's clock");
         }
-        return validity;
+        return this;
+    }
+
+    /** @throws CredentialsException if the certificate names another identity */
+    TlsDialer requireIdentity(SpiffeId expected) {
+        if (!identity.equals(expected)) {
+            throw new CredentialsException(files.certificate() + " now contains the identity " + identity.uri()
+                    + ", but a running client cannot change its identity from " + expected.uri());
+        }
+        return this;
     }
 
     SpiffeId identity() {

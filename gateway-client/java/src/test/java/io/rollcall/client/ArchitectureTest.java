@@ -17,7 +17,7 @@ class ArchitectureTest {
             slices().matching("io.rollcall.(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule client_dependsOnlyOnGrpcAndSlf4j = classes()
+    static final ArchRule client_dependsOnlyOnGrpcNimbusAndSlf4j = classes()
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
@@ -28,10 +28,13 @@ class ArchitectureTest {
                     "com.google.protobuf..",
                     "com.google.gson..", // a dependency of grpc-core
                     "com.google.rpc..",
+                    "com.nimbusds.jose..",
                     "org.slf4j..",
                     "org.jspecify..",
+                    "io.rollcall.join..",
                     "io.rollcall.net..",
                     "io.rollcall.pem..",
+                    "io.rollcall.text..",
                     "io.rollcall.tls..",
                     "io.rollcall.v1..",
                     "io.rollcall.client..");

@@ -7,11 +7,13 @@ import java.util.Optional;
 /** Encodes and decodes the small subset of DER (X.690) that is needed to convert a private key to PKCS#8. */
 final class Der {
     static final int INTEGER = 0x02;
+    static final int BIT_STRING = 0x03;
     static final int OCTET_STRING = 0x04;
     static final int NULL = 0x05;
     static final int OBJECT_IDENTIFIER = 0x06;
     static final int SEQUENCE = 0x30;
     static final int CONTEXT_0 = 0xA0;
+    static final int CONTEXT_1 = 0xA1;
 
     private Der() {}
 

@@ -26,7 +26,7 @@ final class PrivateKeyBlock {
     private static final List<String> ALGORITHMS = List.of("EC", "RSA", "Ed25519");
 
     private static final byte[] VERSION_0 = {0};
-    private static final byte[] EC_PUBLIC_KEY = {0x2A, (byte) 0x86, 0x48, (byte) 0xCE, 0x3D, 2, 1}; // RFC 5480 §2.1.1
+    static final byte[] EC_PUBLIC_KEY = {0x2A, (byte) 0x86, 0x48, (byte) 0xCE, 0x3D, 2, 1}; // RFC 5480 §2.1.1
     private static final byte[] RSA_ENCRYPTION = { // RFC 8017 §A.1
         0x2A, (byte) 0x86, 0x48, (byte) 0x86, (byte) 0xF7, 0x0D, 1, 1, 1
     };

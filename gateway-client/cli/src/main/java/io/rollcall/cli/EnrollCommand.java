@@ -1,0 +1,170 @@
+package io.rollcall.cli;
+
+import io.rollcall.client.CredentialsException;
+import io.rollcall.client.Enrollment;
+import io.rollcall.client.EnrollmentException;
+import io.rollcall.client.EnrollmentState;
+import io.rollcall.client.RenewalListener;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "enroll",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Obtains credentials with a join token, or renews them.",
+            "Creates a key in the directory, and stores the certificate and the token next to it. The Java and Python"
+                    + " clients and the other commands renew an enrolled directory automatically. For any other"
+                    + " program, run this command with --keep. Without a join token, the command renews the directory."
+        },
+        footerHeading = Main.EXAMPLES,
+        footer = {
+            "  rollcall enroll JOIN-TOKEN --credentials /var/lib/node/rollcall",
+            "  rollcall enroll - --credentials /var/lib/node/rollcall < join-token.txt",
+            "  rollcall enroll --credentials /var/lib/node/rollcall --keep"
+        })
+final class EnrollCommand implements Callable<Integer>, RenewalListener {
+    private static final int MAX_TOKEN_BYTES = 8192;
+    private static final Duration WAIT_PAUSE = Duration.ofSeconds(1);
+
+    @Mixin
+    private Output output = new Output();
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "JOIN-TOKEN",
+            description = "The output of 'rollcall token create'. Other users can see a command's arguments, so on a"
+                    + " shared machine, pass - to read standard input, or set ROLLCALL_JOIN_TOKEN.")
+    private @Nullable String joinToken;
+
+    @Option(
+            names = "--credentials",
+            paramLabel = "DIR",
+            required = true,
+            defaultValue = "${env:ROLLCALL_CREDENTIALS}",
+            description = "Directory for the key and the credentials. It is created if it does not exist.")
+    private Path directory = Path.of("");
+
+    @Option(
+            names = "--kubernetes-token",
+            paramLabel = "FILE",
+            description = "The pod's service account token, for a join token without a secret.")
+    private @Nullable Path kubernetesToken;
+
+    @Option(
+            names = "--keep",
+            description = "Keeps renewing the credentials until interrupted, and waits for unavailable gateways.")
+    private boolean shouldKeep;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            defaultValue = "10",
+            description = "Time to wait for the gateways in seconds, 1 to 300. Default: 10.")
+    private int timeout;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Enrollment enrollment = Enrollment.in(directory, Duration.ofSeconds(timeout));
+        Optional<String> token = joinToken();
+        Optional<EnrollmentState> before = enrollment.state();
+        if (token.isEmpty() && (before.isEmpty() || kubernetesToken != null)) {
+            throw new IllegalArgumentException("missing join token; to enroll " + directory
+                    + ", pass the output of 'rollcall token create', or set ROLLCALL_JOIN_TOKEN");
+        }
+        EnrollmentState state = token.isPresent() ? enroll(enrollment, token.get()) : before.orElseThrow();
+        if (before.isEmpty()) {
+            printState("enrolled", "enrolled", state);
+        } else if (!shouldKeep && (token.isEmpty() || !state.isValidAt(Instant.now()))) {
+            renewed(enrollment.renew());
+        } else {
+            printState("already_enrolled", "already enrolled", state);
+        }
+        if (shouldKeep) {
+            keep(enrollment);
+        }
+        return ExitCode.OK;
+    }
+
+    private Optional<String> joinToken() throws IOException {
+        if ("-".equals(joinToken)) {
+            return Optional.of(new String(System.in.readNBytes(MAX_TOKEN_BYTES), StandardCharsets.UTF_8));
+        }
+        // The variable is not picocli's default value, so that no help or error message can quote it.
+        return Optional.ofNullable(joinToken).or(() -> Optional.ofNullable(System.getenv("ROLLCALL_JOIN_TOKEN"))
+                .filter(text -> !text.isBlank()));
+    }
+
+    private EnrollmentState enroll(Enrollment enrollment, String token) throws InterruptedException {
+        Path podToken = kubernetesToken;
+        while (true) {
+            try {
+                return podToken == null ? enrollment.enroll(token) : enrollment.enroll(token, podToken);
+            } catch (EnrollmentException e) {
+                if (!shouldKeep || !e.isTransient()) {
+                    throw e;
+                }
+                printFailure("waiting", "cannot enroll yet", e, WAIT_PAUSE);
+                Thread.sleep(WAIT_PAUSE.toMillis());
+            }
+        }
+    }
+
+    private void keep(Enrollment enrollment) throws InterruptedException {
+        // A failure to print does not stop the command, because another program depends on the renewals.
+        new ShutdownLatch().await(enrollment.keepRenewed(this)::close);
+    }
+
+    @Override
+    public void renewed(EnrollmentState state) {
+        printState("renewed", "renewed", state);
+    }
+
+    @Override
+    public void failed(CredentialsException cause, Duration retryDelay) {
+        printFailure("renewal_failed", "cannot renew", cause, retryDelay);
+    }
+
+    private void printState(String event, String text, EnrollmentState state) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("event", event);
+        json.put("namespace", state.namespace());
+        json.put("identity", state.identity());
+        json.put("targets", state.targets());
+        json.put("expires_at", state.expiresAt().toString());
+        json.put("renew_at", state.renewAt().toString());
+        print(
+                json,
+                text + " " + state.identity() + " of namespace " + state.namespace() + " in " + directory
+                        + " (expires at " + state.expiresAt() + ", renewal due at " + state.renewAt() + ")");
+    }
+
+    private void printFailure(String event, String text, CredentialsException cause, Duration retryDelay) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("event", event);
+        json.put("message", String.valueOf(cause.getMessage()));
+        if (cause instanceof EnrollmentException e) {
+            json.put("reason", e.reason());
+        }
+        print(json, text + ", retrying in " + Formats.duration(retryDelay) + ": " + cause.getMessage());
+    }
+
+    private void print(Map<String, Object> json, String text) {
+        Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        json.put("time", now.toString());
+        output.print(json, shouldKeep ? now + " " + text : text);
+    }
+}

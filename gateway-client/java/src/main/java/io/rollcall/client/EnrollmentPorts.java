@@ -1,0 +1,62 @@
+package io.rollcall.client;
+
+import io.rollcall.net.HostPort;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.random.RandomGenerator;
+
+/** Sends a request to one gateway's enrollment port after another, until a gateway accepts or refuses it. */
+final class EnrollmentPorts {
+    /** An address's share is at least a third of the timeout, however many addresses there are. */
+    private static final int MAX_SHARES = 3;
+
+    /** The permanent failures that concern only one address. */
+    private static final Set<String> ADDRESS_FAULTS = Set.of(
+            EnrollmentException.WRONG_PORT,
+            EnrollmentException.UNTRUSTED_SERVER,
+            EnrollmentException.WRONG_HOST_NAME,
+            EnrollmentException.CLOCK_SKEW,
+            EnrollmentException.INVALID_REPLY);
+
+    private final Clock clock;
+    private final RandomGenerator random;
+
+    EnrollmentPorts(Clock clock, RandomGenerator random) {
+        this.clock = clock;
+        this.random = random;
+    }
+
+    /**
+     * Tries each address at most once. The first address is random, which spreads the load.
+     *
+     * @param request receives a port and its share of the timeout
+     * @throws EnrollmentException the gateway's refusal, or otherwise the most useful of the failures
+     */
+    EnrollmentReply send(
+            List<HostPort> addresses, Duration timeout, BiFunction<EnrollmentPort, Duration, EnrollmentReply> request) {
+        Duration share = timeout.dividedBy(Math.min(addresses.size(), MAX_SHARES));
+        List<EnrollmentException> failures = new ArrayList<>();
+        int first = random.nextInt(addresses.size());
+        for (int i = 0; i < addresses.size(); i++) {
+            try {
+                return request.apply(new EnrollmentPort(addresses.get((first + i) % addresses.size()), clock), share);
+            } catch (EnrollmentException e) {
+                if (Thread.currentThread().isInterrupted()
+                        || (!e.isTransient() && !ADDRESS_FAULTS.contains(e.reason()))) {
+                    throw e;
+                }
+                failures.add(e);
+            }
+        }
+        // Prefer a transient failure, because that gateway may recover. Among those, prefer a gateway's own message.
+        throw failures.stream()
+                .max(Comparator.comparing(EnrollmentException::isTransient)
+                        .thenComparing(failure -> !failure.reason().equals(EnrollmentException.UNREACHABLE)))
+                .orElseThrow();
+    }
+}

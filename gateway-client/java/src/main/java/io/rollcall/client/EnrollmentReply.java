@@ -1,0 +1,106 @@
+package io.rollcall.client;
+
+import com.google.gson.Gson;
+import io.rollcall.net.HostPort;
+import io.rollcall.pem.CertificateChain;
+import io.rollcall.pem.Pem;
+import io.rollcall.pem.PemException;
+import io.rollcall.text.Printable;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A successful reply to {@code POST /v1/enroll}. It is validated first, so that it cannot replace working files. */
+final class EnrollmentReply {
+    private final Map<String, String> files = new LinkedHashMap<>();
+    private final Map<String, Object> state = new LinkedHashMap<>();
+    private final String identity;
+
+    private EnrollmentReply(JsonFields reply, String namespace, Instant now) {
+        identity = reply.text("identity");
+        files.put(EnrollmentDirectory.CERTIFICATE, reply.text("certificate"));
+        files.put(EnrollmentDirectory.TOKEN, reply.text("token") + "\n");
+        files.put(EnrollmentDirectory.GATEWAY_CA, reply.text("gateway_ca"));
+        files.put(EnrollmentDirectory.BUNDLE, reply.text("bundle"));
+        state.put("namespace", namespace);
+        state.put("identity", identity);
+        state.put("targets", reply.addresses("targets"));
+        state.put("enroll_addresses", reply.addresses("enroll_addresses"));
+        state.put("renew_at", now.getEpochSecond() + Math.max(1, reply.seconds("renew_after")));
+    }
+
+    /** @throws EnrollmentException if the reply is malformed, or its credentials are not valid on this machine */
+    static EnrollmentReply parse(byte[] body, HostPort gateway, EnrollmentRequest request, Instant now) {
+        X509Certificate certificate;
+        EnrollmentReply parsed;
+        try {
+            JsonFields reply = JsonFields.parse(body);
+            parsed = new EnrollmentReply(reply, request.namespace(), now);
+            certificates(reply, "gateway_ca");
+            certificates(reply, "bundle");
+            certificate = CertificateChain.of(
+                            certificates(reply, "certificate"), request.key().getPrivate())
+                    .orElseThrow(() -> new IllegalArgumentException("the certificate is for another key"))
+                    .path()
+                    .get(0);
+            String uri = SpiffeId.of(certificate, Path.of("the certificate")).uri();
+            if (!uri.endsWith("/ns/" + request.namespace() + "/" + parsed.identity)) {
+                throw new IllegalArgumentException("the certificate is for another identity");
+            }
+            BearerToken.validate(reply.text("token"), certificate, Path.of("the token"));
+        } catch (IllegalArgumentException | CredentialsException e) {
+            throw new EnrollmentException(
+                    EnrollmentException.INVALID_REPLY,
+                    false,
+                    "gateway " + gateway + " sent an invalid reply: "
+                            + Printable.line(String.valueOf(e.getMessage()), EnrollmentPort.MAX_QUOTED_LENGTH),
+                    e);
+        }
+        requireValidNow(certificate, gateway, now);
+        return parsed;
+    }
+
+    private static List<X509Certificate> certificates(JsonFields reply, String field) {
+        try {
+            return Pem.certificates(reply.text(field).getBytes(StandardCharsets.UTF_8));
+        } catch (PemException e) {
+            throw new IllegalArgumentException("the field '" + field + "' " + e.getMessage(), e);
+        }
+    }
+
+    /** The gateway accepts a skew of five minutes, which can exceed the certificate's lifetime or its backdating. */
+    private static void requireValidNow(X509Certificate certificate, HostPort gateway, Instant now) {
+        Instant notBefore = certificate.getNotBefore().toInstant();
+        Instant expiresAt = certificate.getNotAfter().toInstant();
+        if (now.isBefore(notBefore) || !now.isBefore(expiresAt)) {
+            throw EnrollmentException.permanent(
+                    EnrollmentException.CLOCK_SKEW,
+                    "the new credentials from gateway " + gateway
+                            + (now.isBefore(notBefore)
+                                    ? " are not valid until " + notBefore
+                                    : " expire at " + expiresAt)
+                            + ", but this machine's clock shows " + now.truncatedTo(ChronoUnit.SECONDS)
+                            + "; synchronize the clocks of this machine and the gateway");
+        }
+    }
+
+    String identity() {
+        return identity;
+    }
+
+    /** Returns the content of each file in the {@code issued-…} directory, by name. */
+    Map<String, String> files(Optional<String> joinTokenId, Optional<Path> kubernetesToken) {
+        Map<String, Object> json = new LinkedHashMap<>(state);
+        joinTokenId.ifPresent(id -> json.put("join_token_id", id));
+        kubernetesToken.ifPresent(file -> json.put("kubernetes_token_file", file.toString()));
+        Map<String, String> all = new LinkedHashMap<>(files);
+        all.put(EnrollmentDirectory.STATE, new Gson().toJson(json) + "\n");
+        return all;
+    }
+}

@@ -1,0 +1,86 @@
+package io.rollcall.client;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import io.rollcall.join.JoinToken;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/** The body of {@code POST /v1/enroll}. This class is not a record, so that {@code toString} omits the proof. */
+final class EnrollmentRequest {
+    private final KeyPair key;
+    private final String namespace;
+    private final Map.Entry<String, Object> proof;
+
+    private EnrollmentRequest(KeyPair key, String namespace, Map.Entry<String, Object> proof) {
+        this.key = key;
+        this.namespace = namespace;
+        this.proof = proof;
+    }
+
+    /** @param kubernetesToken present exactly if the join token has no secret */
+    static EnrollmentRequest enrollment(KeyPair key, JoinToken token, Optional<Path> kubernetesToken) {
+        return new EnrollmentRequest(
+                key,
+                token.namespace(),
+                kubernetesToken.map(EnrollmentRequest::podProof).orElseGet(() -> {
+                    JoinToken.Secret secret = token.secret().orElseThrow();
+                    return Map.entry("join_token", Map.of("id", secret.id(), "secret", secret.value()));
+                }));
+    }
+
+    static EnrollmentRequest renewal(KeyPair key, EnrollmentState state) {
+        return new EnrollmentRequest(
+                key,
+                state.namespace(),
+                state.kubernetesToken()
+                        .map(EnrollmentRequest::podProof)
+                        .orElseGet(() -> Map.entry("identity", state.identity())));
+    }
+
+    /** Reads the file for each request, because the kubelet replaces the token before it expires. */
+    private static Map.Entry<String, Object> podProof(Path file) {
+        return Map.entry("kubernetes_token", new String(CredentialFile.read(file), StandardCharsets.US_ASCII).strip());
+    }
+
+    /** Returns the request as a compact JWS (RFC 7515). */
+    String sign(Instant now) {
+        JWSHeader header = new JWSHeader.Builder(JWSAlgorithm.ES256)
+                .type(new JOSEObjectType("rollcall-enroll+jwt"))
+                .jwk(new ECKey.Builder(Curve.P_256, (ECPublicKey) key.getPublic()).build())
+                .build();
+        Map<String, Object> claims = Map.ofEntries(
+                Map.entry("aud", "rollcall-enrollment"),
+                Map.entry("namespace", namespace),
+                Map.entry("iat", now.getEpochSecond()),
+                proof);
+        JWSObject request = new JWSObject(header, new Payload(claims));
+        try {
+            request.sign(new ECDSASigner((ECPrivateKey) key.getPrivate()));
+        } catch (JOSEException e) {
+            throw new CredentialsException("cannot sign with the node's key: " + e.getMessage(), e);
+        }
+        return request.serialize();
+    }
+
+    KeyPair key() {
+        return key;
+    }
+
+    String namespace() {
+        return namespace;
+    }
+}

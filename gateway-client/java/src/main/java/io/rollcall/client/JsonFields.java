@@ -1,0 +1,75 @@
+package io.rollcall.client;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import io.rollcall.join.JoinToken;
+import io.rollcall.net.HostPort;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The fields of an enrollment reply or of {@code enrollment.json}. Each method throws {@link IllegalArgumentException}
+ * if the text or a field does not have the expected form.
+ */
+final class JsonFields {
+    /** The end of the year 9999, in seconds since the Unix epoch. */
+    private static final long MAX_SECONDS = 253_402_300_799L;
+
+    private final JsonObject object;
+
+    private JsonFields(JsonObject object) {
+        this.object = object;
+    }
+
+    static JsonFields parse(byte[] json) {
+        try {
+            if (JsonParser.parseString(new String(json, StandardCharsets.UTF_8)) instanceof JsonObject object) {
+                return new JsonFields(object);
+            }
+        } catch (JsonParseException e) {
+            throw new IllegalArgumentException("the content is not JSON", e);
+        }
+        throw new IllegalArgumentException("the content is not a JSON object");
+    }
+
+    Optional<String> optionalText(String name) {
+        return object.get(name) instanceof JsonPrimitive value && value.isString()
+                ? Optional.of(value.getAsString())
+                : Optional.empty();
+    }
+
+    String text(String name) {
+        return optionalText(name).orElseThrow(() -> invalid(name));
+    }
+
+    long seconds(String name) {
+        if (object.get(name) instanceof JsonPrimitive value
+                && value.isNumber()
+                && value.getAsDouble() >= 0
+                && value.getAsDouble() <= MAX_SECONDS) {
+            return (long) value.getAsDouble();
+        }
+        throw invalid(name);
+    }
+
+    /** Returns a list of at least one {@code host:port} address. */
+    List<String> addresses(String name) {
+        if (!(object.get(name) instanceof JsonArray array)
+                || array.isEmpty()
+                || !array.asList().stream().allMatch(JsonPrimitive.class::isInstance)) {
+            throw invalid(name);
+        }
+        List<String> addresses =
+                array.asList().stream().map(address -> address.getAsString()).toList();
+        addresses.forEach(address -> HostPort.parse(address, JoinToken.DEFAULT_PORT));
+        return addresses;
+    }
+
+    private static IllegalArgumentException invalid(String name) {
+        return new IllegalArgumentException("the field '" + name + "' is missing or invalid");
+    }
+}
