@@ -8,7 +8,7 @@
 @endif
 <div class="split">
     <section class="card" aria-labelledby="h-tokens">
-        <h2 id="h-tokens">Tokens with read access to /api/v1/</h2>
+        <h2 id="h-tokens">Tokens for /api/v1/</h2>
         @if(model.tokens().isEmpty())
             <p class="muted">No API tokens.</p>
         @else

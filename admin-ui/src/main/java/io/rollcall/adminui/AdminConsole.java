@@ -23,6 +23,8 @@ import io.rollcall.adminui.api.GatewaysApi;
 import io.rollcall.adminui.api.JoinApi;
 import io.rollcall.adminui.api.NamespaceApi;
 import io.rollcall.adminui.api.NodeApi;
+import io.rollcall.adminui.api.OpenApiDocument;
+import io.rollcall.adminui.api.OperationApi;
 import io.rollcall.adminui.api.QuotaApi;
 import io.rollcall.adminui.api.SecurityApi;
 import io.rollcall.adminui.connect.ConnectPage;
@@ -94,7 +96,7 @@ import org.slf4j.LoggerFactory;
 public final class AdminConsole implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(AdminConsole.class);
-    private static final int MAX_FORM_BYTES = 16 * 1024;
+    private static final int MAX_BODY_BYTES = 16 * 1024;
 
     private final Accounts accounts;
     private final ApiTokens tokens;
@@ -213,6 +215,7 @@ public final class AdminConsole implements AutoCloseable {
         SslContextFactory.Server tls =
                 HttpsConnector.tls(PemIdentity.read(settings.certificateChain(), settings.privateKey()));
         Assets assets = new Assets();
+        OpenApiDocument openApi = new OpenApiDocument();
         Accounts accounts =
                 Accounts.open(store, settings.dataDir(), settings.host(), settings.initialPassword(), random, clock);
         AdministratorReset reset = new AdministratorReset(new ResetRequest(settings.dataDir()), accounts, audit);
@@ -248,7 +251,7 @@ public final class AdminConsole implements AutoCloseable {
                     settings.port(),
                     settings.balancers(),
                     tls,
-                    MAX_FORM_BYTES,
+                    MAX_BODY_BYTES,
                     new ConsoleCallers(sessions, tokens, endpoints),
                     ClientLimits.defaults(),
                     Ticker.systemTicker(),
@@ -300,6 +303,8 @@ public final class AdminConsole implements AutoCloseable {
             new EventApi().register(config.routes);
             new SecurityApi().register(config.routes);
             new AccountApi(accounts, tokens, actions).register(config.routes);
+            new OperationApi(actions, settings.isClustered()).register(config.routes);
+            openApi.register(config.routes);
             endpoints.forEach(endpoint -> endpoint.register(config.routes));
             new EventStreams(broadcaster).register(config.routes);
             new ErrorPages(pages).register(config.routes);
@@ -351,6 +356,15 @@ public final class AdminConsole implements AutoCloseable {
     public Set<String> paths() {
         return server.unsafe.internalRouter.allHttpHandlers().stream()
                 .map(handler -> handler.endpoint.path)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the method and path of each route that handles requests, such as {@code POST /accounts}. */
+    public Set<String> routes() {
+        return server.unsafe.internalRouter.allHttpHandlers().stream()
+                .map(handler -> handler.endpoint)
+                .filter(endpoint -> endpoint.method.isHttpMethod())
+                .map(endpoint -> endpoint.method + " " + endpoint.path)
                 .collect(Collectors.toSet());
     }
 

@@ -79,6 +79,12 @@ public final class Browser {
                 .POST(HttpRequest.BodyPublishers.ofString(body)));
     }
 
+    HttpResponse<String> sendJson(String method, String path, String body, String... headers) {
+        return send(request(path, headers)
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(body)));
+    }
+
     public HttpResponse<String> signIn(String password, String... headers) {
         Map<String, String> form = Map.of("user", "admin", "password", password, "next", "/");
         return headers.length == 0 ? post("/signin", form) : post("/signin", form, headers);

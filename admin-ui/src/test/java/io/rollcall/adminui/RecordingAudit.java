@@ -1,5 +1,7 @@
 package io.rollcall.adminui;
 
+import io.rollcall.adminui.ConsoleAudit.RefusalReason;
+import io.rollcall.adminui.ConsoleAudit.UserAction;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -11,6 +13,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class RecordingAudit implements ConsoleAudit {
     private final List<String> entries = new CopyOnWriteArrayList<>();
     private volatile boolean failing;
+    private volatile Runnable onAction = () -> {};
+
+    /** Runs {@code race} while each action is being recorded, which is before the action is executed. */
+    void onAction(Runnable race) {
+        onAction = race;
+    }
 
     void setFailing(boolean enabled) {
         failing = enabled;
@@ -45,6 +53,7 @@ final class RecordingAudit implements ConsoleAudit {
         if (failing) {
             throw new IOException("disk full");
         }
+        onAction.run();
         String details = action.details().isEmpty() ? "" : " " + action.details();
         entries.add("action: " + user + " from " + address + ": " + action.name() + details);
     }

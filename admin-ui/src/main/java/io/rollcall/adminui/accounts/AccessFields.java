@@ -55,10 +55,7 @@ public record AccessFields(String role, String scope, String namespaces) {
      * @throws IllegalArgumentException if the fields are invalid; the message is suitable for display to the user
      */
     Access toAccess() {
-        Role chosen = roles().stream()
-                .filter(candidate -> candidate.label().equals(role))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("Choose a role."));
+        Role chosen = Role.withLabel(role).orElseThrow(() -> new IllegalArgumentException("Choose a role."));
         List<String> names = Arrays.stream(namespaces.split("[\\s,]+"))
                 .filter(name -> !name.isEmpty())
                 .toList();

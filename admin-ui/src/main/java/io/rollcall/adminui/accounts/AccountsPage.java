@@ -1,23 +1,15 @@
 package io.rollcall.adminui.accounts;
 
 import io.javalin.config.RoutesConfig;
-import io.javalin.http.ConflictResponse;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
-import io.javalin.http.NotFoundResponse;
-import io.rollcall.adminui.AccountChange;
 import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.AuditedActions;
-import io.rollcall.adminui.page.AuditedActions.Action;
 import io.rollcall.adminui.page.FormVersion;
 import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.Parameters;
-import io.rollcall.adminui.viewer.Access;
-import io.rollcall.adminui.viewer.Viewer;
-import io.rollcall.records.ConsoleStore.Change;
 import java.time.Clock;
-import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -36,12 +28,14 @@ public final class AccountsPage {
     private final Accounts accounts;
     private final Pages pages;
     private final AuditedActions actions;
+    private final AccountOperations operations;
     private final Clock clock;
 
     public AccountsPage(Accounts accounts, Pages pages, AuditedActions actions, Clock clock) {
         this.accounts = accounts;
         this.pages = pages;
         this.actions = actions;
+        this.operations = new AccountOperations(accounts, actions);
         this.clock = clock;
     }
 
@@ -63,48 +57,22 @@ public final class AccountsPage {
         String name = Parameters.formValue(ctx, "user").toLowerCase(Locale.ROOT);
         AccessFields fields = AccessFields.from(ctx);
         try {
-            requireAvailableName(name);
-            Access access = fields.toAccess();
-            issuePassword(
-                    ctx, AccountChange.ADD_ACCOUNT, name, access, () -> accounts.add(name, access, conditions(ctx)));
+            showIssued(ctx, operations.add(ctx, name, fields.toAccess()));
         } catch (IllegalArgumentException e) {
             ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
             showList(ctx, null, name, fields, String.valueOf(e.getMessage()));
         }
     }
 
-    private void requireAvailableName(String name) {
-        if (!Accounts.isValidName(name)) {
-            throw new IllegalArgumentException(
-                    "A user name must have 1 to 64 characters (letters, digits and . _ @ + -)"
-                            + " and start with a letter or digit.");
-        }
-        if (accounts.find(name).isPresent()) {
-            throw new IllegalArgumentException("An account named " + name + " already exists.");
-        }
-    }
-
-    private void issuePassword(
-            Context ctx, AccountChange change, String name, Access access, Action<String, RuntimeException> issue) {
-        String details = name + ": " + access.describe();
-        String password = actions.execute(ctx, change.action(details), issue);
-        showList(ctx, new IssuedSecret(name, password), "", AccessFields.DEFAULTS, "");
+    private void showIssued(Context ctx, IssuedSecret password) {
+        showList(ctx, password, "", AccessFields.DEFAULTS, "");
     }
 
     private void changeAccess(Context ctx) {
         Account account = editedAccount(ctx);
         AccessFields fields = AccessFields.from(ctx);
         try {
-            Access access = fields.toAccess();
-            if (!access.canManageAccounts()) {
-                requireAnotherManager(account);
-            }
-            String details = account.name() + ": " + access.describe() + " (was "
-                    + account.access().describe() + ")";
-            actions.execute(ctx, AccountChange.CHANGE_ACCOUNT.action(details), () -> {
-                accounts.setAccess(account, access, conditions(ctx));
-                return access;
-            });
+            operations.changeAccess(ctx, account, fields.toAccess());
             ctx.redirect(PATH, HttpStatus.SEE_OTHER);
         } catch (IllegalArgumentException e) {
             ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
@@ -113,34 +81,12 @@ public final class AccountsPage {
     }
 
     private void resetPassword(Context ctx) {
-        Account account = editedAccount(ctx);
-        issuePassword(
-                ctx,
-                AccountChange.RESET_PASSWORD,
-                account.name(),
-                account.access(),
-                () -> accounts.resetPassword(account, conditions(ctx)));
+        showIssued(ctx, operations.resetPassword(ctx, editedAccount(ctx)));
     }
 
     private void remove(Context ctx) {
-        Account account = editedAccount(ctx);
-        requireAnotherManager(account);
-        actions.execute(ctx, AccountChange.REMOVE_ACCOUNT.action(account.name()), () -> {
-            accounts.remove(account, conditions(ctx));
-            return account;
-        });
+        operations.remove(ctx, editedAccount(ctx));
         ctx.redirect(PATH, HttpStatus.SEE_OTHER);
-    }
-
-    private void requireAnotherManager(Account account) {
-        if (accounts.isLastManager(account)) {
-            throw new ConflictResponse("The last account that can manage accounts is " + account.name()
-                    + ". Make another account an administrator of all namespaces first.");
-        }
-    }
-
-    private static List<Change> conditions(Context ctx) {
-        return Viewer.actor(ctx).conditions();
     }
 
     private Account editedAccount(Context ctx) {
@@ -150,9 +96,7 @@ public final class AccountsPage {
     }
 
     private Account requestedAccount(Context ctx) {
-        return accounts.find(ctx.pathParam("user"))
-                .orElseThrow(
-                        () -> new NotFoundResponse("There is no account with this name. It may have been removed."));
+        return operations.existing(ctx.pathParam("user"));
     }
 
     private void showList(

@@ -1,6 +1,8 @@
 package io.rollcall.adminui.viewer;
 
+import java.util.Arrays;
 import java.util.Locale;
+import java.util.Optional;
 
 /** A console role. Each role includes the permissions of the roles declared before it. */
 public enum Role {
@@ -17,6 +19,12 @@ public enum Role {
     /** Returns the name used in pages and forms, such as {@code viewer}. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
+    }
+
+    public static Optional<Role> withLabel(String label) {
+        return Arrays.stream(values())
+                .filter(role -> role.label().equals(label))
+                .findFirst();
     }
 
     Role higher(Role other) {

@@ -50,6 +50,9 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
         if (problem instanceof EnrollmentException e) {
             return fail(line, String.valueOf(e.getMessage()), ExitCode.of(e), Map.of("reason", e.reason()));
         }
+        if (problem instanceof AdminException e) {
+            return fail(line, String.valueOf(e.getMessage()), e.exitCode());
+        }
         if (problem instanceof CredentialsException e) {
             return fail(line, String.valueOf(e.getMessage()), ExitCode.CREDENTIALS);
         }

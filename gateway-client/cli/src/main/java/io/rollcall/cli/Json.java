@@ -2,18 +2,32 @@ package io.rollcall.cli;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Writes JSON as printable ASCII. Escapes preserve every value in any locale, and keep a server's control characters
- * away from the terminal.
+ * Reads JSON, and writes it as printable ASCII. Escapes preserve every value in any locale, and keep a server's control
+ * characters away from the terminal.
  */
 final class Json {
     private static final JsonMapper MAPPER =
             JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 
     private Json() {}
+
+    static JsonNode parse(byte[] content) throws IOException {
+        return MAPPER.readTree(content);
+    }
+
+    /** Returns an object's fields, in their order. */
+    static Map<String, JsonNode> fields(JsonNode object) {
+        Map<String, JsonNode> fields = new LinkedHashMap<>();
+        object.properties().forEach(field -> fields.put(field.getKey(), field.getValue()));
+        return fields;
+    }
 
     static String line(Map<String, ?> object) {
         try {

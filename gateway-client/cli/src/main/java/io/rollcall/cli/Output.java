@@ -68,6 +68,15 @@ final class Output {
         }
     }
 
+    /** Prints an explanation to standard error, so that scripts can capture only the result. Omitted with JSON. */
+    void note(String text) {
+        if (!isJson) {
+            PrintWriter err = command.commandLine().getErr();
+            err.println(Printable.line(text));
+            err.flush();
+        }
+    }
+
     /** Prints a warning to standard error unless the age of the gateway's state is zero. */
     void warnIfStale(Duration age) {
         if (age.isZero()) {

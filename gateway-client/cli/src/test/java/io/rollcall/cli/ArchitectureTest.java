@@ -26,6 +26,7 @@ class ArchitectureTest {
                     "io.rollcall.net",
                     "io.rollcall.pem",
                     "io.rollcall.text",
+                    "io.rollcall.tls",
                     "io.rollcall.cli",
                     "picocli..",
                     "com.fasterxml.jackson..",

@@ -1,5 +1,6 @@
 package io.rollcall.https;
 
+import io.javalin.http.HttpResponseException;
 import java.nio.charset.StandardCharsets;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
@@ -13,7 +14,8 @@ import org.eclipse.jetty.util.Callback;
 
 /**
  * Responds to requests that Jetty itself refuses, such as malformed ones. The response has the usual security headers
- * and a single line of plain text with the status. The response never echoes any part of the request.
+ * and a single line of plain text with the status, or a {@link Problem} on a path of the API. The response never echoes
+ * any part of the request.
  */
 final class PlainTextErrorHandler implements Request.Handler {
 
@@ -32,9 +34,12 @@ final class PlainTextErrorHandler implements Request.Handler {
             callback.succeeded();
             return true;
         }
-        response.getHeaders().put(HttpHeader.CONTENT_TYPE, "text/plain; charset=utf-8");
-        String line = status + " " + HttpStatus.getMessage(status) + "\n";
-        response.write(true, StandardCharsets.UTF_8.encode(line), callback);
+        boolean isJson = Problem.isJson(request.getHttpURI().getPath());
+        String message = HttpStatus.getMessage(status);
+        String body =
+                isJson ? Problem.toJson(new HttpResponseException(status, message)) : status + " " + message + "\n";
+        response.getHeaders().put(HttpHeader.CONTENT_TYPE, isJson ? "application/json" : "text/plain; charset=utf-8");
+        response.write(true, StandardCharsets.UTF_8.encode(body), callback);
         return true;
     }
 }

@@ -1,0 +1,895 @@
+openapi: 3.1.0
+info:
+  title: Rollcall administration API
+  version: "1"
+  description: |
+    Reads and changes everything that the console does, with the same roles, limits and audit records.
+
+    A namespace in which the caller has no role appears not to exist. Durations are in seconds. A request body is a JSON
+    object of at most 16 KiB, in which an unknown field is an error. Responses can gain fields in later versions.
+servers:
+  - url: /api/v1
+security:
+  - apiToken: []
+tags:
+  - name: namespaces
+  - name: nodes
+  - name: security
+  - name: accounts
+  - name: gateway
+
+paths:
+  /namespaces:
+    get:
+      operationId: listNamespaces
+      tags: [namespaces]
+      summary: List the namespaces
+      parameters:
+        - {name: q, in: query, schema: {type: string}, description: Text that the name must contain.}
+        - {name: show, in: query, schema: {type: string, enum: [all, attention, leaderless, empty]}}
+        - {name: sort, in: query, schema: {type: string, enum: [name, severity, nodes]}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/NamespaceList"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    get:
+      operationId: getNamespace
+      tags: [namespaces]
+      summary: Get a namespace
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Namespace"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/history:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    get:
+      operationId: getHistory
+      tags: [namespaces]
+      summary: Get the last hour of a namespace
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/History"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/reset:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    post:
+      operationId: resetBootstrap
+      tags: [namespaces]
+      summary: Reset the bootstrap state
+      description: >-
+        Starts a new epoch, in which the next node that registers bootstraps a new cluster. Requires an operator of
+        the namespace.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/BootstrapReset"}}}
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/quotas:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    get:
+      operationId: listQuotas
+      tags: [namespaces]
+      summary: List the quotas and their usage
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/QuotaList"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/quotas/{quota}/change:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+      - $ref: "#/components/parameters/quota"
+    post:
+      operationId: changeQuota
+      tags: [namespaces]
+      summary: Override the configured value of a quota
+      description: Requires an administrator of all namespaces.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewQuota"}}}
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/quotas/{quota}/restore:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+      - $ref: "#/components/parameters/quota"
+    post:
+      operationId: restoreQuota
+      tags: [namespaces]
+      summary: Restore the configured value of a quota
+      description: Requires an administrator of all namespaces.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/events:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    get:
+      operationId: watchNamespace
+      tags: [namespaces]
+      summary: Receive a server-sent event when the namespace changes
+      responses:
+        "200":
+          description: OK
+          content: {text/event-stream: {schema: {type: string}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/nodes:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    get:
+      operationId: listNodes
+      tags: [nodes]
+      summary: List the registered nodes
+      parameters:
+        - {name: state, in: query, schema: {type: string, enum: [active, suspected, failed]}}
+        - {name: capability, in: query, schema: {type: string}}
+        - {name: text, in: query, schema: {type: string}, description: Text to search for.}
+        - {name: order, in: query, schema: {type: string, enum: [node, state, address, heartbeat, joined]}}
+        - {name: descending, in: query, schema: {type: boolean}}
+        - {name: page, in: query, schema: {type: integer, minimum: 1}, description: Omit this to get all nodes.}
+        - {name: size, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/NodeList"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/nodes.csv:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    get:
+      operationId: exportNodes
+      tags: [nodes]
+      summary: List the registered nodes as CSV
+      parameters:
+        - {name: state, in: query, schema: {type: string, enum: [active, suspected, failed]}}
+        - {name: capability, in: query, schema: {type: string}}
+        - {name: text, in: query, schema: {type: string}, description: Text to search for.}
+        - {name: order, in: query, schema: {type: string, enum: [node, state, address, heartbeat, joined]}}
+        - {name: descending, in: query, schema: {type: boolean}}
+        - {name: page, in: query, schema: {type: integer, minimum: 1}, description: Omit this to get all nodes.}
+        - {name: size, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+      responses:
+        "200":
+          description: OK
+          content: {text/csv: {schema: {type: string}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/nodes/{id}:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+      - $ref: "#/components/parameters/nodeId"
+    get:
+      operationId: getNode
+      tags: [nodes]
+      summary: Get a node with its connections and heartbeats
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/NodeDetails"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/nodes/{id}/joining:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+      - $ref: "#/components/parameters/nodeId"
+    get:
+      operationId: getJoinProgress
+      tags: [nodes]
+      summary: Get the progress of a node that is connecting
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/JoinProgress"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/nodes/{id}/remove:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+      - $ref: "#/components/parameters/nodeId"
+    post:
+      operationId: removeNode
+      tags: [nodes]
+      summary: Remove a node and end its session
+      description: The node can register again if it is restarted. Requires an operator of the namespace.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /security:
+    get:
+      operationId: getSecurity
+      tags: [security]
+      summary: List certificate lifetimes, blocked certificates and refusal counts
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Security"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /certificates/block:
+    post:
+      operationId: blockCertificate
+      tags: [security]
+      summary: Block a certificate
+      description: Requires an administrator of the holder's namespace.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/CertificateRequest"}}}
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /certificates/unblock:
+    post:
+      operationId: unblockCertificate
+      tags: [security]
+      summary: Unblock a certificate
+      description: Requires an administrator of the holder's namespace.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/CertificateRequest"}}}
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /audit:
+    get:
+      operationId: listAuditEvents
+      tags: [security]
+      summary: List audit events, newest first
+      parameters:
+        - {name: namespace, in: query, schema: {type: string}}
+        - name: kind
+          in: query
+          schema: {type: string, enum: [change, access, refusal, configuration, console, gateway]}
+        - {name: node, in: query, schema: {type: integer}}
+        - {name: reason, in: query, schema: {type: string}}
+        - {name: text, in: query, schema: {type: string}, description: Text to search for.}
+        - name: before
+          in: query
+          schema: {type: string}
+          description: The id of the last event of the previous response.
+        - {name: size, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 10000}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/EventList"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /audit/{event}:
+    parameters:
+      - $ref: "#/components/parameters/event"
+    get:
+      operationId: getAuditEvent
+      tags: [security]
+      summary: Get an audit event
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Event"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /accounts:
+    get:
+      operationId: listAccounts
+      tags: [accounts]
+      summary: List the console's accounts
+      description: Requires an administrator of all namespaces.
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/AccountList"}}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      operationId: addAccount
+      tags: [accounts]
+      summary: Create an account with a one-time password
+      description: Requires an administrator of all namespaces.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewAccount"}}}
+      responses:
+        "201":
+          description: Created
+          content: {application/json: {schema: {$ref: "#/components/schemas/Secret"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /accounts/{user}:
+    parameters:
+      - $ref: "#/components/parameters/user"
+    delete:
+      operationId: removeAccount
+      tags: [accounts]
+      summary: Remove an account
+      description: Requires an administrator of all namespaces.
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /accounts/{user}/access:
+    parameters:
+      - $ref: "#/components/parameters/user"
+    put:
+      operationId: changeAccess
+      tags: [accounts]
+      summary: Replace the role and the namespaces of an account
+      description: Requires an administrator of all namespaces.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewAccess"}}}
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /accounts/{user}/password:
+    parameters:
+      - $ref: "#/components/parameters/user"
+    post:
+      operationId: resetPassword
+      tags: [accounts]
+      summary: Give an account a new one-time password
+      description: Requires an administrator of all namespaces.
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/Secret"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /tokens:
+    get:
+      operationId: listApiTokens
+      tags: [accounts]
+      summary: List the API tokens
+      description: Requires an administrator of all namespaces.
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/ApiTokenList"}}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      operationId: createApiToken
+      tags: [accounts]
+      summary: Create an API token
+      description: Requires an administrator of all namespaces.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewApiToken"}}}
+      responses:
+        "201":
+          description: Created
+          content: {application/json: {schema: {$ref: "#/components/schemas/Secret"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /tokens/{token}:
+    parameters:
+      - $ref: "#/components/parameters/apiTokenName"
+    delete:
+      operationId: removeApiToken
+      tags: [accounts]
+      summary: Remove an API token
+      description: Requires an administrator of all namespaces.
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /gateways:
+    get:
+      operationId: listGateways
+      tags: [gateway]
+      summary: List the gateways
+      description: Exists only in a gateway cluster.
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/Gateway"}}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /gateways/{id}/dismiss:
+    parameters:
+      - $ref: "#/components/parameters/gatewayId"
+    post:
+      operationId: dismissGateway
+      tags: [gateway]
+      summary: Remove a lost or stopped gateway from the list
+      description: Exists only in a gateway cluster. Requires an administrator of all namespaces.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /events:
+    get:
+      operationId: watchNamespaces
+      tags: [gateway]
+      summary: Receive a server-sent event when any namespace changes
+      responses:
+        "200":
+          description: OK
+          content: {text/event-stream: {schema: {type: string}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /openapi.yaml:
+    get:
+      operationId: getOpenApiDocument
+      tags: [gateway]
+      summary: Get this document
+      responses:
+        "200":
+          description: OK
+          content: {application/yaml: {schema: {type: string}}}
+        default: {$ref: "#/components/responses/Error"}
+
+components:
+  securitySchemes:
+    apiToken:
+      type: http
+      scheme: bearer
+      description: An API token. A console session is also accepted, but only for GET requests.
+
+  parameters:
+    namespace: {name: name, in: path, required: true, schema: {type: string}}
+    nodeId: {name: id, in: path, required: true, schema: {type: integer, minimum: 0}}
+    quota:
+      name: quota
+      in: path
+      required: true
+      schema: {type: string}
+      description: A setting, such as quota-nodes.
+    event: {name: event, in: path, required: true, schema: {type: string}}
+    gatewayId: {name: id, in: path, required: true, schema: {type: string}}
+    user: {name: user, in: path, required: true, schema: {type: string}}
+    apiTokenName: {name: token, in: path, required: true, schema: {type: string}, description: The token's name.}
+
+  responses:
+    Done:
+      description: The change is durable.
+    Error:
+      description: |
+        - 400, 413, 415: The request is invalid.
+        - 401: The API token is missing, unknown or expired.
+        - 403: The token lacks the required role.
+        - 404: The object does not exist, or the token has no role in its namespace.
+        - 409: The current state does not allow the change, or another request changed the object first.
+        - 429: The token has reached a rate limit.
+        - 503: The gateway cannot serve the request now. The message states whether the change may have been applied.
+      content: {application/json: {schema: {$ref: "#/components/schemas/Error"}}}
+
+  schemas:
+    # Requests
+
+    Reason:
+      type: object
+      additionalProperties: false
+      required: [reason]
+      properties:
+        reason: {type: string, minLength: 1, maxLength: 200, description: The reason for the audit log.}
+    BootstrapReset:
+      type: object
+      additionalProperties: false
+      required: [epoch, reason]
+      properties:
+        epoch:
+          type: integer
+          format: int64
+          minimum: 1
+          description: The current epoch, so that a repeated request cannot reset the namespace twice.
+        force: {type: boolean, default: false, description: Whether to reset even though nodes are running.}
+        reason: {type: string, minLength: 1, maxLength: 200}
+    NewQuota:
+      type: object
+      additionalProperties: false
+      required: [value, reason]
+      properties:
+        value: {type: string, description: "The value as in the configuration file, such as 500 or 16MiB."}
+        reason: {type: string, minLength: 1, maxLength: 200}
+    CertificateRequest:
+      type: object
+      additionalProperties: false
+      required: [member, serial, reason]
+      properties:
+        member: {type: string, description: "The certificate's holder, such as alpha/node/7."}
+        serial: {type: string, description: The serial number in hex.}
+        reason: {type: string, minLength: 1, maxLength: 200}
+    NewAccess:
+      type: object
+      additionalProperties: false
+      required: [role]
+      properties:
+        role: {$ref: "#/components/schemas/Role"}
+        namespaces: {type: array, items: {type: string}, description: Required unless all_namespaces is true.}
+        all_namespaces: {type: boolean, default: false}
+    NewAccount:
+      type: object
+      additionalProperties: false
+      required: [user, role]
+      properties:
+        user: {type: string}
+        role: {$ref: "#/components/schemas/Role"}
+        namespaces: {type: array, items: {type: string}, description: Required unless all_namespaces is true.}
+        all_namespaces: {type: boolean, default: false}
+    NewApiToken:
+      type: object
+      additionalProperties: false
+      required: [name, role]
+      properties:
+        name: {type: string}
+        role: {$ref: "#/components/schemas/Role"}
+        namespaces: {type: array, items: {type: string}, description: Required unless all_namespaces is true.}
+        all_namespaces: {type: boolean, default: false}
+        days: {type: integer, minimum: 1, maximum: 366, default: 90, description: The lifetime.}
+    Role: {type: string, enum: [viewer, operator, administrator]}
+
+    # Responses
+
+    Error:
+      type: object
+      required: [error, message]
+      properties:
+        error: {type: string, description: "The name of the HTTP status, such as not_found."}
+        message: {type: string}
+    NamespaceList:
+      type: object
+      required: [namespaces]
+      properties:
+        namespaces: {type: array, items: {$ref: "#/components/schemas/NamespaceSummary"}}
+    NamespaceSummary:
+      type: object
+      required: [name, revision, epoch, bootstrap, term, leader, nodes, issues]
+      properties:
+        name: {type: string}
+        revision: {type: integer, format: int64}
+        epoch: {type: integer, format: int64}
+        bootstrap: {type: string, enum: [open, granted, confirmed]}
+        term: {type: integer, format: int64}
+        leader: {oneOf: [{$ref: "#/components/schemas/Leader"}, {type: "null"}]}
+        nodes: {$ref: "#/components/schemas/NodeCounts"}
+        issues: {type: array, items: {$ref: "#/components/schemas/Issue"}}
+    Namespace:
+      allOf: [{$ref: "#/components/schemas/NamespaceSummary"}]
+      type: object
+      required: [heartbeat_interval, node_timeout, xds]
+      properties:
+        heartbeat_interval: {type: number}
+        node_timeout: {type: number}
+        xds: {$ref: "#/components/schemas/Xds"}
+    Leader:
+      type: object
+      required: [node_id, address, since]
+      properties:
+        node_id: {type: integer}
+        address: {type: string}
+        since: {type: string, format: date-time}
+    NodeCounts:
+      type: object
+      required: [total, active, suspected, failed]
+      properties:
+        total: {type: integer}
+        active: {type: integer}
+        suspected: {type: integer}
+        failed: {type: integer}
+    Issue:
+      type: object
+      required: [severity, summary, since, consequence, remedy]
+      properties:
+        severity: {type: string, enum: [problem, warning]}
+        summary: {type: string}
+        since: {type: string, format: date-time}
+        consequence: {type: string}
+        remedy: {type: string}
+    Xds:
+      type: object
+      required: [streams, excluded_nodes, nacks, last_nack]
+      properties:
+        streams: {type: integer}
+        excluded_nodes: {type: array, items: {$ref: "#/components/schemas/ExcludedNode"}}
+        nacks: {type: integer, format: int64}
+        last_nack: {oneOf: [{$ref: "#/components/schemas/XdsNack"}, {type: "null"}]}
+    ExcludedNode:
+      type: object
+      required: [node, reason]
+      properties:
+        node: {type: integer}
+        reason: {type: string}
+    XdsNack:
+      type: object
+      required: [at, client, resources, message]
+      properties:
+        at: {type: string, format: date-time}
+        client: {type: string}
+        resources: {type: string}
+        message: {type: string}
+    History:
+      type: object
+      required: [interval, sampled_at, leaders, heartbeats, heartbeat_age, active, suspected, failed, joined, left]
+      properties:
+        interval: {type: number, description: The time between two samples.}
+        sampled_at: {type: string, format: date-time, description: The time of the last sample in each list.}
+        leaders: {type: array, items: {$ref: "#/components/schemas/LeaderSpan"}}
+        heartbeats: {type: array, items: {type: integer}}
+        heartbeat_age:
+          type: array
+          items: {type: [number, "null"]}
+          description: The 99th percentile of the time since each node's last heartbeat.
+        active: {type: array, items: {type: integer}}
+        suspected: {type: array, items: {type: integer}}
+        failed: {type: array, items: {type: integer}}
+        joined: {type: array, items: {type: integer}}
+        left: {type: array, items: {type: integer}}
+    LeaderSpan:
+      type: object
+      required: [since, node_id, term]
+      properties:
+        since: {type: string, format: date-time}
+        node_id: {type: [integer, "null"]}
+        term: {type: integer, format: int64}
+    QuotaList:
+      type: object
+      required: [namespace, quotas]
+      properties:
+        namespace: {type: string}
+        quotas: {type: array, items: {$ref: "#/components/schemas/Quota"}}
+    Quota:
+      type: object
+      required: [quota, used, value, configured, change]
+      properties:
+        quota: {type: string}
+        used: {type: [integer, "null"], format: int64, description: Null for a rate limit.}
+        value: {type: integer, format: int64, description: The limit in effect. Sizes are in bytes.}
+        configured: {type: integer, format: int64}
+        change: {oneOf: [{$ref: "#/components/schemas/QuotaOverride"}, {type: "null"}]}
+    QuotaOverride:
+      type: object
+      required: [namespace, quota, value, by, at, reason]
+      properties:
+        namespace: {type: string}
+        quota: {type: string}
+        value: {type: string}
+        by: {type: string}
+        at: {type: string, format: date-time}
+        reason: {type: string}
+    NodeList:
+      type: object
+      required: [namespace, revision, matched, nodes]
+      properties:
+        namespace: {type: string}
+        revision: {type: integer, format: int64}
+        matched: {type: integer, description: The number of matching nodes on all pages.}
+        nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
+    Node:
+      type: object
+      required: [node_id, ip_address, port, capabilities, status, last_seen, join_timestamp, metadata, leader,
+        bootstrap_node, heartbeat_age, revision, leader_claim, likely_cause]
+      properties:
+        node_id: {type: integer}
+        ip_address: {type: string}
+        port: {type: integer}
+        capabilities: {type: array, items: {type: string}}
+        status: {type: string, enum: [active, suspected, failed]}
+        last_seen: {type: string, format: date-time}
+        join_timestamp: {type: string, format: date-time}
+        metadata: {type: object, additionalProperties: {type: string}}
+        leader: {type: boolean}
+        bootstrap_node: {type: boolean}
+        heartbeat_age: {type: number}
+        revision: {type: integer, format: int64}
+        leader_claim: {oneOf: [{$ref: "#/components/schemas/LeaderClaim"}, {type: "null"}]}
+        likely_cause:
+          type: [string, "null"]
+          description: An error reason such as TOKEN_EXPIRED, if it explains why the node is not active.
+    LeaderClaim:
+      description: A node's last report of the leader.
+      type: object
+      required: [leader_id, term, at, matches_registry, refusal]
+      properties:
+        leader_id: {type: integer}
+        term: {type: integer, format: int64}
+        at: {type: string, format: date-time}
+        matches_registry: {type: boolean}
+        refusal: {type: string}
+    NodeDetails:
+      allOf: [{$ref: "#/components/schemas/Node"}]
+      type: object
+      required: [namespace, status_since, epoch, incarnation, connections, heartbeats]
+      properties:
+        namespace: {type: string}
+        status_since: {type: string, format: date-time}
+        epoch: {type: integer, format: int64}
+        incarnation: {type: string, description: An unsigned 64-bit number.}
+        connections: {type: array, items: {$ref: "#/components/schemas/Connection"}}
+        heartbeats: {$ref: "#/components/schemas/Heartbeats"}
+    Connection:
+      type: object
+      required: [from, certificate, token]
+      properties:
+        from: {type: string}
+        certificate: {$ref: "#/components/schemas/Certificate"}
+        token: {oneOf: [{$ref: "#/components/schemas/NodeToken"}, {type: "null"}]}
+    Certificate:
+      type: object
+      required: [spiffe_id, subject, issuer, serial, fingerprint, valid_from, expires_at]
+      properties:
+        spiffe_id: {type: string}
+        subject: {type: string}
+        issuer: {type: string}
+        serial: {type: string}
+        fingerprint: {type: string}
+        valid_from: {type: string, format: date-time}
+        expires_at: {type: string, format: date-time}
+    NodeToken:
+      type: object
+      required: [id, expires_at]
+      properties:
+        id: {type: string}
+        expires_at: {type: string, format: date-time}
+    Heartbeats:
+      type: object
+      required: [since, times]
+      properties:
+        since: {type: string, format: date-time}
+        times: {type: array, items: {type: string, format: date-time}}
+    JoinProgress:
+      type: object
+      required: [connected, steps]
+      properties:
+        connected: {type: boolean}
+        steps: {type: array, items: {$ref: "#/components/schemas/JoinStep"}}
+    JoinStep:
+      type: object
+      required: [name, state, detail, remedy, refusal]
+      properties:
+        name: {type: string}
+        state: {type: string, enum: [waiting, done, failed]}
+        detail: {type: string}
+        remedy: {type: string}
+        refusal: {oneOf: [{$ref: "#/components/schemas/Event"}, {type: "null"}]}
+    Security:
+      type: object
+      required: [credentials, blocks, refusals]
+      properties:
+        credentials: {type: array, items: {$ref: "#/components/schemas/CertificateValidity"}}
+        blocks: {type: array, items: {$ref: "#/components/schemas/Block"}}
+        refusals: {type: array, items: {$ref: "#/components/schemas/RefusalCount"}}
+    CertificateValidity:
+      type: object
+      required: [namespace, subject, serial, valid_from, expires_at]
+      properties:
+        namespace: {type: string}
+        subject: {type: string}
+        serial: {type: string}
+        valid_from: {type: string, format: date-time}
+        expires_at: {type: string, format: date-time}
+    Block:
+      type: object
+      required: [certificate, by, at, reason]
+      properties:
+        certificate: {$ref: "#/components/schemas/BlockedCertificate"}
+        by: {type: string}
+        at: {type: string, format: date-time}
+        reason: {type: string}
+    BlockedCertificate:
+      type: object
+      required: [member, serial]
+      properties:
+        member: {type: string}
+        serial: {type: string}
+    RefusalCount:
+      type: object
+      required: [reason, count, remedy]
+      properties:
+        reason: {type: string}
+        count: {type: integer, format: int64}
+        remedy: {type: string}
+    EventList:
+      type: object
+      required: [since, has_older, audit_head, events]
+      properties:
+        since: {type: [string, "null"], format: date-time, description: The time back to which events were searched.}
+        has_older: {type: boolean}
+        audit_head: {type: [string, "null"], description: Null unless the token has a role in all namespaces.}
+        events: {type: array, items: {$ref: "#/components/schemas/Event"}}
+    Event:
+      type: object
+      required: [id, line, time, kind, namespace, descriptions, caller, from, serial, method, reason, cause, message,
+        remedy, node, origin]
+      properties:
+        id: {type: string}
+        line: {type: [integer, "null"], format: int64, description: Null unless the token has a role in all namespaces.}
+        time: {type: string, format: date-time}
+        kind: {type: string, enum: [change, access, refusal, configuration, console, gateway]}
+        namespace: {type: string}
+        descriptions: {type: array, items: {type: string}}
+        caller: {type: string}
+        from: {type: string}
+        serial: {type: string}
+        method: {type: string}
+        reason: {type: string}
+        cause: {type: string}
+        message: {type: string}
+        remedy: {type: string}
+        node: {type: [integer, "null"]}
+        origin: {type: string, enum: [audit_log, local, replicated]}
+    AccountList:
+      type: object
+      required: [accounts]
+      properties:
+        accounts: {type: array, items: {$ref: "#/components/schemas/Account"}}
+    Account:
+      type: object
+      required: [user, access, must_change_password]
+      properties:
+        user: {type: string}
+        access: {$ref: "#/components/schemas/Access"}
+        must_change_password: {type: boolean}
+    Access:
+      type: object
+      required: [global_role, namespaces]
+      properties:
+        global_role:
+          oneOf: [{$ref: "#/components/schemas/Role"}, {type: "null"}]
+          description: The role in all namespaces.
+        namespaces: {type: object, additionalProperties: {$ref: "#/components/schemas/Role"}}
+    ApiTokenList:
+      type: object
+      required: [tokens]
+      properties:
+        tokens: {type: array, items: {$ref: "#/components/schemas/ApiToken"}}
+    ApiToken:
+      type: object
+      required: [name, access, created_by, created_at, expires_at]
+      properties:
+        name: {type: string}
+        access: {$ref: "#/components/schemas/Access"}
+        created_by: {type: string}
+        created_at: {type: string, format: date-time}
+        expires_at: {type: string, format: date-time}
+    Secret:
+      type: object
+      required: [name, secret]
+      properties:
+        name: {type: string, description: The name of the account or API token.}
+        secret: {type: string, description: "The password or token, which cannot be retrieved again."}
+    Gateway:
+      type: object
+      required: [id, state, node_address, console_url, version, started_at, owned_namespaces, is_self, lag, reported_at]
+      properties:
+        id: {type: string}
+        state: {type: string, enum: [running, stopped, lost]}
+        node_address: {type: string}
+        console_url: {type: string}
+        version: {type: string}
+        started_at: {type: string, format: date-time}
+        owned_namespaces: {type: integer}
+        is_self: {type: boolean}
+        lag:
+          type: [integer, "null"]
+          format: int64
+          description: Null unless the gateway is running and the token has a role in all namespaces.
+        reported_at: {type: string, format: date-time}

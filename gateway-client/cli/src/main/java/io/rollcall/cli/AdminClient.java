@@ -1,0 +1,235 @@
+package io.rollcall.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.rollcall.tls.ServerTrust;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.channels.UnresolvedAddressException;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.TrustManager;
+
+/** Calls the administration API. Every failure is an {@link AdminException}. */
+final class AdminClient {
+
+    /** A gateway that was started by the previous line of a script needs a few seconds before it listens. */
+    static final int MAX_CONNECT_ATTEMPTS = 60;
+
+    static final Duration RETRY_DELAY = Duration.ofMillis(250);
+
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** Waits before the next attempt to connect. */
+    interface Pause {
+        /** @param failures the number of attempts so far */
+        void await(int failures) throws InterruptedException;
+    }
+
+    private final AdminFile file;
+    private final Pause pause;
+    private final HttpClient http;
+
+    AdminClient(AdminFile file, Pause pause) {
+        this.file = file;
+        this.pause = pause;
+        this.http = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(CONNECT_TIMEOUT)
+                .sslContext(tls(file))
+                .build();
+    }
+
+    private static SSLContext tls(AdminFile file) {
+        try {
+            if (file.authorities().isEmpty()) {
+                return SSLContext.getDefault();
+            }
+            SSLContext tls = SSLContext.getInstance("TLS");
+            tls.init(null, new TrustManager[] {ServerTrust.trustManager(file.authorities())}, null);
+            return tls;
+        } catch (GeneralSecurityException e) {
+            throw new AdminException(ExitCode.CREDENTIALS, file.path() + ": cannot use the CA: " + e.getMessage());
+        }
+    }
+
+    /** Returns the path of a namespace, or of something within it. */
+    static String namespacePath(String namespace, String... segments) {
+        return Stream.concat(Stream.of("namespaces", namespace), Stream.of(segments))
+                .map(AdminClient::segment)
+                .collect(Collectors.joining("/", "/", ""));
+    }
+
+    /** Refuses text that would change the meaning of the path. No valid name needs escaping. */
+    private static String segment(String text) {
+        if (!text.matches("[\\w-][\\w.-]*")) {
+            throw new AdminException(ExitCode.USAGE, "'" + text + "' is not a valid name or id");
+        }
+        return text;
+    }
+
+    /** @param path the path below {@code /api/v1} */
+    JsonNode get(String path) {
+        return call(request(path).GET().build());
+    }
+
+    /** Requests a change, and returns the response's body, which is a missing node if there is none. */
+    JsonNode send(String method, String path, Map<String, ?> body) {
+        return call(request(path)
+                .header("Content-Type", "application/json")
+                .method(method, BodyPublishers.ofString(Json.line(body)))
+                .build());
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create(file.url() + "/api/v1" + path))
+                .header("Authorization", "Bearer " + file.token());
+    }
+
+    /** Repeats a request only if no connection was opened, so that a change is never applied twice. */
+    private JsonNode call(HttpRequest request) {
+        try {
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    return body(http.sendAsync(request, BodyHandlers.ofByteArray())
+                            .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+                } catch (ExecutionException e) {
+                    boolean isRefused = causedBy(e, ConnectException.class)
+                            && !causedBy(e, UnresolvedAddressException.class)
+                            && !causedBy(e, HttpConnectTimeoutException.class);
+                    if (!isRefused || attempt == MAX_CONNECT_ATTEMPTS) {
+                        throw explain(request, e);
+                    }
+                    pause.await(attempt);
+                }
+            }
+        } catch (TimeoutException e) {
+            throw noResponse(request, "timed out after " + TIMEOUT.toSeconds() + " s");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw noResponse(request, "interrupted");
+        }
+    }
+
+    private JsonNode body(HttpResponse<byte[]> response) {
+        int status = response.statusCode();
+        if (status == 204) {
+            return MissingNode.getInstance();
+        }
+        JsonNode body;
+        try {
+            body = Json.parse(response.body());
+        } catch (IOException e) {
+            throw notTheApi(status);
+        }
+        if (status / 100 == 2 && body.isObject()) {
+            return body;
+        }
+        if (!body.hasNonNull("message")) {
+            throw notTheApi(status);
+        }
+        String message = body.path("message").asText();
+        throw switch (status) {
+            case 400 -> new AdminException(ExitCode.USAGE, message);
+            case 401 ->
+                new AdminException(
+                        ExitCode.CREDENTIALS,
+                        "the API token in " + file.path()
+                                + " is unknown or has expired; create a new one in the console, under Account > API tokens");
+            case 403 ->
+                new AdminException(
+                        ExitCode.REFUSED, message + " The API token in " + file.path() + " lacks that role.");
+            case 404 -> new AdminException(ExitCode.NOT_FOUND, message);
+            case 503 -> new AdminException(ExitCode.UNREACHABLE, message);
+            default -> new AdminException(ExitCode.REFUSED, message);
+        };
+    }
+
+    private AdminException notTheApi(int status) {
+        return new AdminException(
+                ExitCode.UNREACHABLE,
+                file.url() + " returned HTTP status " + status
+                        + " without a response of the administration API; check that the url in " + file.path()
+                        + " is the console's");
+    }
+
+    private AdminException explain(HttpRequest request, ExecutionException failure) {
+        String checkUrl = "check the url in " + file.path();
+        if (causedBy(failure, UnresolvedAddressException.class)) {
+            return new AdminException(
+                    ExitCode.UNREACHABLE, "cannot resolve " + request.uri().getHost() + "; " + checkUrl);
+        }
+        if (causedBy(failure, ConnectException.class) || causedBy(failure, HttpConnectTimeoutException.class)) {
+            return new AdminException(
+                    ExitCode.UNREACHABLE, "cannot connect to " + file.url() + "; start the gateway, or " + checkUrl);
+        }
+        String cause = causes(failure)
+                .map(Throwable::getMessage)
+                .filter(Objects::nonNull)
+                .reduce((outer, inner) -> inner)
+                .orElse("");
+        if (causedBy(failure, CertificateExpiredException.class)
+                || causedBy(failure, CertificateNotYetValidException.class)) {
+            return new AdminException(
+                    ExitCode.CREDENTIALS,
+                    "the certificate of " + file.url() + " is not valid at this time (" + cause
+                            + "); check the clocks and the gateway's certificate");
+        }
+        if (causedBy(failure, CertPathBuilderException.class) || causedBy(failure, CertPathValidatorException.class)) {
+            return new AdminException(
+                    ExitCode.CREDENTIALS,
+                    "the certificate of " + file.url() + " is not from a trusted CA; set ca in " + file.path()
+                            + " to the CA of the console's certificate");
+        }
+        if (causedBy(failure, CertificateException.class)) {
+            return new AdminException(
+                    ExitCode.CREDENTIALS,
+                    "the certificate of " + file.url() + " is not valid for "
+                            + request.uri().getHost() + " (" + cause + "); " + checkUrl);
+        }
+        if (causedBy(failure, SSLHandshakeException.class)) {
+            return new AdminException(
+                    ExitCode.UNREACHABLE,
+                    "the TLS handshake with " + file.url() + " failed (" + cause + "); " + checkUrl
+                            + ", which needs the console's port");
+        }
+        return noResponse(request, cause);
+    }
+
+    private AdminException noResponse(HttpRequest request, String cause) {
+        return new AdminException(
+                ExitCode.UNREACHABLE,
+                "no response from " + file.url() + " (" + cause + ")"
+                        + (request.method().equals("GET") ? "" : "; the change may have been applied anyway"));
+    }
+
+    private static boolean causedBy(Throwable failure, Class<? extends Throwable> type) {
+        return causes(failure).anyMatch(type::isInstance);
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
+    }
+}

@@ -1,0 +1,61 @@
+package io.rollcall.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** A command that calls the administration API. With {@code --json}, these commands print the API's objects. */
+abstract class AdminCommand implements Callable<Integer> {
+
+    private static final int ATTEMPTS_BEFORE_NOTICE = 4;
+
+    @Option(
+            names = "--admin",
+            paramLabel = "FILE",
+            defaultValue = "${env:ROLLCALL_ADMIN}",
+            description = "File with the console's URL and CA, and an API token. Default: admin.json in"
+                    + " ~/.config/rollcall, or else in /etc/rollcall.")
+    private @Nullable Path admin;
+
+    @Mixin
+    Output output = new Output();
+
+    abstract void run(AdminClient api);
+
+    @Override
+    public final Integer call() {
+        boolean isNamed = admin != null && !admin.toString().isEmpty();
+        AdminFile file = AdminFile.readFirst(isNamed ? List.of(admin) : AdminFile.defaultPaths(System.getenv()));
+        run(new AdminClient(file, failures -> {
+            if (failures == ATTEMPTS_BEFORE_NOTICE) {
+                output.note("Waiting for the gateway at " + file.url() + " to start...");
+            }
+            Thread.sleep(AdminClient.RETRY_DELAY.toMillis());
+        }));
+        return ExitCode.OK;
+    }
+
+    /** Prints a list as a table, or as one JSON object per line. */
+    final void printList(JsonNode list, List<String> header, Function<JsonNode, List<String>> row) {
+        if (output.isJson()) {
+            list.forEach(item -> output.json(Json.fields(item)));
+        } else {
+            output.table(header, list.valueStream().map(row).toList());
+        }
+    }
+
+    /** Returns a field as text, or a hyphen if it is null. */
+    static String text(JsonNode object, String field) {
+        return object.hasNonNull(field) ? object.path(field).asText() : "-";
+    }
+
+    /** Returns a field that holds a time, in whole seconds. */
+    static String time(JsonNode object, String field) {
+        return text(object, field).replaceFirst("\\.\\d+Z$", "Z");
+    }
+}

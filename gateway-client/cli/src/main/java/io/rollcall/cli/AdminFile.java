@@ -1,0 +1,120 @@
+package io.rollcall.cli;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.pem.Pem;
+import io.rollcall.pem.PemException;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The content of {@code admin.json}, which holds the credentials for the administration API.
+ *
+ * @param url the console's origin, without a trailing slash
+ * @param authorities the CAs that verify the console's certificate, or an empty list for the JVM's trust store
+ * @param token an API token
+ */
+record AdminFile(Path path, String url, List<X509Certificate> authorities, String token) {
+
+    private static final String NAME = "admin.json";
+    private static final List<String> FIELDS = List.of("url", "ca", "token");
+    private static final Pattern TOKEN = Pattern.compile("[!-~]+");
+
+    /** Returns the places of the file if the user names none: the user's configuration directory, then the system's. */
+    static List<Path> defaultPaths(Map<String, String> environment) {
+        String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
+        Path configuration = Optional.ofNullable(environment.get("XDG_CONFIG_HOME"))
+                .map(Path::of)
+                .filter(Path::isAbsolute)
+                .orElseGet(() -> Path.of(home, ".config"));
+        return List.of(configuration.resolve("rollcall").resolve(NAME), Path.of("/etc/rollcall", NAME));
+    }
+
+    /** Reads the first of the files that exists. */
+    static AdminFile readFirst(List<Path> paths) {
+        for (Path path : paths) {
+            try {
+                return parse(path, Files.readAllBytes(path));
+            } catch (NoSuchFileException e) {
+                // Try the next path.
+            } catch (AccessDeniedException e) {
+                throw invalid(
+                        path,
+                        "permission denied; run the command as the file's owner, or pass another file with --admin");
+            } catch (JsonProcessingException e) { // Jackson's message could quote the token.
+                throw invalid(path, "not valid JSON");
+            } catch (IOException e) {
+                throw invalid(path, String.valueOf(e.getMessage()));
+            }
+        }
+        throw new AdminException(
+                ExitCode.CREDENTIALS,
+                "no administrator credentials in "
+                        + paths.stream().map(Path::toString).collect(Collectors.joining(" or "))
+                        + "; pass the admin.json that rollcall-gateway init wrote with --admin, or write such a file with"
+                        + " an API token from the console");
+    }
+
+    private static AdminFile parse(Path path, byte[] content) throws IOException {
+        JsonNode json = Json.parse(content);
+        if (!json.isObject() || !json.properties().stream().allMatch(field -> FIELDS.contains(field.getKey()))) {
+            throw invalid(path, "expected a JSON object with only the fields url, ca and token");
+        }
+        String token = json.path("token").asText("").strip();
+        if (!TOKEN.matcher(token).matches()) {
+            throw invalid(path, "token: missing or malformed (expected: an API token)");
+        }
+        return new AdminFile(path, origin(path, json.path("url").asText("")), authorities(path, json), token);
+    }
+
+    private static String origin(Path path, String text) {
+        AdminException invalid = invalid(path, "url: missing or malformed (expected: https://HOST:PORT)");
+        try {
+            String origin = text.replaceFirst("/$", "");
+            URI url = new URI(origin);
+            if (url.getHost() == null
+                    || url.getUserInfo() != null
+                    || url.getPort() > 65_535
+                    || !origin.equals("https://" + url.getRawAuthority())) {
+                throw invalid;
+            }
+            return origin;
+        } catch (URISyntaxException e) {
+            throw invalid;
+        }
+    }
+
+    private static List<X509Certificate> authorities(Path path, JsonNode json) {
+        if (!json.hasNonNull("ca")) {
+            return List.of();
+        }
+        try {
+            return Pem.certificates(json.path("ca").asText().getBytes(StandardCharsets.UTF_8));
+        } catch (PemException e) {
+            throw invalid(
+                    path, "ca: " + e.getMessage() + " (expected: the text of a PEM certificate, not a file name)");
+        }
+    }
+
+    private static AdminException invalid(Path path, String problem) {
+        return new AdminException(ExitCode.CREDENTIALS, path + ": " + problem);
+    }
+
+    /** Omits the token. */
+    @Override
+    public String toString() {
+        return "AdminFile[" + path + "]";
+    }
+}

@@ -1,0 +1,126 @@
+package io.rollcall.systemtests.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.adminui.ConsoleBackend.Issue;
+import io.rollcall.adminui.ConsoleBackend.Severity;
+import io.rollcall.adminui.ConsoleFixture;
+import io.rollcall.adminui.FakeBackend;
+import io.rollcall.adminui.SampleEvents;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Checks the OpenAPI document against the console's routes. The console's backend is a fake, because that fills the
+ * lists and optional fields which a healthy gateway leaves empty.
+ */
+class OpenApiIT {
+
+    private static final String API = " /api/v1";
+
+    /** The forms that concern the user's own session, which an API token does not have. */
+    private static final Set<String> SESSION_FORMS = Set.of("/signin", "/signout", "/password", "/account");
+
+    /** The API routes of the forms whose route is not a POST to the form's own path. */
+    private static final Map<String, String> FORM_ROUTES = Map.ofEntries(
+            Map.entry("/accounts/{user}/access", "PUT /accounts/{user}/access"),
+            Map.entry("/accounts/{user}/remove", "DELETE /accounts/{user}"),
+            Map.entry("/tokens/{token}/remove", "DELETE /tokens/{token}"));
+
+    private static ConsoleFixture fixture;
+    private static ApiClient api;
+
+    @BeforeAll
+    static void start(@TempDir Path dir) throws Exception {
+        fixture = new ConsoleFixture(dir, ConsoleFixture.changesOnlyTimings(10));
+        api = new ApiClient(
+                HttpClient.newBuilder().sslContext(fixture.certificates.tls()).build(),
+                "https://localhost:" + fixture.console.port(),
+                fixture.createToken("test", "administrator"));
+    }
+
+    @AfterAll
+    static void stop() {
+        fixture.close();
+    }
+
+    @Test
+    void theDocument_hasExactlyTheRoutesOfTheApi() {
+        assertThat(fixture.console.routes())
+                .filteredOn(route -> route.contains(" /api/"))
+                .map(route -> route.replace(API, " "))
+                .containsExactlyInAnyOrderElementsOf(OpenApi.OPERATIONS.keySet());
+        OpenApi.checkReferences();
+    }
+
+    @Test
+    void everyForm_hasAnEquivalentInTheApi() {
+        List<String> forms = fixture.console.routes().stream()
+                .filter(route -> !route.startsWith("GET ") && !route.startsWith("HEAD ") && !route.contains(API))
+                .map(route -> route.replace("POST ", ""))
+                .toList();
+
+        assertThat(forms).containsAll(FORM_ROUTES.keySet()).containsAll(SESSION_FORMS);
+        assertThat(forms)
+                .filteredOn(form -> !SESSION_FORMS.contains(form))
+                .map(form -> FORM_ROUTES.getOrDefault(form, "POST " + form))
+                .isSubsetOf(OpenApi.OPERATIONS.keySet());
+    }
+
+    @Test
+    void everyChange_acceptsExactlyTheDocumentedFields() throws Exception {
+        for (String route : OpenApi.OPERATIONS.keySet()) {
+            if (!route.startsWith("GET ")) {
+                ApiClient.Response response = api.send(route.replaceAll("\\{\\w+}", "1"), "{'surprise': 1}");
+                Set<String> documented =
+                        OpenApi.properties(OpenApi.requestSchema(route)).keySet();
+
+                assertThat(response.status()).as(route).isEqualTo(400);
+                assertThat(response.message()
+                                .replaceAll("^surprise: unknown field \\(expected: |\\)$", "")
+                                .split(", "))
+                        .as(route)
+                        .containsExactlyInAnyOrderElementsOf(documented.isEmpty() ? Set.of("none") : documented);
+            }
+        }
+    }
+
+    @Test
+    void everyOperation_matchesItsSchemas() throws Exception {
+        Issue issue = new Issue(Severity.PROBLEM, "summary", Instant.now(), "consequence", "remedy");
+        fixture.backend.putNamespace("alpha", 3, List.of(FakeBackend.leader(1), FakeBackend.node(2)), issue);
+        SampleEvents.fill(fixture.backend.reports(), "alpha");
+        String reason = "{'reason': 'a test'}";
+        String certificate = "{'member': 'alpha/node/7', 'serial': '1F:2E', 'reason': 'stolen'}";
+        api.ok("POST /certificates/block", certificate);
+        api.ok("POST /namespaces/alpha/quotas/quota-nodes/change", "{'value': '5', 'reason': 'a test'}");
+        api.ok("POST /accounts", "{'user': 'anna', 'role': 'viewer', 'namespaces': ['alpha']}");
+        api.ok("POST /tokens", "{'name': 'job', 'role': 'operator', 'all_namespaces': true, 'days': 1}");
+
+        String event = api.ok("GET /audit").at("/events/0/id").asText();
+        for (String route : OpenApi.OPERATIONS.keySet()) {
+            if (route.startsWith("GET ")) {
+                api.ok(route.replace("{name}", "alpha").replace("{id}", "1").replace("{event}", event));
+            }
+        }
+
+        api.ok("POST /certificates/unblock", certificate);
+        api.ok("POST /namespaces/alpha/quotas/quota-nodes/restore", reason);
+        api.ok("POST /namespaces/alpha/nodes/2/remove", reason);
+        api.ok("POST /namespaces/alpha/reset", "{'epoch': 1, 'force': true, 'reason': 'a test'}");
+        api.ok("POST /gateways/c3a95e0d47f1b268/dismiss", reason);
+        api.ok("PUT /accounts/anna/access", "{'role': 'operator', 'all_namespaces': true}");
+        api.ok("POST /accounts/anna/password");
+        api.ok("DELETE /accounts/anna");
+        api.ok("DELETE /tokens/job");
+        assertThat(api.succeeded).containsAll(OpenApi.OPERATIONS.keySet());
+    }
+}
