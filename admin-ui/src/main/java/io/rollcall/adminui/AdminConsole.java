@@ -20,7 +20,10 @@ import io.rollcall.adminui.api.AccountApi;
 import io.rollcall.adminui.api.ConsoleJson;
 import io.rollcall.adminui.api.EventApi;
 import io.rollcall.adminui.api.GatewaysApi;
+import io.rollcall.adminui.api.IdentityApi;
 import io.rollcall.adminui.api.JoinApi;
+import io.rollcall.adminui.api.JoinTokenApi;
+import io.rollcall.adminui.api.ManagedNamespaceApi;
 import io.rollcall.adminui.api.NamespaceApi;
 import io.rollcall.adminui.api.NodeApi;
 import io.rollcall.adminui.api.OpenApiDocument;
@@ -296,7 +299,10 @@ public final class AdminConsole implements AutoCloseable {
                 new DismissGatewayPage(action).register(config.routes);
                 new GatewaysApi().register(config.routes);
             }
-            new NamespaceApi().register(config.routes);
+            new NamespaceApi(clock).register(config.routes);
+            new ManagedNamespaceApi(actions, clock).register(config.routes);
+            new JoinTokenApi(actions, clock).register(config.routes);
+            new IdentityApi(actions, clock).register(config.routes);
             new NodeApi().register(config.routes);
             new JoinApi(clock).register(config.routes);
             new QuotaApi().register(config.routes);

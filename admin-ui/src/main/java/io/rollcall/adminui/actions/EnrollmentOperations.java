@@ -59,7 +59,7 @@ public final class EnrollmentOperations {
                 (gateway, actor, reason) -> gateway.enrollment().createJoinToken(actor, namespace, options));
     }
 
-    /** @param token a stored token, so that a whole join token that a user gives as the id cannot reach the audit log */
+    /** @param token a stored token, so that a secret that a user enters as the id cannot reach the audit log */
     public static Operation<Done> revokeJoinToken(JoinTokenRecord token) {
         String namespace = token.namespace().name();
         return Operation.withoutResult(

@@ -6,6 +6,7 @@ import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleBackend.NamespaceDetail;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
+import io.rollcall.adminui.ConsoleEnrollment;
 import io.rollcall.adminui.OverviewBackend;
 import io.rollcall.adminui.namespaces.NamespaceOrder;
 import io.rollcall.adminui.namespaces.NamespaceQuery;
@@ -15,9 +16,11 @@ import io.rollcall.adminui.nodes.NodeSelection;
 import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.viewer.Viewer;
 import io.rollcall.https.StreamedBody;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /api/v1/namespaces} and each namespace's details, nodes and history. Durations are in seconds. Lists
@@ -29,6 +32,12 @@ public final class NamespaceApi {
     private static final int NODE_BYTES = 200;
     private static final int STRING_BYTES = 32;
 
+    private final Clock clock;
+
+    public NamespaceApi(Clock clock) {
+        this.clock = clock;
+    }
+
     public void register(RoutesConfig routes) {
         routes.get(
                 "/api/v1/namespaces",
@@ -36,18 +45,22 @@ public final class NamespaceApi {
                         ctx.json(new Namespaces(NamespaceQuery.of(new Parameters(ctx), NamespaceOrder.NAME)
                                 .select(Viewer.of(ctx).backend().namespaces())
                                 .stream()
-                                .map(NamespaceJson::of)
+                                .map(summary -> NamespaceJson.of(summary, enrollment(ctx)))
                                 .toList())));
         routes.get("/api/v1/namespaces/{name}", ctx -> {
             NamespaceDetail detail = requestedNamespace(ctx);
             ctx.json(new Namespace(
-                    NamespaceJson.of(detail.summary()),
+                    NamespaceJson.of(detail.summary(), enrollment(ctx)),
                     seconds(detail.heartbeatInterval()),
                     seconds(detail.nodeTimeout()),
                     XdsJson.of(Viewer.of(ctx)
                             .backend()
                             .reports()
-                            .xds(detail.summary().name()))));
+                            .xds(detail.summary().name())),
+                    enrollment(ctx)
+                            .namespace(detail.summary().name())
+                            .map(managed -> ManagedNamespaceJson.of(managed, enrollment(ctx), clock.instant()))
+                            .orElse(null)));
         });
         routes.get("/api/v1/namespaces/{name}/history", ctx -> {
             OverviewBackend overview = Viewer.of(ctx).backend().overview();
@@ -111,6 +124,10 @@ public final class NamespaceApi {
         return Viewer.of(ctx).namespace(ctx.pathParam("name"));
     }
 
+    private static ConsoleEnrollment enrollment(Context ctx) {
+        return Viewer.of(ctx).backend().enrollment();
+    }
+
     private static double seconds(Duration duration) {
         return duration.toMillis() / 1_000.0;
     }
@@ -118,7 +135,11 @@ public final class NamespaceApi {
     record Namespaces(List<NamespaceJson> namespaces) {}
 
     record Namespace(
-            @JsonUnwrapped NamespaceJson namespace, double heartbeatInterval, double nodeTimeout, XdsJson xds) {}
+            @JsonUnwrapped NamespaceJson namespace,
+            double heartbeatInterval,
+            double nodeTimeout,
+            XdsJson xds,
+            @Nullable ManagedNamespaceJson enrollment) {}
 
     /** @param matched the total number of nodes that match the filter, before pagination */
     record Nodes(String namespace, long revision, int matched, List<NodeJson> nodes) {}

@@ -3,6 +3,7 @@ package io.rollcall.adminui.api;
 import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.LeaderView;
 import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
+import io.rollcall.adminui.ConsoleEnrollment;
 import io.rollcall.adminui.page.Parameters;
 import java.time.Instant;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The JSON summary of a namespace, which omits the node list. */
 record NamespaceJson(
         String name,
+        boolean managed,
         long revision,
         long epoch,
         String bootstrap,
@@ -19,9 +21,10 @@ record NamespaceJson(
         Counts nodes,
         List<IssueJson> issues) {
 
-    static NamespaceJson of(NamespaceSummary namespace) {
+    static NamespaceJson of(NamespaceSummary namespace, ConsoleEnrollment enrollment) {
         return new NamespaceJson(
                 namespace.name(),
+                enrollment.namespace(namespace.name()).isPresent(),
                 namespace.revision(),
                 namespace.epoch(),
                 Parameters.enumValue(namespace.bootstrap()),

@@ -41,7 +41,8 @@ public record Access(@Nullable Role everywhere, SortedMap<String, Role> namespac
         namespaces = Collections.unmodifiableSortedMap(new TreeMap<>(namespaces));
     }
 
-    private static void requireValidName(String name) {
+    /** @throws IllegalArgumentException if no namespace can have this name; the message is meant for the user */
+    public static String requireValidName(String name) {
         if (name.equals(ConsoleBackend.GATEWAY)) {
             throw new IllegalArgumentException(
                     "namespace: '" + name + "' is reserved for the gateway itself; enter another namespace,"
@@ -51,6 +52,7 @@ public record Access(@Nullable Role everywhere, SortedMap<String, Role> namespac
             throw new IllegalArgumentException(
                     "namespace: '" + name + "' (expected: 1 to 63 lower-case letters, digits and hyphens)");
         }
+        return name;
     }
 
     /** Creates an instance that grants the given role in all namespaces. */

@@ -14,6 +14,7 @@ security:
 tags:
   - name: namespaces
   - name: nodes
+  - name: enrollment
   - name: security
   - name: accounts
   - name: gateway
@@ -33,6 +34,19 @@ paths:
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/NamespaceList"}}}
         default: {$ref: "#/components/responses/Error"}
+    post:
+      operationId: createNamespace
+      tags: [enrollment]
+      summary: Create a managed namespace
+      description: Requires an administrator of all namespaces.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewNamespace"}}}
+      responses:
+        "201":
+          description: Created
+          content: {application/json: {schema: {$ref: "#/components/schemas/ManagedNamespace"}}}
+        default: {$ref: "#/components/responses/Error"}
 
   /namespaces/{name}:
     parameters:
@@ -45,6 +59,134 @@ paths:
         "200":
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/Namespace"}}}
+        default: {$ref: "#/components/responses/Error"}
+    patch:
+      operationId: configureNamespace
+      tags: [enrollment]
+      summary: Change the settings of a managed namespace
+      description: Settings that the request omits keep their values. Requires an administrator of all namespaces.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NamespaceSettings"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/ManagedNamespace"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/rotate-ca:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    post:
+      operationId: rotateCa
+      tags: [enrollment]
+      summary: Start the rotation of the CA of a managed namespace
+      description: >-
+        The rotation completes automatically, on the schedule in the response. Requires an administrator of the
+        namespace.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/CaRotation"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/ManagedNamespace"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/join-tokens:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    get:
+      operationId: listJoinTokens
+      tags: [enrollment]
+      summary: List the join tokens, newest first
+      description: A token stays listed for a week after it expires.
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/JoinTokenList"}}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      operationId: createJoinToken
+      tags: [enrollment]
+      summary: Create a join token
+      description: Requires an administrator of the namespace.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NewJoinToken"}}}
+      responses:
+        "201":
+          description: Created
+          content: {application/json: {schema: {$ref: "#/components/schemas/CreatedJoinToken"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/join-tokens/{id}/revoke:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+      - $ref: "#/components/parameters/joinTokenId"
+    post:
+      operationId: revokeJoinToken
+      tags: [enrollment]
+      summary: Revoke a join token
+      description: >-
+        The identities that the token has enrolled are not affected. Requires an administrator of the namespace.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/identities:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    get:
+      operationId: listIdentities
+      tags: [enrollment]
+      summary: List the enrolled and revoked identities
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/IdentityList"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/identities/{kind}/{id}:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+      - $ref: "#/components/parameters/identityKind"
+      - $ref: "#/components/parameters/identityId"
+    delete:
+      operationId: forgetIdentity
+      tags: [enrollment]
+      summary: Delete an identity
+      description: >-
+        The identity's credentials stop working, and its name can be enrolled again, even if it was revoked. Requires
+        an administrator of the namespace.
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/OptionalReason"}}}
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/identities/{kind}/{id}/revoke:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+      - $ref: "#/components/parameters/identityKind"
+      - $ref: "#/components/parameters/identityId"
+    post:
+      operationId: revokeIdentity
+      tags: [enrollment]
+      summary: Revoke an identity
+      description: >-
+        Closes the identity's connections within five seconds, and blocks its name until it is deleted. Requires an
+        administrator of the namespace.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/RevokedIdentity"}}}
         default: {$ref: "#/components/responses/Error"}
 
   /namespaces/{name}/history:
@@ -463,6 +605,9 @@ components:
       required: true
       schema: {type: string}
       description: A setting, such as quota-nodes.
+    joinTokenId: {name: id, in: path, required: true, schema: {type: string}}
+    identityKind: {name: kind, in: path, required: true, schema: {type: string, enum: [node, operator, reader]}}
+    identityId: {name: id, in: path, required: true, schema: {type: string}, description: A node id or a name.}
     event: {name: event, in: path, required: true, schema: {type: string}}
     gatewayId: {name: id, in: path, required: true, schema: {type: string}}
     user: {name: user, in: path, required: true, schema: {type: string}}
@@ -491,6 +636,92 @@ components:
       required: [reason]
       properties:
         reason: {type: string, minLength: 1, maxLength: 200, description: The reason for the audit log.}
+    OptionalReason:
+      type: object
+      additionalProperties: false
+      properties:
+        reason: {type: string, minLength: 1, maxLength: 200}
+    NewNamespace:
+      type: object
+      additionalProperties: false
+      required: [name]
+      properties:
+        name: {type: string, description: "1 to 63 lowercase letters, digits and hyphens."}
+        credential_lifetime:
+          type: integer
+          minimum: 30
+          maximum: 604800
+          description: The lifetime of certificates and tokens. Initially 3600.
+        discovery_credentials:
+          type: string
+          enum: [both, certificate]
+          description: >-
+            Whether xDS and http_sd clients need both a certificate and a token, as they do initially, or only a
+            certificate.
+        kubernetes:
+          oneOf: [{$ref: "#/components/schemas/KubernetesRule"}, {type: "null"}]
+          description: Replaces the whole rule. Null removes the rule.
+    NamespaceSettings:
+      type: object
+      additionalProperties: false
+      properties:
+        credential_lifetime:
+          type: integer
+          minimum: 30
+          maximum: 604800
+          description: The lifetime of certificates and tokens. Initially 3600.
+        discovery_credentials:
+          type: string
+          enum: [both, certificate]
+          description: >-
+            Whether xDS and http_sd clients need both a certificate and a token, as they do initially, or only a
+            certificate.
+        kubernetes:
+          oneOf: [{$ref: "#/components/schemas/KubernetesRule"}, {type: "null"}]
+          description: Replaces the whole rule. Null removes the rule.
+    KubernetesRule:
+      description: Lets the pods of one StatefulSet enroll with their service account's token.
+      type: object
+      additionalProperties: false
+      required: [namespace, service_account, stateful_set, node_ids]
+      properties:
+        namespace: {type: string, description: The Kubernetes namespace of the pods.}
+        service_account: {type: string}
+        stateful_set: {type: string}
+        node_ids: {type: string, description: A range such as 0-7. A pod's node id is the first id plus its ordinal.}
+        issuer:
+          type: string
+          description: The issuer of the pods' tokens. Empty for the Kubernetes cluster in which the gateway runs.
+        jwks: {type: string, description: The HTTPS URL of the issuer's key set. Required with an issuer.}
+        jwks_ca:
+          type: string
+          description: The PEM certificates that verify that URL. Empty for the JVM's trust store.
+    CaRotation:
+      type: object
+      additionalProperties: false
+      properties:
+        immediately:
+          type: boolean
+          default: false
+          description: >-
+            Whether the new CA signs without waiting until all nodes trust it. Requires an administrator of all
+            namespaces.
+        reason: {type: string, minLength: 1, maxLength: 200}
+    NewJoinToken:
+      type: object
+      additionalProperties: false
+      properties:
+        identity:
+          type: string
+          description: >-
+            The one identity that the token enrolls, such as node/3, operator/ana or reader/prometheus. If that
+            identity is already enrolled, its key is replaced. Cannot be combined with node_ids.
+        node_ids:
+          type: string
+          default: 1-2147483647
+          description: The range from which each node gets the lowest free id.
+        max_uses: {type: integer, minimum: 1, maximum: 10000, default: 1}
+        lifetime: {type: integer, minimum: 1, maximum: 31622400, default: 3600}
     BootstrapReset:
       type: object
       additionalProperties: false
@@ -562,9 +793,10 @@ components:
         namespaces: {type: array, items: {$ref: "#/components/schemas/NamespaceSummary"}}
     NamespaceSummary:
       type: object
-      required: [name, revision, epoch, bootstrap, term, leader, nodes, issues]
+      required: [name, managed, revision, epoch, bootstrap, term, leader, nodes, issues]
       properties:
         name: {type: string}
+        managed: {type: boolean, description: False if files define the namespace.}
         revision: {type: integer, format: int64}
         epoch: {type: integer, format: int64}
         bootstrap: {type: string, enum: [open, granted, confirmed]}
@@ -575,11 +807,14 @@ components:
     Namespace:
       allOf: [{$ref: "#/components/schemas/NamespaceSummary"}]
       type: object
-      required: [heartbeat_interval, node_timeout, xds]
+      required: [heartbeat_interval, node_timeout, xds, enrollment]
       properties:
         heartbeat_interval: {type: number}
         node_timeout: {type: number}
         xds: {$ref: "#/components/schemas/Xds"}
+        enrollment:
+          oneOf: [{$ref: "#/components/schemas/ManagedNamespace"}, {type: "null"}]
+          description: Null unless the namespace is managed.
     Leader:
       type: object
       required: [node_id, address, since]
@@ -626,6 +861,106 @@ components:
         client: {type: string}
         resources: {type: string}
         message: {type: string}
+    ManagedNamespace:
+      type: object
+      required: [name, created_by, created_at, credential_lifetime, discovery_credentials, kubernetes,
+        kubernetes_join_token, cas, identities, identities_on_old_ca]
+      properties:
+        name: {type: string}
+        created_by: {type: string}
+        created_at: {type: string, format: date-time}
+        credential_lifetime: {type: integer}
+        discovery_credentials: {type: string, enum: [both, certificate]}
+        kubernetes: {oneOf: [{$ref: "#/components/schemas/KubernetesRule"}, {type: "null"}]}
+        kubernetes_join_token:
+          type: [string, "null"]
+          description: The join token for pods, which contains no secret.
+        cas: {type: array, items: {$ref: "#/components/schemas/Ca"}, description: "The trusted CAs, oldest first."}
+        identities: {type: integer, description: The number of identities in the state enrolled.}
+        identities_on_old_ca:
+          type: integer
+          description: The number of those identities whose last certificate is not from the newest CA.
+    Ca:
+      type: object
+      required: [generation, state, certificate, signs_from, retires_at]
+      properties:
+        generation: {type: integer}
+        state: {type: string, enum: [pending, signing, retiring]}
+        certificate: {type: string, description: In PEM format.}
+        signs_from: {type: string, format: date-time}
+        retires_at: {type: [string, "null"], format: date-time, description: Null if the CA has no successor.}
+    JoinTokenList:
+      type: object
+      required: [join_tokens]
+      properties:
+        join_tokens: {type: array, items: {$ref: "#/components/schemas/JoinToken"}}
+    JoinToken:
+      type: object
+      required: [id, state, identity, node_ids, uses, max_uses, last_enrolled, created_by, created_at, expires_at,
+        revocation]
+      properties:
+        id: {type: string}
+        state: {type: string, enum: [usable, used, expired, revoked]}
+        identity: {type: [string, "null"]}
+        node_ids: {type: [string, "null"]}
+        uses: {type: integer}
+        max_uses: {type: integer}
+        last_enrolled: {type: [string, "null"], description: The identity that the token enrolled last.}
+        created_by: {type: string}
+        created_at: {type: string, format: date-time}
+        expires_at: {type: string, format: date-time}
+        revocation: {oneOf: [{$ref: "#/components/schemas/Revocation"}, {type: "null"}]}
+    CreatedJoinToken:
+      allOf: [{$ref: "#/components/schemas/JoinToken"}]
+      type: object
+      required: [token]
+      properties:
+        token: {type: string, description: "The argument for rollcall enroll, which cannot be retrieved again."}
+    IdentityList:
+      type: object
+      required: [identities]
+      properties:
+        identities: {type: array, items: {$ref: "#/components/schemas/Identity"}}
+    Identity:
+      type: object
+      required: [identity, state, key_fingerprint, join_token_id, pod, enrolled_at, renewed_at, ca_generation,
+        on_old_ca, revocation]
+      properties:
+        identity: {type: string, description: "A name such as node/3, operator/ana or reader/prometheus."}
+        state:
+          type: string
+          enum: [enrolled, expired, revoked]
+          description: An expired identity has not renewed for 30 days, and needs a new join token.
+        key_fingerprint: {type: string, description: "The SHA-256 hash of the public key, in base64url."}
+        join_token_id: {type: [string, "null"]}
+        pod: {type: [string, "null"], description: The name of the pod that enrolled the key.}
+        enrolled_at: {type: string, format: date-time}
+        renewed_at:
+          type: string
+          format: date-time
+          description: >-
+            The last renewal. After a restart, or if another gateway renewed the identity, this time can be up to a
+            day behind.
+        ca_generation: {type: integer, description: The CA that issued the last certificate.}
+        on_old_ca: {type: boolean}
+        revocation: {oneOf: [{$ref: "#/components/schemas/Revocation"}, {type: "null"}]}
+    Revocation:
+      type: object
+      required: [by, at, reason]
+      properties:
+        by: {type: string}
+        at: {type: string, format: date-time}
+        reason: {type: string}
+    RevokedIdentity:
+      type: object
+      required: [identity, revoked_join_token_id]
+      properties:
+        identity: {type: string}
+        revoked_join_token_id:
+          type: [string, "null"]
+          description: >-
+            The identity's join token, if it was still usable. It is revoked too, because the node could use it to
+            enroll under another id.
     History:
       type: object
       required: [interval, sampled_at, leaders, heartbeats, heartbeat_age, active, suspected, failed, joined, left]

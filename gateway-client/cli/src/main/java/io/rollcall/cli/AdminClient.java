@@ -25,7 +25,6 @@ import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
@@ -73,21 +72,6 @@ final class AdminClient {
         } catch (GeneralSecurityException e) {
             throw new AdminException(ExitCode.CREDENTIALS, file.path() + ": cannot use the CA: " + e.getMessage());
         }
-    }
-
-    /** Returns the path of a namespace, or of something within it. */
-    static String namespacePath(String namespace, String... segments) {
-        return Stream.concat(Stream.of("namespaces", namespace), Stream.of(segments))
-                .map(AdminClient::segment)
-                .collect(Collectors.joining("/", "/", ""));
-    }
-
-    /** Refuses text that would change the meaning of the path. No valid name needs escaping. */
-    private static String segment(String text) {
-        if (!text.matches("[\\w-][\\w.-]*")) {
-            throw new AdminException(ExitCode.USAGE, "'" + text + "' is not a valid name or id");
-        }
-        return text;
     }
 
     /** @param path the path below {@code /api/v1} */

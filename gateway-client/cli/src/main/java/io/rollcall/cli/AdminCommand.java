@@ -40,6 +40,11 @@ abstract class AdminCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
+    /** Returns the text that a suggested command needs in order to use the same credentials. */
+    final String adminOption() {
+        return admin == null || admin.toString().equals(System.getenv("ROLLCALL_ADMIN")) ? "" : " --admin " + admin;
+    }
+
     /** Prints a list as a table, or as one JSON object per line. */
     final void printList(JsonNode list, List<String> header, Function<JsonNode, List<String>> row) {
         if (output.isJson()) {

@@ -15,8 +15,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
         synopsisSubcommandLabel = "COMMAND",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
-        description =
-                "Command-line client for a Rollcall gateway. The credentials determine the namespace and identity.",
+        description = "Command-line client for a Rollcall gateway.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:success",
@@ -24,7 +23,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
             "2:invalid arguments",
             "3:no gateway is reachable",
             "4:the credentials are invalid or were refused",
-            "5:the node was not found, or there is no leader",
+            "5:the node, namespace or token was not found, or there is no leader",
             "6:doctor found a problem",
             "70:internal error",
             "74:standard output or the credentials directory cannot be written"
@@ -33,6 +32,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
         footer = {
             "  ROLLCALL_TARGET, ROLLCALL_CREDENTIALS, ROLLCALL_SERVER_NAME   defaults for --target, --credentials and"
                     + " --server-name",
+            "  ROLLCALL_ADMIN   default for --admin",
             "  ROLLCALL_JOIN_TOKEN   default for the join token of 'enroll'",
         })
 public final class Main {
@@ -48,6 +48,7 @@ public final class Main {
     static {
         COMMANDS.put("enroll", EnrollCommand.class);
         COMMANDS.put("join", JoinCommand.class);
+        COMMANDS.put("doctor", DoctorCommand.class);
         COMMANDS.put("nodes", NodesCommand.class);
         COMMANDS.put("leader", LeaderCommand.class);
         COMMANDS.put("watch", WatchCommand.class);
@@ -56,7 +57,9 @@ public final class Main {
         COMMANDS.put("reset-bootstrap", ResetBootstrapCommand.class);
         COMMANDS.put("report-leader", ReportLeaderCommand.class);
         COMMANDS.put("xds", XdsCommand.class);
-        COMMANDS.put("doctor", DoctorCommand.class);
+        COMMANDS.put("namespace", NamespaceCommand.class);
+        COMMANDS.put("token", TokenCommand.class);
+        COMMANDS.put("node", NodeCommand.class);
         COMMANDS.put("completion", CompletionCommand.class);
     }
 
@@ -106,6 +109,8 @@ public final class Main {
             }
         }
         inheritExitCodes(line);
+        line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new GroupedCommandList());
         // By default, picocli would replace an argument such as "@ops" with the content of the file "ops".
         return line.setExpandAtFiles(false)
                 .setUsageHelpAutoWidth(true)

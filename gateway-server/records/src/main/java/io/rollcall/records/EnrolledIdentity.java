@@ -51,6 +51,11 @@ public record EnrolledIdentity(
         return now.isBefore(renewedAt.plus(KEY_LIFETIME)) ? State.ENROLLED : State.EXPIRED;
     }
 
+    /** Returns whether the identity can still renew, and its last certificate is not from the newest CA. */
+    public boolean usesOldCa(ManagedNamespace owner, Instant now) {
+        return state(now) == State.ENROLLED && authority != owner.newest().generation();
+    }
+
     public EnrolledIdentity renewed(Instant time, int generation) {
         return new EnrolledIdentity(namespace, name, key, joinToken, pod, enrolledAt, time, generation, revocation);
     }

@@ -8,6 +8,7 @@ import io.rollcall.adminui.api.OpenApiDocument;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -42,6 +43,13 @@ final class OpenApi {
                     }
                 }));
         return operations;
+    }
+
+    /** Returns the routes that need a gateway with a master key. */
+    static List<String> enrollmentRoutes() {
+        return OPERATIONS.keySet().stream()
+                .filter(route -> OPERATIONS.get(route).at("/tags/0").asText().equals("enrollment"))
+                .toList();
     }
 
     /** Returns the route that serves a request. */

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -106,7 +107,9 @@ class OpenApiIT {
         api.ok("POST /tokens", "{'name': 'job', 'role': 'operator', 'all_namespaces': true, 'days': 1}");
 
         String event = api.ok("GET /audit").at("/events/0/id").asText();
-        for (String route : OpenApi.OPERATIONS.keySet()) {
+        Set<String> routes = new TreeSet<>(OpenApi.OPERATIONS.keySet());
+        routes.removeAll(OpenApi.enrollmentRoutes()); // AdminApiIT checks these with a real gateway.
+        for (String route : routes) {
             if (route.startsWith("GET ")) {
                 api.ok(route.replace("{name}", "alpha").replace("{id}", "1").replace("{event}", event));
             }
@@ -121,6 +124,6 @@ class OpenApiIT {
         api.ok("POST /accounts/anna/password");
         api.ok("DELETE /accounts/anna");
         api.ok("DELETE /tokens/job");
-        assertThat(api.succeeded).containsAll(OpenApi.OPERATIONS.keySet());
+        assertThat(api.succeeded).containsAll(routes);
     }
 }

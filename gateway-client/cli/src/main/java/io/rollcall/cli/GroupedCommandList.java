@@ -1,0 +1,30 @@
+package io.rollcall.cli;
+
+import java.util.Map;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.IHelpSectionRenderer;
+
+/** Renders the list of commands in {@code rollcall --help}, with a heading for each group. */
+final class GroupedCommandList implements IHelpSectionRenderer {
+
+    /** The headings, by the first command of their group. */
+    private static final Map<String, String> HEADINGS = Map.of(
+            "enroll", "Run a node:",
+            "nodes", "Inspect and operate a cluster, with the credentials of a node, operator or reader:",
+            "namespace", "Administer the gateway, with an API token (see --admin):",
+            "completion", "Set up the shell:");
+
+    @Override
+    public String render(Help help) {
+        StringBuilder text = new StringBuilder();
+        // One table for all groups aligns their columns. A row starts with two spaces and the command's name.
+        help.commandList().lines().forEach(line -> {
+            String heading = HEADINGS.get(line.replaceFirst("^  (?:\\e\\[\\d+m)?([a-z-]+).*", "$1"));
+            if (heading != null) {
+                text.append(System.lineSeparator()).append(heading).append(System.lineSeparator());
+            }
+            text.append(line).append(System.lineSeparator());
+        });
+        return text.toString();
+    }
+}

@@ -1,0 +1,59 @@
+package io.rollcall.cli;
+
+import static io.rollcall.cli.AdminCommand.text;
+import static io.rollcall.cli.AdminCommand.time;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.text.Durations;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Prints the administration API's description of a managed namespace. */
+final class ManagedNamespaceFormat {
+
+    private ManagedNamespaceFormat() {}
+
+    static void print(Output output, JsonNode namespace) {
+        if (output.isJson()) {
+            output.json(Json.fields(namespace));
+            return;
+        }
+        Duration lifetime =
+                Duration.ofSeconds(namespace.path("credential_lifetime").asLong());
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("created", time(namespace, "created_at") + " by " + text(namespace, "created_by")));
+        rows.add(List.of("credential lifetime", Durations.format(lifetime)));
+        rows.add(List.of("discovery credentials", text(namespace, "discovery_credentials")));
+        rows.add(List.of(
+                "identities",
+                text(namespace, "identities") + " enrolled, " + text(namespace, "identities_on_old_ca")
+                        + " on an old CA"));
+        namespace.path("cas").forEach(ca -> rows.add(List.of("CA " + text(ca, "generation"), schedule(ca))));
+        if (namespace.hasNonNull("kubernetes")) {
+            rows.add(List.of("kubernetes", rule(namespace.path("kubernetes"))));
+            rows.add(List.of("join token for pods", text(namespace, "kubernetes_join_token")));
+        }
+        output.table(List.of("namespace", text(namespace, "name")), rows);
+    }
+
+    private static String schedule(JsonNode ca) {
+        String state =
+                switch (text(ca, "state")) {
+                    case "pending" -> "trusted, signs from " + time(ca, "signs_from");
+                    case "signing" -> "signs since " + time(ca, "signs_from");
+                    default -> "trusted, no longer signs";
+                };
+        return state + (ca.hasNonNull("retires_at") ? ", retires at " + time(ca, "retires_at") : "");
+    }
+
+    /** Formats a rule as the argument of {@code --kubernetes}. */
+    private static String rule(JsonNode rule) {
+        return NamespaceOptions.RULE_KEYS.stream()
+                        .map(key -> key + "=" + text(rule, NamespaceOptions.field(key)))
+                        .filter(pair -> !pair.endsWith("="))
+                        .collect(Collectors.joining(","))
+                + (text(rule, "jwks_ca").isEmpty() ? "" : " (with a jwks-ca)");
+    }
+}

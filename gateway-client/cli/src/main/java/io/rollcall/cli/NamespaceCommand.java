@@ -1,0 +1,147 @@
+package io.rollcall.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The subcommands of {@code rollcall namespace}. */
+@Command(
+        name = "namespace",
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        description = "Manages namespaces, whose credentials the gateway issues.",
+        subcommands = {
+            NamespaceCommand.Create.class,
+            NamespaceCommand.ListAll.class,
+            NamespaceCommand.Show.class,
+            NamespaceCommand.Configure.class,
+            NamespaceCommand.RotateCa.class
+        },
+        footerHeading = Main.EXAMPLES,
+        footer = "  rollcall namespace create alpha")
+final class NamespaceCommand {
+
+    private NamespaceCommand() {}
+
+    @Command(
+            name = "create",
+            mixinStandardHelpOptions = true,
+            description = "Creates a namespace with its own CA.",
+            footerHeading = Main.EXAMPLES,
+            footer = {
+                "  rollcall namespace create alpha",
+                "  rollcall namespace create alpha " + NamespaceOptions.KUBERNETES_EXAMPLE
+            })
+    static final class Create extends NamespacedCommand {
+        @Mixin
+        private NamespaceOptions options = new NamespaceOptions();
+
+        @Override
+        void run(AdminClient api) {
+            Map<String, @Nullable Object> body = options.fields();
+            body.put("name", namespace);
+            JsonNode created = api.send("POST", "/namespaces", body);
+            output.print(Json.fields(created), "namespace " + namespace + " created");
+            output.note(
+                    created.hasNonNull("kubernetes_join_token")
+                            ? "Pods enroll with this join token, which contains no secret: "
+                                    + text(created, "kubernetes_join_token")
+                            : "To enroll a node, create a join token: rollcall token create " + namespace
+                                    + adminOption());
+        }
+    }
+
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = "Lists the namespaces.",
+            footerHeading = Main.EXAMPLES,
+            footer = "  rollcall namespace list --json")
+    static final class ListAll extends AdminCommand {
+        @Override
+        void run(AdminClient api) {
+            printList(
+                    api.get("/namespaces").path("namespaces"),
+                    List.of("NAMESPACE", "TYPE", "ACTIVE", "SUSPECTED", "FAILED", "LEADER"),
+                    namespace -> List.of(
+                            text(namespace, "name"),
+                            namespace.path("managed").asBoolean() ? "managed" : "file-based",
+                            text(namespace.path("nodes"), "active"),
+                            text(namespace.path("nodes"), "suspected"),
+                            text(namespace.path("nodes"), "failed"),
+                            text(namespace.path("leader"), "node_id")));
+        }
+    }
+
+    @Command(
+            name = "show",
+            mixinStandardHelpOptions = true,
+            description = "Shows a namespace's settings and CAs, and the join token for pods.",
+            footerHeading = Main.EXAMPLES,
+            footer = "  rollcall namespace show alpha")
+    static final class Show extends NamespacedCommand {
+        @Override
+        void run(AdminClient api) {
+            JsonNode details = api.get(path());
+            if (details.hasNonNull("enrollment") && !output.isJson()) {
+                ManagedNamespaceFormat.print(output, details.path("enrollment"));
+            } else {
+                output.print(
+                        Json.fields(details),
+                        "namespace " + namespace + " is file-based: the gateway's configuration file defines it");
+            }
+        }
+    }
+
+    @Command(
+            name = "configure",
+            mixinStandardHelpOptions = true,
+            description = "Changes the given settings of a namespace, and keeps the others.",
+            footerHeading = Main.EXAMPLES,
+            footer = {
+                "  rollcall namespace configure alpha --credential-lifetime 12h",
+                "  rollcall namespace configure alpha --kubernetes none"
+            })
+    static final class Configure extends NamespacedCommand {
+        @Mixin
+        private NamespaceOptions options = new NamespaceOptions();
+
+        @Override
+        void run(AdminClient api) {
+            Map<String, @Nullable Object> body = options.fields();
+            if (body.isEmpty()) {
+                throw new IllegalArgumentException("give at least one setting to change (see --help)");
+            }
+            ManagedNamespaceFormat.print(output, api.send("PATCH", path(), body));
+        }
+    }
+
+    @Command(
+            name = "rotate-ca",
+            mixinStandardHelpOptions = true,
+            description = {
+                "Replaces a namespace's CA without interrupting its nodes.",
+                "The new CA signs after one credential lifetime, when all running nodes trust it. The old CA is retired after another lifetime."
+            },
+            footerHeading = Main.EXAMPLES,
+            footer = "  rollcall namespace rotate-ca alpha")
+    static final class RotateCa extends NamespacedCommand {
+        @Option(
+                names = "--immediately",
+                description =
+                        "Signs with the new CA without waiting until all nodes trust it. This recovers a namespace whose master key was lost or replaced.")
+        private boolean immediately;
+
+        @Override
+        void run(AdminClient api) {
+            ManagedNamespaceFormat.print(
+                    output, api.send("POST", path("rotate-ca"), Map.of("immediately", immediately)));
+            output.note("The rotation completes automatically. To follow it, run: rollcall node list " + namespace
+                    + adminOption());
+        }
+    }
+}

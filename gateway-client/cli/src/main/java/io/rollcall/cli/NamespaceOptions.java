@@ -1,0 +1,102 @@
+package io.rollcall.cli;
+
+import io.rollcall.pem.Pem;
+import io.rollcall.pem.PemException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The settings of a managed namespace, as options of {@code namespace create} and {@code namespace configure}. */
+final class NamespaceOptions {
+
+    static final String KUBERNETES_EXAMPLE =
+            "--kubernetes namespace=db,service-account=raft,stateful-set=raft,node-ids=1-5";
+
+    /** The keys of {@code --kubernetes}, which are the API's field names with hyphens. */
+    static final List<String> RULE_KEYS =
+            List.of("namespace", "service-account", "stateful-set", "node-ids", "issuer", "jwks");
+
+    private static final String CA_KEY = "jwks-ca";
+
+    @Option(
+            names = "--credential-lifetime",
+            paramLabel = "DURATION",
+            converter = SecondsConverter.class,
+            description = "Lifetime of certificates and tokens, 30s to 7d. Initially 1h.")
+    private @Nullable Long lifetime;
+
+    @Option(
+            names = "--discovery-credentials",
+            paramLabel = "KIND",
+            description =
+                    "What xDS and http_sd clients need: 'both' a certificate and a token, or only a 'certificate'. Initially both.")
+    private @Nullable String discovery;
+
+    @Option(
+            names = "--kubernetes",
+            paramLabel = "RULE",
+            description = "Lets the pods of a StatefulSet enroll with their service account's token. The rule is a"
+                    + " comma-separated list of KEY=VALUE with the keys namespace, service-account, stateful-set and"
+                    + " node-ids. For another Kubernetes cluster than the gateway's, add issuer, jwks (a URL) and"
+                    + " optionally jwks-ca (a file). 'none' removes the rule.")
+    private @Nullable String kubernetes;
+
+    /** Returns the API's fields for the options that were given. */
+    Map<String, @Nullable Object> fields() {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        if (lifetime != null) {
+            fields.put("credential_lifetime", lifetime);
+        }
+        if (discovery != null) {
+            fields.put("discovery_credentials", discovery);
+        }
+        if (kubernetes != null) {
+            fields.put("kubernetes", kubernetes.equals("none") ? null : rule(kubernetes));
+        }
+        return fields;
+    }
+
+    private static Map<String, String> rule(String text) {
+        Map<String, String> rule = new LinkedHashMap<>();
+        for (String part : text.split(",", -1)) {
+            String[] pair = part.split("=", 2);
+            boolean isKnown = pair.length == 2 && (RULE_KEYS.contains(pair[0]) || pair[0].equals(CA_KEY));
+            if (!isKnown
+                    || rule.put(field(pair[0]), pair[0].equals(CA_KEY) ? certificates(pair[1]) : pair[1]) != null) {
+                throw new IllegalArgumentException(
+                        "--kubernetes: '" + part + "' is unknown or repeated (expected: KEY=VALUE with one of the keys "
+                                + String.join(", ", RULE_KEYS) + ", " + CA_KEY + ")");
+            }
+        }
+        return rule;
+    }
+
+    static String field(String key) {
+        return key.replace('-', '_');
+    }
+
+    /** Reads only the certificates, so that a private key in the same file is not sent to the gateway. */
+    private static String certificates(String file) {
+        try {
+            StringBuilder pem = new StringBuilder();
+            for (X509Certificate certificate : Pem.certificates(Files.readAllBytes(Path.of(file)))) {
+                pem.append("-----BEGIN CERTIFICATE-----\n")
+                        .append(Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(certificate.getEncoded()))
+                        .append("\n-----END CERTIFICATE-----\n");
+            }
+            return pem.toString();
+        } catch (IOException e) {
+            throw new IllegalArgumentException("--kubernetes: cannot read the jwks-ca file " + file, e);
+        } catch (PemException | CertificateEncodingException e) {
+            throw new IllegalArgumentException("--kubernetes: " + file + ": " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.rollcall.cli;
+
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Parameters;
+
+/** An administration command whose first argument is a namespace. */
+abstract class NamespacedCommand extends AdminCommand {
+
+    /** The API requires a reason for a revocation, but a command that responds to an incident should be short. */
+    static final String DEFAULT_REASON = "no reason given";
+
+    @Parameters(index = "0", paramLabel = "NAMESPACE", description = "Name of the namespace.")
+    String namespace = "";
+
+    /** Returns the API's path of the namespace, or of something within it. */
+    final String path(String... segments) {
+        return Stream.concat(Stream.of("namespaces", namespace), Stream.of(segments))
+                .map(NamespacedCommand::segment)
+                .collect(Collectors.joining("/", "/", ""));
+    }
+
+    /** Refuses text that would change the meaning of the path. No valid name needs escaping. */
+    private static String segment(String text) {
+        if (!text.matches("[\\w-][\\w.-]*")) {
+            throw new IllegalArgumentException("'" + text + "' is not a valid name or id");
+        }
+        return text;
+    }
+}

@@ -1,0 +1,171 @@
+package io.rollcall.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.join.JoinToken;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The subcommands of {@code rollcall token}. */
+@Command(
+        name = "token",
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        description = "Manages join tokens, with which nodes enroll.",
+        subcommands = {TokenCommand.Create.class, TokenCommand.ListAll.class, TokenCommand.Revoke.class},
+        footerHeading = Main.EXAMPLES,
+        footer = "  rollcall token create alpha")
+final class TokenCommand {
+
+    private TokenCommand() {}
+
+    @Command(
+            name = "create",
+            mixinStandardHelpOptions = true,
+            description = {
+                "Creates a join token, and prints only the token to standard output.",
+                "By default, the token enrolls one node with the lowest free id from 1. A token for an identity that is"
+                        + " already enrolled replaces that identity's key, as after a reinstallation."
+            },
+            footerHeading = Main.EXAMPLES,
+            footer = {
+                "  rollcall token create alpha",
+                "  rollcall token create alpha --uses 20 --lifetime 1d",
+                "  rollcall token create alpha --reader prometheus"
+            })
+    static final class Create extends NamespacedCommand {
+        @Option(
+                names = "--lifetime",
+                paramLabel = "DURATION",
+                converter = SecondsConverter.class,
+                description = "How long the token can be used, 1s to 366d. Default: 1h.")
+        private @Nullable Long lifetime;
+
+        @Option(
+                names = "--uses",
+                paramLabel = "N",
+                description = "Number of nodes that can enroll, 1 to 10000. Default: 1.")
+        private @Nullable Integer uses;
+
+        @Option(names = "--node-id", paramLabel = "ID", description = "Enrolls this node.")
+        private @Nullable Integer nodeId;
+
+        @Option(
+                names = "--node-ids",
+                paramLabel = "FIRST-LAST",
+                description = "Gives each node the lowest free id of this range.")
+        private @Nullable String nodeIds;
+
+        @Option(
+                names = "--operator",
+                paramLabel = "NAME",
+                description = "Enrolls an operator, who can also remove nodes and reset the bootstrap.")
+        private @Nullable String operator;
+
+        @Option(
+                names = "--reader",
+                paramLabel = "NAME",
+                description = "Enrolls a reader, who can only list and watch nodes.")
+        private @Nullable String reader;
+
+        @Override
+        void run(AdminClient api) {
+            if (Stream.of(nodeId, nodeIds, operator, reader)
+                            .filter(Objects::nonNull)
+                            .count()
+                    > 1) {
+                throw new IllegalArgumentException("give only one of --node-id, --node-ids, --operator and --reader");
+            }
+            Map<String, @Nullable Object> body = new LinkedHashMap<>();
+            body.put("identity", identity());
+            body.put("node_ids", nodeIds);
+            body.put("max_uses", uses);
+            body.put("lifetime", lifetime);
+            body.values().removeIf(Objects::isNull);
+            JsonNode token = api.send("POST", path("join-tokens"), body);
+            output.print(Json.fields(token), text(token, "token"));
+            int maxUses = token.path("max_uses").asInt();
+            output.note("Join token " + text(token, "id") + " enrolls " + subject(token) + " in " + namespace
+                    + ". It can be used " + (maxUses == 1 ? "once" : maxUses + " times") + " until "
+                    + time(token, "expires_at") + ".");
+            output.note(
+                    "Keep it secret. It is not shown again. To use it, run: rollcall enroll JOIN-TOKEN --credentials DIR");
+        }
+
+        private @Nullable String identity() {
+            if (nodeId != null) {
+                return "node/" + nodeId;
+            }
+            if (operator != null) {
+                return "operator/" + operator;
+            }
+            return reader == null ? null : "reader/" + reader;
+        }
+    }
+
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = "Lists a namespace's join tokens without their secrets, newest first.",
+            footerHeading = Main.EXAMPLES,
+            footer = "  rollcall token list alpha")
+    static final class ListAll extends NamespacedCommand {
+        @Override
+        void run(AdminClient api) {
+            printList(
+                    api.get(path("join-tokens")).path("join_tokens"),
+                    List.of("ID", "STATE", "ENROLLS", "USES", "LAST ENROLLED", "EXPIRES", "CREATED BY"),
+                    token -> List.of(
+                            text(token, "id"),
+                            text(token, "state"),
+                            subject(token),
+                            text(token, "uses") + "/" + text(token, "max_uses"),
+                            text(token, "last_enrolled"),
+                            time(token, "expires_at"),
+                            text(token, "created_by")));
+        }
+    }
+
+    @Command(
+            name = "revoke",
+            mixinStandardHelpOptions = true,
+            description = "Revokes a join token. The nodes that it has enrolled are not affected.",
+            footerHeading = Main.EXAMPLES,
+            footer = "  rollcall token revoke alpha ID --reason 'posted in a chat'")
+    static final class Revoke extends NamespacedCommand {
+        /** A whole token is longer than this, because it contains the hash of a CA. */
+        private static final int MAX_ID_LENGTH = 40;
+
+        @Parameters(index = "1", paramLabel = "ID", description = "ID of the join token, or the whole token.")
+        private String token = "";
+
+        @Option(names = "--reason", paramLabel = "TEXT", description = "Reason for the audit log.")
+        private String reason = DEFAULT_REASON;
+
+        @Override
+        void run(AdminClient api) {
+            String id = token.length() <= MAX_ID_LENGTH
+                    ? token
+                    : JoinToken.parse(token)
+                            .secret()
+                            .orElseThrow(
+                                    () -> new IllegalArgumentException(
+                                            "the join token for pods has no secret to revoke; change the namespace's Kubernetes rule instead"))
+                            .id();
+            api.send("POST", path("join-tokens", id, "revoke"), Map.of("reason", reason));
+            output.print(Map.of("id", id, "revoked", true), "join token " + id + " revoked");
+        }
+    }
+
+    private static String subject(JsonNode token) {
+        return token.hasNonNull("identity")
+                ? AdminCommand.text(token, "identity")
+                : "nodes " + AdminCommand.text(token, "node_ids").replace("-" + Integer.MAX_VALUE, " and up");
+    }
+}
