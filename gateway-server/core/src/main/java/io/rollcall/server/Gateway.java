@@ -326,6 +326,7 @@ public final class Gateway implements AutoCloseable {
         metrics = lifecycle.register(
                 new GatewayMetrics(registry, auth.connections(), policies, auth.tokens(), xds, audit, alarms));
         metrics.addClusterMetrics(cluster, forwarding);
+        metrics.addEnrollmentMetrics(enrollment.counts());
         nodePort = lifecycle.register(new NodePort(
                 config,
                 service,

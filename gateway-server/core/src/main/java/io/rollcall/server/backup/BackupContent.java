@@ -32,9 +32,20 @@ record BackupContent(Optional<Instant> time, StoreContent store, Optional<String
             parts.add(count(records, ConsoleStore.Kind.API_TOKEN, "API token"));
             parts.add(count(records, ConsoleStore.Kind.CERTIFICATE_BLOCK, "certificate block"));
             parts.add(count(records, ConsoleStore.Kind.QUOTA_CHANGE, "quota override"));
+            if (hasManagedNamespaces()) {
+                parts.add(count(records, ConsoleStore.Kind.MANAGED_NAMESPACE, "managed namespace"));
+                parts.add(count(records, ConsoleStore.Kind.ENROLLED_IDENTITY, "enrolled key"));
+                parts.add(count(records, ConsoleStore.Kind.JOIN_TOKEN, "join token"));
+            }
         });
         parts.add(metricsToken.isPresent() ? "the metrics token" : "no metrics token");
         return String.join(", ", parts);
+    }
+
+    boolean hasManagedNamespaces() {
+        return store.records().stream()
+                .flatMap(List::stream)
+                .anyMatch(record -> record.hasKind(ConsoleStore.Kind.MANAGED_NAMESPACE));
     }
 
     private static String count(List<ConsoleRecord> records, ConsoleStore.Kind kind, String noun) {

@@ -117,6 +117,10 @@ public final class Backups implements Closeable {
 
     private String describeBackup(String destination, BackupContent content) {
         return "Backup written to " + destination + ": " + content.summary()
+                + (content.hasManagedNamespaces()
+                        ? "\nThe backup does not contain the master key. Keep a copy of that file in a separate place:"
+                                + " without it, restored namespaces cannot issue credentials."
+                        : "")
                 + (content.store().records().isPresent()
                         ? ""
                         : "\nWarning: " + store.name() + " has no console.db, so the backup has only the registry.");
@@ -166,7 +170,10 @@ public final class Backups implements Closeable {
             return "Restored the backup"
                     + backup.time().map(time -> " of " + time).orElse("") + " into " + store.name()
                     + ": " + backup.summary() + "\nThe new registry id is " + record.registry()
-                    + ". Gateways can start now.";
+                    + ". Gateways can start now."
+                    + (backup.hasManagedNamespaces()
+                            ? " They need the master key that was in use when the backup was made."
+                            : "");
         }
     }
 

@@ -60,10 +60,19 @@ public final class Enroller {
     public IssuedCredentials handle(String body, String address) throws EnrollmentRefusedException {
         Attempt attempt = new Attempt(address);
         try {
-            return issue(EnrollmentRequest.parse(body, clock.instant()), attempt);
+            IssuedCredentials issued = issueOrRefuse(EnrollmentRequest.parse(body, clock.instant()), attempt);
+            audit.issued();
+            return issued;
         } catch (EnrollmentRefusedException e) {
             audit.refused(attempt, e);
             throw e;
+        }
+    }
+
+    private IssuedCredentials issueOrRefuse(EnrollmentRequest request, Attempt attempt)
+            throws EnrollmentRefusedException {
+        try {
+            return issue(request, attempt);
         } catch (WriteConflictException e) {
             throw Reason.TOO_MANY_REQUESTS.because("too many nodes are enrolling; retry shortly");
         } catch (IOException e) {

@@ -44,6 +44,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     private final EnrollmentState state;
     private final ManagedPolicies managedPolicies;
     private final Optional<Issuing> issuing;
+    private final RequestCounts counts = new RequestCounts();
 
     /** Runs the background writes, which may wait for the store. */
     private final SharedTimer writer = new SharedTimer("enrollment-records");
@@ -100,7 +101,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
                         state,
                         new CredentialIssuer(keys, state.renewals(), identity, random, clock),
                         new EnrollmentLimits(quotas::of, ticker),
-                        new EnrollmentAudit(audit, identity, clock),
+                        new EnrollmentAudit(audit, identity, counts, clock),
                         managedPolicies::isServed,
                         freshness,
                         clock),
@@ -119,6 +120,10 @@ public final class Enrollment implements Reloadable, AutoCloseable {
 
     public EnrollmentState state() {
         return state;
+    }
+
+    public RequestCounts counts() {
+        return counts;
     }
 
     /** Returns empty if the gateway has no master key. */

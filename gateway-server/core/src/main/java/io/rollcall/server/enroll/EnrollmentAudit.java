@@ -18,11 +18,13 @@ final class EnrollmentAudit {
 
     private final Audit audit;
     private final Supplier<IdentityConfig> config;
+    private final RequestCounts counts;
     private final Clock clock;
 
-    EnrollmentAudit(Audit audit, Supplier<IdentityConfig> config, Clock clock) {
+    EnrollmentAudit(Audit audit, Supplier<IdentityConfig> config, RequestCounts counts, Clock clock) {
         this.audit = audit;
         this.config = config;
+        this.counts = counts;
         this.clock = clock;
     }
 
@@ -45,7 +47,12 @@ final class EnrollmentAudit {
         }
     }
 
+    void issued() {
+        counts.countIssued();
+    }
+
     void refused(Attempt attempt, EnrollmentRefusedException refusal) {
+        counts.countRefused(refusal.reason());
         String reason = refusal.reason().name();
         if (audit.limiter().tryAcquire(AuditEvent.Kind.ENROLLMENT, attempt.namespace(), reason, REFUSAL_BUDGET)) {
             audit.trail().enqueue(event(attempt).refused(reason).with("message", String.valueOf(refusal.getMessage())));

@@ -1,20 +1,51 @@
 package io.rollcall.systemtests.enrollment;
 
+import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.issuer.PemText;
 import io.rollcall.join.JoinToken;
 import io.rollcall.join.KeyFingerprint;
 import io.rollcall.net.HostPort;
+import io.rollcall.pem.Pem;
+import io.rollcall.pem.PemException;
+import io.rollcall.records.IdentityName;
+import io.rollcall.records.JoinTokenOptions;
+import io.rollcall.records.NamespaceSettings;
+import io.rollcall.records.NodeIdRange;
+import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.LongLivedClient;
 import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.systemtests.harness.StatsCalls;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.RegisterNodeRequest;
+import io.rollcall.v1.WatchNodesRequest;
+import io.rollcall.v1.WatchNodesResponse;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +64,19 @@ class JoinTokenIT {
     @BeforeEach
     void createNamespace() throws Exception {
         namespace = admin.newNamespace();
+    }
+
+    @AfterEach
+    void restoreTheClock() {
+        gateway.clock().stepWallClock(Duration.between(gateway.clock().instant(), Instant.now()));
+    }
+
+    private JoinToken token(String ids, int uses) throws Exception {
+        return admin.token(namespace, new JoinTokenOptions(null, NodeIdRange.parse(ids), uses, Duration.ofHours(1)));
+    }
+
+    private static String id(JoinToken token) {
+        return token.secret().orElseThrow().id();
     }
 
     private EnrollmentClient newKey() {
@@ -66,5 +110,257 @@ class JoinTokenIT {
                             .getIsBootstrap())
                     .isTrue();
         }
+    }
+
+    @Test
+    void e2_aTokenEnrollsAsManyKeysAsItAllows_andEachKeyMayRepeatItsRequest() throws Exception {
+        JoinToken token = token("0-9", 2);
+        EnrollmentClient first = newKey();
+        EnrollmentClient second = newKey();
+        EnrollmentClient late = newKey();
+
+        assertThat(first.enroll(gateway, token).identity()).isEqualTo("node/0");
+        assertThat(first.enroll(gateway, token).identity()).isEqualTo("node/0");
+        assertThat(second.enroll(gateway, token).identity()).isEqualTo("node/1");
+        Reply refused = late.enroll(gateway, token);
+
+        assertThat(refused.error()).isEqualTo("join_token_used");
+        assertThat(refused.message()).contains("already used 2 times, last by node/1");
+        assertThat(first.enroll(gateway, token).identity()).isEqualTo("node/0");
+        JsonNode record = new AuditLines(gateway.dataDir())
+                .await("enrollment", line -> line.path("key").asText().equals(late.fingerprint()));
+        assertThat(record.path("used_by_key").asText()).isEqualTo(second.fingerprint());
+        assertThat(record.path("namespace").asText()).isEqualTo(namespace);
+    }
+
+    @Test
+    void aKeyWhoseReplyWasLost_mayUseAnotherToken_withoutUsingItUp() throws Exception {
+        EnrollmentClient key = newKey();
+        var unused = key.enroll(gateway, admin.token(namespace, 1)).identity();
+        JoinToken next = admin.token(namespace, 1);
+
+        assertThat(key.enroll(gateway, next).identity()).isEqualTo("node/1");
+        assertThat(newKey().enroll(gateway, next).identity()).isEqualTo("node/2");
+        assertThat(key.enroll(gateway, admin.token(namespace, "operator/ana")).error())
+                .isEqualTo("key_in_use");
+    }
+
+    @Test
+    void eachUnusableToken_hasItsOwnError() throws Exception {
+        JoinToken revoked = admin.token(namespace, 1);
+        admin.admin().revokeJoinToken(ADMIN, namespace, id(revoked), "a test");
+        JoinToken exhausted = token("5-5", 2);
+        var unused = newKey().enroll(gateway, exhausted).identity();
+        JoinToken expired = admin.token(namespace, 1);
+
+        assertThat(newKey().enroll(gateway, revoked).error()).isEqualTo("join_token_revoked");
+        assertThat(newKey().enroll(gateway, exhausted).error()).isEqualTo("no_free_node_id");
+        assertThatThrownBy(() -> token("5-5", 1)).hasMessageContaining("all node ids from 5 to 5 are taken");
+        gateway.clock().stepWallClock(Duration.ofHours(1));
+        assertThat(newKey().enroll(gateway, expired).error()).isEqualTo("join_token_expired");
+    }
+
+    @Test
+    void i1_aClientWithoutAProof_cannotFindOutWhichNamespacesExist_orWriteToTheirAuditLogs() throws Exception {
+        JoinToken genuine = admin.token(namespace, 1);
+        JoinToken foreign = admin.token(admin.newNamespace(), 1);
+        var unused = newKey().enroll(gateway, admin.token(namespace, "node/7")).identity();
+        Map<String, String> wrongSecret = Map.of(
+                "id", id(genuine), "secret", foreign.secret().orElseThrow().value());
+        EnrollmentClient key = newKey();
+
+        List<Reply> enrollments =
+                new ArrayList<>(List.of(key.send(gateway, "join_token", wrongSecret), key.enroll(gateway, foreign)));
+        List<Reply> renewals = new ArrayList<>(List.of(key.renew(gateway, "node/7")));
+        for (String other : List.of("alpha", "missing")) {
+            enrollments.add(new EnrollmentClient(other).enroll(gateway, genuine));
+            renewals.add(new EnrollmentClient(other).renew(gateway, "node/7"));
+        }
+
+        assertThat(enrollments).map(Reply::body).containsOnly(enrollments.get(0).body());
+        assertThat(enrollments.get(0).error()).isEqualTo("join_token_unknown");
+        assertThat(renewals).map(Reply::body).containsOnly(renewals.get(0).body());
+        assertThat(renewals.get(0).error()).isEqualTo("not_enrolled");
+        AuditLines audit = new AuditLines(gateway.dataDir());
+        Predicate<JsonNode> byKey = line -> line.path("key").asText().equals(key.fingerprint());
+        audit.await("enrollment", byKey.and(line -> line.path("reason").asText().equals("NOT_ENROLLED")));
+        assertThat(audit.of("enrollment", byKey)).hasSize(3).noneMatch(line -> line.toString()
+                .contains(namespace));
+    }
+
+    @Test
+    void aRequest_mustBeRecent() throws Exception {
+        EnrollmentClient key = newKey();
+        var unused = key.enroll(gateway, admin.token(namespace, 1)).identity();
+        Function<Integer, String> dated =
+                minutes -> key.sign("identity", "node/1", Instant.now().plus(Duration.ofMinutes(minutes)));
+
+        assertThat(key.post(gateway, dated.apply(-4))
+                        .certificate()
+                        .getNotBefore()
+                        .toInstant())
+                .isBefore(Instant.now().minus(Duration.ofMinutes(4)));
+        assertThat(key.post(gateway, dated.apply(-6)).message()).contains("behind the gateway's");
+        assertThat(key.post(gateway, dated.apply(6)).error()).isEqualTo("clock_skew");
+    }
+
+    @Test
+    void aKey_renewsLongAfterItsCredentialsHaveExpired_butNotAfterAMonthWithoutARenewal() throws Exception {
+        EnrollmentClient key = newKey();
+        var unused = key.enroll(gateway, admin.token(namespace, 1)).identity();
+
+        for (int month = 0; month < 2; month++) {
+            gateway.clock().stepWallClock(Duration.ofDays(30));
+            try (MemberChannel node = key.renew(gateway, "node/1").connect(gateway)) {
+                assertThat(StatsCalls.refusal(node.channel())).isEmpty();
+            }
+        }
+        gateway.clock().stepWallClock(Duration.ofDays(31));
+        assertThat(key.renew(gateway, "node/1").error()).isEqualTo("key_expired");
+    }
+
+    @Test
+    void e4_aRevokedNode_isDisconnectedAndRemoved_andCanNeitherRenewNorEnroll() throws Exception {
+        JoinToken token = admin.token(namespace, 5);
+        EnrollmentClient key = newKey();
+        Reply credentials = key.enroll(gateway, token);
+        try (MemberChannel node = credentials.connect(gateway);
+                MemberChannel peer = newKey().enroll(gateway, token).connect(gateway)) {
+            var unused = NodeCalls.register(node, 1, 11);
+            Iterator<WatchNodesResponse> watch =
+                    NodeCalls.stub(node).watchNodes(WatchNodesRequest.getDefaultInstance());
+            assertThat(watch.next().hasSnapshot()).isTrue();
+
+            assertThat(admin.admin().revoke(ADMIN, namespace, IdentityName.node(1), "stolen"))
+                    .contains(id(token));
+
+            assertThatThrownBy(() -> watch.forEachRemaining(event -> {}))
+                    .extracting(LongLivedClient::reason)
+                    .isEqualTo("UNAUTHENTICATED CREDENTIAL_REVOKED");
+            assertThat(NodeCalls.listed(peer)).isEmpty();
+        }
+        assertRefused(credentials);
+        assertThat(key.renew(gateway, "node/1").error()).isEqualTo("identity_revoked");
+        assertThat(key.enroll(gateway, token).error()).isEqualTo("identity_revoked");
+        assertThat(newKey().enroll(gateway, token).error()).isEqualTo("join_token_revoked");
+        assertThat(newKey().enroll(gateway, admin.token(namespace, 1)).identity())
+                .isEqualTo("node/3");
+    }
+
+    @Test
+    void e4_aRevokedId_isBlockedUntilItIsForgotten_andItsOldKeyStaysUnusable() throws Exception {
+        JoinToken first = admin.token(namespace, "node/4");
+        JoinToken spare = admin.token(namespace, "node/4");
+        EnrollmentClient old = newKey();
+        Reply credentials = old.enroll(gateway, first);
+        assertThat(admin.admin().revoke(ADMIN, namespace, IdentityName.node(4), "stolen"))
+                .isEmpty();
+
+        assertThat(newKey().enroll(gateway, spare).error()).isEqualTo("identity_revoked");
+        assertThatThrownBy(() -> admin.token(namespace, "node/4")).hasMessageContaining("node/4 is revoked");
+        admin.admin().forget(ADMIN, namespace, IdentityName.node(4));
+
+        assertRefused(credentials);
+        assertThat(old.enroll(gateway, first).error()).isEqualTo("not_enrolled");
+        assertThat(old.enroll(gateway, spare).error()).isEqualTo("not_enrolled");
+        assertThat(newKey().enroll(gateway, spare).identity()).isEqualTo("node/4");
+    }
+
+    @Test
+    void aNewTokenForAnEnrolledIdentity_replacesItsKey() throws Exception {
+        JoinToken first = admin.token(namespace, "reader/prometheus");
+        EnrollmentClient old = newKey();
+        try (MemberChannel before = old.enroll(gateway, first).connect(gateway).connected();
+                MemberChannel after = newKey().enroll(gateway, admin.token(namespace, "reader/prometheus"))
+                        .connect(gateway)) {
+            assertThat(StatsCalls.refusal(before.channel())).isNotEmpty();
+            assertThat(StatsCalls.refusal(after.channel())).isEmpty();
+        }
+        assertThat(old.renew(gateway, "reader/prometheus").error()).isEqualTo("not_enrolled");
+        assertThat(old.enroll(gateway, first).error()).isEqualTo("not_enrolled");
+        new AuditLines(gateway.dataDir())
+                .await("enrollment", line -> line.path("replaced_key").asText().equals(old.fingerprint()));
+    }
+
+    @Test
+    void aRotation_distributesTheNewCa_thenSignsWithIt_andThenRetiresTheOldOne() throws Exception {
+        EnrollmentClient key = newKey();
+        Reply original = key.enroll(gateway, admin.token(namespace, 1));
+        var unused = admin.admin().rotateCa(ADMIN, namespace, false);
+        assertThatThrownBy(() -> admin.admin().rotateCa(ADMIN, namespace, false))
+                .hasMessageContaining("in progress");
+        // Credentials that are issued now must not outlive the old CA.
+        admin.admin()
+                .configureNamespace(
+                        ADMIN,
+                        admin.admin().namespace(namespace).orElseThrow(),
+                        new NamespaceSettings(Duration.ofDays(1), false, null));
+
+        gateway.clock().stepWallClock(Duration.ofMinutes(59));
+        Reply withOldCa = key.renew(gateway, "node/1");
+        assertThat(cas(withOldCa)).hasSize(2);
+        withOldCa.certificate().verify(cas(original).get(0).getPublicKey());
+        assertThat(withOldCa.certificate().getNotAfter().toInstant())
+                .isBeforeOrEqualTo(Instant.now().plus(Duration.ofHours(2)));
+        assertThat(admin.admin().identities(namespace).get(0).authority()).isEqualTo(1);
+
+        gateway.clock().stepWallClock(Duration.ofMinutes(2));
+        Reply withNewCa = key.renew(gateway, "node/1");
+        withNewCa.certificate().verify(cas(withOldCa).get(1).getPublicKey());
+        assertThat(admin.admin().identities(namespace).get(0).authority()).isEqualTo(2);
+        for (Reply credentials : List.of(withOldCa, withNewCa)) {
+            try (MemberChannel node = credentials.connect(gateway)) {
+                assertThat(StatsCalls.refusal(node.channel())).isEmpty();
+            }
+        }
+
+        gateway.clock().stepWallClock(Duration.ofHours(1));
+        assertThat(cas(key.renew(gateway, "node/1")))
+                .containsExactly(cas(withNewCa).get(1));
+    }
+
+    @Test
+    void i4_anIdentityThatRenewsInALoop_isLimited_butOthersAreNot() throws Exception {
+        JoinToken token = admin.token(namespace, 2);
+        EnrollmentClient greedy = newKey();
+        var unused = greedy.enroll(gateway, token).identity();
+
+        await().pollInterval(Duration.ZERO)
+                .until(() -> greedy.renew(gateway, "node/1").status() == 429);
+
+        assertThat(newKey().enroll(gateway, token).identity()).isEqualTo("node/2");
+    }
+
+    @Test
+    void thePort_servesOnlyItsTwoPaths() throws Exception {
+        assertThat(EnrollmentClient.request(gateway, "/v1/ca", HttpRequest.Builder::GET)
+                        .body())
+                .isEqualTo(Files.readString(gateway.certs().dir().resolve("gateway/ca.pem")));
+        for (String path : List.of("/", "/v1/enroll", "/metrics", "/api/v1/namespaces")) {
+            HttpResponse<String> response = EnrollmentClient.request(gateway, path, HttpRequest.Builder::GET);
+            assertThat(response.statusCode()).as(path).isIn(404, 405);
+            assertThat(response.body()).contains("this is the enrollment port");
+        }
+        assertThat(newKey().post(gateway, "{}").error()).isEqualTo("malformed_request");
+        assertThat(newKey().post(gateway, "a".repeat(17_000)).status()).isEqualTo(413);
+    }
+
+    @Test
+    void aNameThatIsInvalidOrInUse_isRefused() {
+        for (String name : List.of(namespace, "alpha", "gateway", "Alpha")) {
+            assertThatThrownBy(() -> admin.admin().createNamespace(ADMIN, name, NamespaceSettings.DEFAULT))
+                    .as(name)
+                    .isInstanceOf(ActionRefusedException.class);
+        }
+    }
+
+    private void assertRefused(Reply credentials) throws Exception {
+        try (MemberChannel node = credentials.connect(gateway)) {
+            assertThat(StatsCalls.refusal(node.channel())).startsWith("UNAVAILABLE");
+        }
+    }
+
+    private static List<X509Certificate> cas(Reply reply) throws PemException {
+        return Pem.certificates(reply.field("bundle").getBytes(StandardCharsets.US_ASCII));
     }
 }

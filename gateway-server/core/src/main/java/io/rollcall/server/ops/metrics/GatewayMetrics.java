@@ -25,6 +25,8 @@ import io.rollcall.server.auth.token.TokenCache;
 import io.rollcall.server.auth.trust.TrustPolicies;
 import io.rollcall.server.cluster.Cluster;
 import io.rollcall.server.cluster.forward.Forwarding;
+import io.rollcall.server.enroll.EnrollmentRefusedException;
+import io.rollcall.server.enroll.RequestCounts;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
@@ -41,6 +43,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -204,6 +207,20 @@ public final class GatewayMetrics implements AutoCloseable {
     /** Adds the metrics for the expiry of the gateway's files and of the nodes' credentials. */
     public void addExpiryMetrics(FileExpiry files, NodeCredentialMonitor nodes, Clock clock) {
         expiry = new ExpiryMetrics(meters, files, nodes, clock);
+    }
+
+    /** Adds the metric of the enrollment port, which stays at 0 if the gateway has no master key. */
+    public void addEnrollmentMetrics(RequestCounts counts) {
+        Map<String, ToDoubleFunction<RequestCounts>> results = new LinkedHashMap<>();
+        results.put("issued", RequestCounts::issued);
+        for (EnrollmentRefusedException.Reason reason : EnrollmentRefusedException.Reason.values()) {
+            results.put(reason.code(), all -> all.refused(reason));
+        }
+        results.forEach((result, count) -> FunctionCounter.builder("rollcall.enrollment.requests", counts, count)
+                .description("Total number of enrollments and renewals. The result is issued, or an error code of the"
+                        + " enrollment protocol.")
+                .tag("result", result)
+                .register(meters));
     }
 
     /** Creates the call metrics for an endpoint that serves the given services. */

@@ -1,0 +1,59 @@
+package io.rollcall.server.enroll;
+
+import static io.rollcall.server.enroll.SignedRequests.HEADER;
+import static io.rollcall.server.enroll.SignedRequests.KEY;
+import static io.rollcall.server.enroll.SignedRequests.NOW;
+import static io.rollcall.server.enroll.SignedRequests.PAYLOAD;
+import static io.rollcall.server.enroll.SignedRequests.jwk;
+import static io.rollcall.server.enroll.SignedRequests.sign;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rollcall.issuer.Keys;
+import io.rollcall.records.IdentityName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class EnrollmentRequestTest {
+    @Test
+    void aValidRequest_yieldsItsKeyAndProof() throws Exception {
+        assertThat(EnrollmentRequest.parse(sign(HEADER, PAYLOAD) + "\n", NOW))
+                .isEqualTo(new EnrollmentRequest(
+                        KEY.getPublic(), "alpha", new EnrollmentRequest.RenewalProof(IdentityName.node(3))));
+    }
+
+    @Test
+    void e1_aRequestForAnotherHoldersKey_isRefused() throws Exception {
+        assertMalformed(sign(HEADER.replace(jwk(KEY), jwk(Keys.generate())), PAYLOAD), "the signature does not match");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ES256,ES384", "rollcall-enroll+jwt,JWT", "jwk,key"})
+    void anotherHeader_isRefused(String valid, String invalid) throws Exception {
+        assertMalformed(sign(HEADER.replace(valid, invalid), PAYLOAD), "the header must have");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            rollcall-enrollment | rollcall-gateway             | claim aud
+            alpha               | al/pha                       | claim namespace
+            iat                 | exp                          | claim iat
+            identity            | subject                      | exactly one of
+            "identity"          | "join_token":{},"identity"   | exactly one of
+            "identity"          | "aud":"other","identity"     | duplicate claims
+            identity            | join_token                   | the proof has the wrong form
+            node/3              | node/03                      | invalid node id
+            node/3              | node/2147483648              | invalid node id
+            node/3              | operator/a/b                 | invalid operator name
+            """)
+    void anInvalidClaim_isNamed(String valid, String invalid, String problem) throws Exception {
+        assertMalformed(sign(HEADER, PAYLOAD.replace(valid, invalid)), problem);
+    }
+
+    private static void assertMalformed(String request, String problem) {
+        assertThatThrownBy(() -> EnrollmentRequest.parse(request, NOW))
+                .hasMessageContaining(problem)
+                .hasFieldOrPropertyWithValue("reason", EnrollmentRefusedException.Reason.MALFORMED_REQUEST);
+    }
+}

@@ -1,0 +1,122 @@
+package io.rollcall.systemtests.enrollment;
+
+import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rollcall.devcerts.DevCerts;
+import io.rollcall.join.JoinToken;
+import io.rollcall.records.IdentityName;
+import io.rollcall.server.backup.Backups;
+import io.rollcall.systemtests.harness.EnrollingGateway;
+import io.rollcall.systemtests.harness.EnrollmentClient;
+import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.systemtests.harness.RunningGateway;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what the store, a backup and the logs reveal, and what a gateway does without the right master key (E5). */
+class MasterKeyIT {
+    @TempDir
+    private Path dir;
+
+    @Test
+    void e5_aBackupCannotIssueCredentials_andNoSecretIsStoredOrLogged() throws Exception {
+        Path backup = dir.resolve("backup.zip");
+        GatewayBuilder original = GatewayBuilder.in(dir.resolve("a")).options("--store", "sqlite", "--log-level=debug");
+        String namespace;
+        EnrollmentClient key;
+        Reply credentials;
+        DevCerts certs;
+        try (EnrollingGateway admin = EnrollingGateway.start(original)) {
+            InProcessGateway gateway = admin.gateway();
+            certs = gateway.certs();
+            namespace = admin.newNamespace();
+            JoinToken token = admin.token(namespace, 1);
+            key = new EnrollmentClient(namespace);
+            credentials = key.enroll(gateway, token);
+            try (MemberChannel node = credentials.connect(gateway)) {
+                var unused = NodeCalls.register(node, 1, 11);
+            }
+            assertThat(new EnrollmentClient(namespace).enroll(gateway, token).error())
+                    .isEqualTo("join_token_used");
+            assertThat(backups(gateway.dataDir()).backUp(backup))
+                    .contains("1 managed namespace, 1 enrolled key, 1 join token", "does not contain the master key");
+            var unused = admin.admin().revoke(ADMIN, namespace, IdentityName.node(1), "after the backup");
+            gateway.shutDown();
+
+            assertThat(everythingWrittenBy(gateway, backup))
+                    .contains(key.fingerprint(), token.secret().orElseThrow().id())
+                    .doesNotContain(
+                            token.secret().orElseThrow().value(),
+                            credentials.field("token").split("\\.", -1)[2],
+                            Files.readString(certs.dir().resolve("master.key")).strip(),
+                            "PRIVATE KEY",
+                            "\\\"d\\\":");
+        }
+        List<String> warnings = new ArrayList<>();
+        var unused = backups(dir.resolve("a/data")).restore(backup, true, warnings::add);
+        assertThat(warnings.get(0)).contains(namespace + "/node/1 was revoked");
+
+        original.options("--master-key=" + EnrollingGateway.masterKey(dir.resolve("other.key")));
+        try (EnrollingGateway admin = EnrollingGateway.start(original)) {
+            InProcessGateway gateway = admin.gateway();
+            gateway.awaitLogged("the master key does not decrypt the CAs of these managed namespaces: " + namespace);
+            assertThat(key.renew(gateway, "node/1").error()).isEqualTo("wrong_master_key");
+            assertThatThrownBy(() -> admin.token(namespace, 1)).hasMessageContaining("master key does not decrypt");
+            assertThatThrownBy(admin::newNamespace).hasMessageContaining("master key does not decrypt");
+            assertThatThrownBy(() -> admin.admin().rotateCa(ADMIN, namespace, false))
+                    .hasMessageContaining("master key does not decrypt");
+
+            var rotated = admin.admin().rotateCa(ADMIN, namespace, true);
+            for (Reply oldAndNew : List.of(credentials, key.renew(gateway, "node/1"))) {
+                try (MemberChannel node = oldAndNew.connect(gateway)) {
+                    assertThat(NodeCalls.listed(node)).containsExactly(1);
+                }
+            }
+            assertThat(rotated.newest().generation()).isEqualTo(2);
+            gateway.awaitLogged("alarm cleared (was: the master key");
+        }
+
+        try (EnrollingGateway withoutKey = new EnrollingGateway(GatewayBuilder.in(dir.resolve("a"))
+                        .options("--store", "sqlite")
+                        .start());
+                MemberChannel node = credentials.connect(withoutKey.gateway())) {
+            withoutKey.gateway().awaitLogged("master-key is not set, but these managed namespaces exist");
+            assertThat(NodeCalls.listed(node)).containsExactly(1);
+            assertThatThrownBy(() -> withoutKey.token(namespace, 1))
+                    .hasMessageContaining("this gateway has no master key");
+        }
+    }
+
+    private static Backups backups(Path dataDir) throws IOException {
+        return Backups.of(dataDir, Clock.systemUTC(), new SecureRandom());
+    }
+
+    /** Returns the log, the files in the data directory, which include the audit log, and the unpacked backup. */
+    private static String everythingWrittenBy(RunningGateway gateway, Path backup) throws IOException {
+        StringBuilder text = new StringBuilder(String.join("\n", gateway.log()));
+        try (FileSystem zip = FileSystems.newFileSystem(backup);
+                Stream<Path> files = Stream.concat(Files.walk(gateway.dataDir()), Files.walk(zip.getPath("/")))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                text.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+            }
+        }
+        return text.toString();
+    }
+}
