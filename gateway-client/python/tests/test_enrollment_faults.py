@@ -173,6 +173,13 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
         self.assert_fails("use an empty directory", other, CredentialsError)
         self.assertEqual(1, len(self.server.claims))
 
+    def test_a_volume_with_an_fs_group_is_shared_with_that_group(self):
+        self.directory.mkdir()
+        self.directory.chmod(0o2770)
+        enroll(self.server.token, self.directory, timeout=TIMEOUT)
+        modes = [(self.directory / name).stat().st_mode & 0o777 for name in ("key.pem", "current")]
+        self.assertEqual([0o640, 0o775], modes)
+
     def test_the_links_are_restored_after_a_crash(self):
         files = enroll(self.server.token, self.directory, timeout=TIMEOUT)
         files.token.unlink()

@@ -9,6 +9,7 @@ import json
 import os
 import secrets
 import shutil
+import stat
 from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any, Callable, Iterator, Mapping, Optional, Tuple
@@ -18,6 +19,9 @@ from ._errors import CredentialsError
 from ._hosts import address_list
 
 _LINKED_FILES = ("cert.pem", "token.jwt", "ca.pem", "bundle.pem", ENROLLMENT_STATE)
+_RESERVED_NAMES = (*_LINKED_FILES, "current", "tls.crt", "tls.key")
+# Kubernetes sets these bits on a volume with an fsGroup, through which containers of different users share files.
+_SHARED_WITH_GROUP = stat.S_ISGID | stat.S_IXGRP
 # An issued-… directory that is younger than this many seconds is kept, because another process may be writing it.
 _MIN_AGE_TO_DELETE = 60.0
 
@@ -77,19 +81,20 @@ class EnrolledDirectory:
 
     def prepare(self, generate_key: Callable[[], bytes]) -> None:
         """Creates the directory and the key for an enrollment. Keeps a key from a failed or concurrent enrollment."""
-        present = [name for name in (*_LINKED_FILES, "current") if os.path.lexists(self.path / name)]
+        present = [name for name in _RESERVED_NAMES if os.path.lexists(self.path / name)]
         if self.current() is not None:
             return
         if present:
             raise CredentialsError(
-                f"{self.path} already contains {present[0]}, which enrollment would overwrite; use an empty directory"
+                f"{self.path} already contains {present[0]}, which enrollment would overwrite or hide; use an"
+                " empty directory"
             )
         with self._writing():
             self.path.mkdir(0o700, parents=True, exist_ok=True)
             # Write the file even if a key exists, so that an unwritable directory fails before the token is used.
             temporary = self.path / f".key-{secrets.token_hex(8)}"
             try:
-                _write(temporary, generate_key(), 0o600)
+                _write(temporary, generate_key(), 0o600 | self._group_permission(stat.S_IRGRP))
                 with contextlib.suppress(FileExistsError):
                     os.link(temporary, self.key)  # Unlike a rename, a link never replaces an existing key.
             finally:
@@ -103,7 +108,8 @@ class EnrolledDirectory:
         with self._writing():
             try:
                 issued.mkdir()
-                issued.chmod(0o755)  # The files stay readable for the key's owner if root renews them.
+                # The files must stay readable for the key's owner if another user, such as root, renews them.
+                issued.chmod(0o755 | self._group_permission(stat.S_IWGRP))
                 for name, text in {**files, ENROLLMENT_STATE: state.to_json()}.items():
                     _write(issued / name, text.encode(), 0o644)
                 _sync(issued)
@@ -122,6 +128,11 @@ class EnrolledDirectory:
                 with contextlib.suppress(FileExistsError):
                     os.symlink(f"current/{name}", self.path / name)
             _sync(self.path)
+
+    def _group_permission(self, permission: int) -> int:
+        """Returns the permission if the directory is shared with its group and grants it, and otherwise 0."""
+        mode = self.path.stat().st_mode
+        return mode & permission if mode & _SHARED_WITH_GROUP == _SHARED_WITH_GROUP else 0
 
     def _delete_old(self, issued: Path, previous: Optional[Path]) -> None:
         for other in self.path.glob("issued-*"):

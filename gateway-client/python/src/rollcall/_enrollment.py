@@ -5,6 +5,7 @@ import os
 import random
 import threading
 import time
+from dataclasses import replace
 from pathlib import Path
 from typing import Any, Dict, List, Optional, Tuple, Union
 
@@ -49,12 +50,17 @@ def enroll(
     if token.secret is not None and kubernetes_token_file is not None:
         raise CredentialsError("kubernetes_token_file needs the namespace's join token for pods, which has no secret")
     files = EnrolledDirectory(Path(directory).absolute())
+    pod_token = None if kubernetes_token_file is None else os.path.abspath(kubernetes_token_file)
     if files.current() is None:
-        pod_token = None if kubernetes_token_file is None else os.path.abspath(kubernetes_token_file)
         _enroll(files, token, pod_token, timeout)
-    _require_same_namespace(files, token)
+    issued = files.require_current()
+    state = EnrollmentState.read(issued)
+    _require_same_namespace(issued, state, token)
     if files.is_writable():
         files.link_files()
+        if pod_token and state.kubernetes_token_file not in (None, pod_token) and _node_key.IS_AVAILABLE:
+            # The pod now mounts its token elsewhere. A renewal stores the new path.
+            renew(files, replace(state, kubernetes_token_file=pod_token), MAX_REQUEST_TIMEOUT, threading.Event())
     return Credentials.from_directory(files.path)
 
 
@@ -79,24 +85,22 @@ def _enroll(directory: EnrolledDirectory, token: JoinToken, pod_token: Optional[
             failures += 1
 
 
-def _require_same_namespace(directory: EnrolledDirectory, token: JoinToken) -> None:
-    issued = directory.require_current()
-    state = EnrollmentState.read(issued)
+def _require_same_namespace(issued: Path, state: EnrollmentState, token: JoinToken) -> None:
     if state.namespace != token.namespace:
         raise CredentialsError(
-            f"{directory.path} is enrolled in namespace {state.namespace}, but the join token is for namespace"
+            f"{issued.parent} is enrolled in namespace {state.namespace}, but the join token is for namespace"
             f" {token.namespace}; use another directory"
         )
     if state.join_token_id == token.id:
         return
     if pinned_ca(read_ca_certificates(issued / "ca.pem"), token.pin) is None:
         raise CredentialsError(
-            f"{directory.path} is enrolled at a gateway whose CA does not match the join token's pin; use another"
+            f"{issued.parent} is enrolled at a gateway whose CA does not match the join token's pin; use another"
             " directory"
         )
     _log.warning(
         "%s is already enrolled as %s, so the new join token is not used; to enroll again, delete the directory",
-        directory.path,
+        issued.parent,
         state.identity,
     )
 

@@ -78,9 +78,12 @@ class EnrollmentPort:
             raise self._unreachable(e) from e
         except (http.client.HTTPException, ValueError):  # The exception would quote the response.
             raise self._wrong_port("its response is not HTTP, or is too large") from None
-        if status != 200:
-            raise self._refusal(status, content, secret)
-        return content
+        if status == 200:
+            return content
+        refusal = self._refusal(status, content, secret)
+        if body is None and not refusal.is_transient:  # The console's port also responds with errors in JSON.
+            raise self._wrong_port(f"it responded with HTTP status {status}")
+        raise refusal
 
     def _refusal(self, status: int, content: bytes, secret: str) -> GatewayError:
         code = _CODES.get(status, "UNAVAILABLE")

@@ -54,6 +54,12 @@ class Issued:
         except (ValueError, LookupError, TypeError, AttributeError, RecursionError, CredentialsError):
             # The cause could quote the token in the reply.
             raise GatewayError(f"gateway {target} sent malformed credentials", "INTERNAL") from None
+        if previous.identity not in ("", state.identity):
+            raise GatewayError(
+                f"gateway {target} now assigns {state.identity} to the key of {previous.identity}, but a renewal cannot"
+                " change the identity; enroll again, into an empty directory",
+                "PERMISSION_DENIED",
+            )
         _require_valid(leaf, target, now)
         return cls(files, state)
 
