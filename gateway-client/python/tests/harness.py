@@ -1,15 +1,21 @@
 """Test fixtures: shared gateway processes, and a TCP relay that tests place between a client and a gateway."""
 
 import atexit
+import base64
 import contextlib
 import functools
+import hashlib
+import http.client
+import json
 import logging
 import os
 import re
+import secrets
 import selectors
 import shutil
 import signal
 import socket
+import ssl
 import subprocess
 import tempfile
 import threading
@@ -32,6 +38,7 @@ LONG_LEASES = ("--heartbeat-interval", "1s", "--node-timeout", "1h", "--suspect-
 SHORT_LEASES = ("--heartbeat-interval", "200ms", "--node-timeout", "2s")
 """Gateway options under which leases expire quickly. On a slow machine, even a healthy node may expire."""
 _OUTPUT = "gateway-output"
+_ADMIN_TOKEN = f"rollcall_{secrets.token_urlsafe(32)}"
 
 
 def long_form(test):
@@ -95,6 +102,17 @@ class DevCerts:
     def node(self, node_id: int, namespace: str = "alpha") -> Path:
         return self.certs / namespace / f"node-{node_id}"
 
+    def enrollment_options(self) -> Tuple[str, ...]:
+        """Writes a new master key, and returns the options that enable enrollment and :meth:`Gateway.administer`."""
+        master_key = self.directory / "master.key"
+        master_key.touch(0o600)
+        master_key.write_bytes(base64.b64encode(secrets.token_bytes(32)))
+        return (
+            *("--master-key", str(master_key), "--tls-ca", str(self.certs / "gateway" / "ca.pem")),
+            *("--public-addresses", "localhost", "--enroll-port", "0"),
+            *("--admin-token-sha256", hashlib.sha256(_ADMIN_TOKEN.encode()).hexdigest()),
+        )
+
     def copy_of_node(self, node_id: int, name: str, namespace: str = "alpha") -> Path:
         """Copies a node's credentials and the gateway's CA certificate into a directory that a test may modify."""
         copy = self.directory / name
@@ -129,6 +147,7 @@ class Gateway:
     """A gateway process with its own data directory. Its output goes to the logger "gateway"."""
 
     def __init__(self, files: DevCerts, *options: str) -> None:
+        self._ca = files.certs / "gateway" / "ca.pem"
         self._arguments = [
             *("--config", str(files.certs / "gateway.yaml")),
             *("--data-dir", tempfile.mkdtemp(dir=files.directory)),
@@ -172,6 +191,7 @@ class Gateway:
             raise
         self.port = int(self._ready["port"])
         self.console_port = int(self._ready["console"])
+        self.enroll_port = int(self._ready["enroll"] or 0)
 
     @property
     def target(self) -> str:
@@ -184,8 +204,21 @@ class Gateway:
                 self._output.append(line.rstrip())
                 logging.getLogger("gateway").info(line.rstrip())
                 self._ready = self._ready or re.match(
-                    r"Gateway ready: nodes \S+:(?P<port>\d+), console \S+:(?P<console>\d+)", line
+                    r"Gateway ready: nodes \S+:(?P<port>\d+), console \S+:(?P<console>\d+)"
+                    r"(.*, enrollment \S+:(?P<enroll>\d+))?",
+                    line,
                 )
+
+    def administer(self, path: str, **fields: object) -> dict:
+        """Posts the fields to a path below /api/v1/namespaces, and returns the response."""
+        context = ssl.create_default_context(cafile=self._ca)
+        headers = {"Authorization": f"Bearer {_ADMIN_TOKEN}", "Content-Type": "application/json"}
+        with contextlib.closing(http.client.HTTPSConnection("localhost", self.console_port, context=context)) as api:
+            api.request("POST", f"/api/v1/namespaces{path}", json.dumps(fields), headers)
+            response = api.getresponse()
+            content = response.read()
+        assert response.status < 300, (response.status, content)
+        return json.loads(content or "{}")
 
     def reload(self) -> None:
         """Makes the gateway reload its configuration and credential files. Does not wait for the reload."""
@@ -223,9 +256,13 @@ class Relay:
         return f"localhost:{self.port}"
 
     @property
-    def is_used(self) -> bool:
+    def connections(self) -> int:
         with self._lock:
-            return bool(self._open)
+            return len(self._open)
+
+    @property
+    def is_used(self) -> bool:
+        return self.connections > 0
 
     def _accept(self) -> None:
         while True:
@@ -304,7 +341,8 @@ def shared_files() -> Tuple[DevCerts, List[str]]:
 
 @functools.lru_cache(maxsize=None)
 def _shared_gateway(options: Tuple[str, ...]) -> Gateway:
-    gateway = Gateway(shared_files()[0], *options)
+    files = shared_files()[0]
+    gateway = Gateway(files, *options, *(files.enrollment_options() if options == LONG_LEASES else ()))
     atexit.register(gateway.kill)
     return gateway
 
