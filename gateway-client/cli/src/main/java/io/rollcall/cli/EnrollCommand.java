@@ -4,6 +4,7 @@ import io.rollcall.client.CredentialsException;
 import io.rollcall.client.Enrollment;
 import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.EnrollmentState;
+import io.rollcall.client.Renewal;
 import io.rollcall.client.RenewalListener;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -125,7 +126,9 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
 
     private void keep(Enrollment enrollment) throws InterruptedException {
         // A failure to print does not stop the command, because another program depends on the renewals.
-        new ShutdownLatch().await(enrollment.keepRenewed(this)::close);
+        try (Renewal renewal = enrollment.keepRenewed(this)) {
+            new ShutdownLatch().await(renewal::close);
+        }
     }
 
     @Override

@@ -72,7 +72,7 @@ public final class Enrollment {
     }
 
     /**
-     * Like {@link #enroll(String)}, but for a Kubernetes pod.
+     * Enrolls a Kubernetes pod, in the same way as {@link #enroll(String)}.
      *
      * @param joinToken the namespace's join token for pods, which has no secret
      * @param kubernetesToken the file with the pod's service account token, which each renewal reads again
@@ -110,7 +110,7 @@ public final class Enrollment {
             }
         }
         directory.foreignFile().ifPresent(file -> {
-            throw inUse("contains " + file.getFileName() + ", which no enrollment has written");
+            throw inUse("contains " + file.getFileName() + " from other credentials");
         });
         writer.createKey();
         writer.publish(requestUntilTimeout(token, tokenFile).files(tokenId, tokenFile));
@@ -120,8 +120,8 @@ public final class Enrollment {
     private EnrollmentException inUse(String problem) {
         return permanent(
                 EnrollmentException.DIRECTORY_IN_USE,
-                directory.path() + " " + problem + "; to use this join token, choose an empty directory, or delete"
-                        + " this one including its key.pem");
+                directory.path() + " " + problem + "; to use this join token, choose an empty directory"
+                        + " (if the old credentials are no longer needed, delete all of them, including key.pem)");
     }
 
     private EnrollmentReply requestUntilTimeout(JoinToken token, Optional<Path> kubernetesToken) {

@@ -53,7 +53,7 @@ record EnrollmentDirectory(Path path) {
                 && Files.exists(path.resolve(CURRENT).resolve(STATE));
     }
 
-    /** Returns a credential file that an enrollment would replace or hide, and that no enrollment has written. */
+    /** Returns a credential file that is not part of an intact enrollment, and that enrolling would replace. */
     Optional<Path> foreignFile() {
         return Stream.concat(LINKS.stream(), Stream.of(CURRENT, "tls.crt", "tls.key"))
                 .map(path::resolve)
@@ -65,7 +65,7 @@ record EnrollmentDirectory(Path path) {
         try {
             Path target = Files.readSymbolicLink(file);
             return file.endsWith(CURRENT)
-                    ? target.toString().startsWith(EnrollmentWriter.ISSUED_PREFIX)
+                    ? Files.exists(file.resolve(STATE)) // Otherwise the key was enrolled, but its state is lost.
                     : target.equals(Path.of(CURRENT).resolve(file.getFileName()));
         } catch (IOException notALink) {
             return false;

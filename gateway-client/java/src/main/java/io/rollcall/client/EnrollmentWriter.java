@@ -41,8 +41,7 @@ import org.slf4j.LoggerFactory;
  * another user, such as root, does not lock the owner out.
  */
 final class EnrollmentWriter {
-    static final String ISSUED_PREFIX = "issued-";
-
+    private static final String ISSUED_PREFIX = "issued-";
     private static final Logger log = LoggerFactory.getLogger(EnrollmentWriter.class);
     /** A newer {@code issued-…} directory is not deleted, because another process may be about to publish it. */
     private static final Duration MIN_AGE = Duration.ofMinutes(1);

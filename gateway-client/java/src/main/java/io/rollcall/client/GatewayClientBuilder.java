@@ -60,7 +60,7 @@ public final class GatewayClientBuilder {
     }
 
     /**
-     * Like {@link #enroll(String, Path)}, but for a Kubernetes pod.
+     * Enrolls a Kubernetes pod, in the same way as {@link #enroll(String, Path)}.
      *
      * @param joinToken the namespace's join token for pods, which has no secret
      * @param kubernetesToken the file with the pod's service account token

@@ -11,6 +11,14 @@
  *         .build();
  * }</pre>
  *
+ * <p>With a join token, the client obtains its credentials and the gateways' addresses, and renews the credentials:
+ *
+ * <pre>{@code
+ * GatewayClient client = GatewayClient.builder()
+ *         .enroll(System.getenv("ROLLCALL_JOIN_TOKEN"), Path.of("/var/lib/node/rollcall"))
+ *         .build();
+ * }</pre>
+ *
  * <p><b>2. Register.</b> The gateway chooses one node to bootstrap the cluster. All other nodes join the members that
  * the gateway returns. The session sends heartbeats and registers again automatically.
  *
@@ -63,6 +71,9 @@
  *   RetryingCalls → ChannelPool                 selects the gateway address
  *   ChannelPool → ServerChannel                 holds the connection to one address
  *   ServerChannel → Dialer                      sets up TLS from the PEM files, and supplies the BearerToken
+ *   EnrolledDialer → Renewer → Enrollment       decides when to renew; enrolls and renews a directory
+ *   Enrollment → EnrollmentPort → HttpsCall     sends the request, and explains its failure
+ *   Enrollment → EnrollmentWriter               replaces the files atomically
  * </pre>
  */
 @NullMarked

@@ -11,16 +11,20 @@ import io.grpc.MethodDescriptor;
 import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HealthCheckRequest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a client switches back to its primary gateway address after failing over to another address. */
+/** Tests when the pool replaces a connection: after a renewal, and to return to the primary address. */
 class ChannelPoolTest {
     private static final Duration MAX_FAILBACK_DELAY = Duration.ofMinutes(6);
 
@@ -60,6 +64,26 @@ class ChannelPoolTest {
 
     private void call() {
         calls.call(GatewayServiceGrpc.getHealthCheckMethod(), HealthCheckRequest.getDefaultInstance());
+    }
+
+    @Test
+    void newCredentials_closeTheOldStreams_onlyWhenTheNewConnectionAttemptHasEnded() throws IOException {
+        AtomicReference<Dialer> dialers = new AtomicReference<>(dialer);
+        try (ServerSocket slowGateway = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+                ChannelPool renewing = new ChannelPool(
+                        List.of(Target.parse("127.0.0.1:" + slowGateway.getLocalPort())),
+                        dialers::get,
+                        List::of,
+                        new Random(1))) {
+            ServerChannel old = renewing.preferred();
+            dialers.set(new PlaintextDialer(CallLimits.DEFAULT, List.of()));
+
+            assertThat(renewing.preferred()).isNotSameAs(old);
+            assertThat(old.isRetired()).isFalse();
+
+            slowGateway.accept().close();
+            await().until(old::isRetired);
+        }
     }
 
     @Test

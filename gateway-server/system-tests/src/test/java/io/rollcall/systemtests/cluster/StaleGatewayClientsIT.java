@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.rollcall.cli.Main;
 import io.rollcall.client.ClusterView;
@@ -19,10 +18,10 @@ import io.rollcall.client.SessionState;
 import io.rollcall.client.WatchListener;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.EtcdProcess;
-import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.PythonClient;
 import io.rollcall.systemtests.harness.Relay;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -61,6 +60,8 @@ class StaleGatewayClientsIT {
     @TempDir
     private static Path python;
 
+    private static Path interpreter;
+
     @TempDir
     private Path dir;
 
@@ -80,18 +81,7 @@ class StaleGatewayClientsIT {
 
     @BeforeAll
     static void installPythonClient() throws Exception {
-        assumeTrue(
-                bash("/usr/bin/python3 -c 'import grpc, venv' && command -v protoc") == 0,
-                Tool.missing("grpcio or protoc", "python3-grpcio protobuf-compiler"));
-        assertThat(bash("source '%s' && install_python_client '%s'"
-                        .formatted(Checkout.path("scripts/lib.sh"), python.resolve("client"))))
-                .isZero();
-    }
-
-    private static int bash(String command) throws Exception {
-        try (ChildProcess process = ChildProcess.command(List.of("bash", "-c", command), Map.of())) {
-            return process.exitCode();
-        }
+        interpreter = PythonClient.install(python);
     }
 
     @AfterEach
@@ -212,7 +202,7 @@ class StaleGatewayClientsIT {
         reader.leader();
         await().until(() -> watch.view().isPresent());
         List<String> command = new ArrayList<>(List.of(
-                python.resolve("client/V/bin/python").toString(),
+                interpreter.toString(),
                 Checkout.path("gateway-server/system-tests/src/test/resources/leader_observer.py")
                         .toString(),
                 credentials(3).toString()));

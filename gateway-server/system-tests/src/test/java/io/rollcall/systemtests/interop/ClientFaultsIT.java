@@ -22,6 +22,7 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.TokenSpec;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
+import io.rollcall.systemtests.harness.GrpcLogLevel;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.TenantFiles;
 import java.io.PrintWriter;

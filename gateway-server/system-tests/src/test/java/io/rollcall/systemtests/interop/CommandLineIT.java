@@ -18,6 +18,7 @@ import io.rollcall.issuer.Credential;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.GrpcLogLevel;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import java.io.PrintWriter;
 import java.io.StringWriter;

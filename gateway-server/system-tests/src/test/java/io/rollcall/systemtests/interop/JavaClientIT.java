@@ -9,6 +9,7 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.SessionState;
 import io.rollcall.client.WatchListener;
 import io.rollcall.devcerts.DevCredentials;
+import io.rollcall.systemtests.harness.ClientResources;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.systemtests.harness.ClientResources;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.MemberNode;
 import io.rollcall.systemtests.harness.RunningGateway;

@@ -1,4 +1,4 @@
-package io.rollcall.systemtests.interop;
+package io.rollcall.systemtests.harness;
 
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * Enables gRPC logging during each test and restores the previous level afterward. This is needed because running the
  * CLI in-process disables gRPC logging for the whole JVM.
  */
-final class GrpcLogLevel implements BeforeEachCallback, AfterEachCallback {
+public final class GrpcLogLevel implements BeforeEachCallback, AfterEachCallback {
     private static final Logger GRPC = Logger.getLogger("io.grpc");
 
     private Level before;

@@ -1,4 +1,4 @@
-package io.rollcall.systemtests.interop;
+package io.rollcall.systemtests.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -16,7 +16,7 @@ import javax.management.ObjectName;
  * Measures the threads, channels and heap that clients use in this JVM. Heap figures count only the objects that
  * survive a full garbage collection.
  */
-final class ClientResources {
+public final class ClientResources {
     private static final Pattern CLIENT_CLASSES =
             Pattern.compile("(?m)^\\s*\\d+:\\s+(\\d+)\\s+\\d+\\s+io\\.(?:rollcall\\.client|grpc|netty)\\.");
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)\\s*$");
@@ -27,14 +27,14 @@ final class ClientResources {
      * Records the threads and channels that already exist, so that leftovers from earlier tests are not reported as
      * leaks.
      */
-    ClientResources() {}
+    public ClientResources() {}
 
     /**
      * Waits until every client thread and gRPC channel that is newer than this object has been released. gRPC's
      * internal threads are ignored, because they are shared by the whole JVM and keep running while any channel is
      * open.
      */
-    void awaitAllReleased() {
+    public void awaitAllReleased() {
         await().untilAsserted(() -> assertThat(resources()).isSubsetOf(resourcesBefore));
     }
 
@@ -46,7 +46,7 @@ final class ClientResources {
     }
 
     /** Returns the names of all Rollcall client threads and gRPC threads. */
-    static List<String> threads() {
+    public static List<String> threads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
                 .filter(name -> name.startsWith("rollcall-") || name.startsWith("grpc-"))
@@ -54,11 +54,11 @@ final class ClientResources {
     }
 
     /** Returns the number of live objects that belong to the client, gRPC or Netty. */
-    static long liveObjects() throws JMException {
+    public static long liveObjects() throws JMException {
         return sum(CLIENT_CLASSES);
     }
 
-    static long liveBytes() throws JMException {
+    public static long liveBytes() throws JMException {
         return sum(TOTAL);
     }
 

@@ -1,0 +1,207 @@
+package io.rollcall.systemtests.enrollment;
+
+import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.client.Enrollment;
+import io.rollcall.client.EnrollmentException;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayClientBuilder;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.Node;
+import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.join.JoinToken;
+import io.rollcall.net.HostPort;
+import io.rollcall.records.IdentityName;
+import io.rollcall.records.NamespaceSettings;
+import io.rollcall.systemtests.harness.ClientResources;
+import io.rollcall.systemtests.harness.EnrollingGateway;
+import io.rollcall.systemtests.harness.GatewayExtension;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.Relay;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests how the Java client enrolls and renews. {@link RenewalIT} does so in real time. */
+class JavaEnrollmentIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @RegisterExtension
+    static final GatewayExtension EXTENSION = new GatewayExtension(builder -> builder.enrollment()
+            .options("--heartbeat-interval=10m", "--suspect-after=1h", "--node-timeout=1h", "--stream-grace=1h"));
+
+    private final InProcessGateway gateway = EXTENSION.gateway();
+    private final EnrollingGateway admin = new EnrollingGateway(gateway);
+    private String namespace;
+
+    @TempDir
+    private Path dir;
+
+    @BeforeEach
+    void createNamespace() throws Exception {
+        namespace = admin.newNamespace();
+    }
+
+    private Enrollment enroll() throws Exception {
+        Enrollment enrollment = Enrollment.in(dir, TIMEOUT);
+        enrollment.enroll(admin.token(namespace, 1).format());
+        return enrollment;
+    }
+
+    private GatewayClientBuilder builder() {
+        return GatewayClient.builder()
+                .credentials(NodeCredentials.fromDirectory(dir))
+                .deadline(TIMEOUT);
+    }
+
+    @Test
+    void oneMultiUseToken_enrollsTwentyNodes_whichRegister() throws Exception {
+        String token = admin.token(namespace, 20).format();
+        List<GatewayClient> clients = new ArrayList<>();
+        try {
+            for (int i = 0; i < 20; i++) {
+                clients.add(GatewayClient.builder()
+                        .enroll(token, dir.resolve("node-" + i))
+                        .deadline(TIMEOUT)
+                        .build());
+                clients.get(i).register(NodeDescription.of("10.0.0.1", 5000 + i));
+            }
+            assertThat(clients.get(0).nodes().nodes().stream().map(Node::id))
+                    .containsExactlyInAnyOrderElementsOf(
+                            IntStream.rangeClosed(1, 20).boxed().toList());
+        } finally {
+            clients.forEach(GatewayClient::close);
+        }
+    }
+
+    @Test
+    void aRestart_usesTheEnrolledDirectory_unlessItBelongsToAnotherNamespace() throws Exception {
+        JoinToken token = admin.token(namespace, 5);
+        GatewayClient.builder()
+                .enroll(token.format(), dir)
+                .deadline(TIMEOUT)
+                .build()
+                .close();
+        admin.admin()
+                .revokeJoinToken(ADMIN, namespace, token.secret().orElseThrow().id(), "test");
+        Path issued = EnrolledFiles.current(dir);
+
+        for (JoinToken later : List.of(token, admin.token(namespace, 1))) {
+            try (GatewayClient client =
+                    GatewayClient.builder().enroll(later.format(), dir).build()) {
+                assertThat(client.nodeId()).hasValue(1);
+            }
+        }
+        String foreign = admin.token(admin.newNamespace(), 1).format();
+        assertThatThrownBy(() -> GatewayClient.builder().enroll(foreign, dir).build())
+                .isInstanceOf(EnrollmentException.class)
+                .hasMessageContaining("already enrolled as node/1 of namespace " + namespace);
+        assertThat(EnrolledFiles.current(dir)).isEqualTo(issued);
+    }
+
+    @Test
+    void aSessionAndAWatch_continueThroughRenewals_onOneConnection() throws Exception {
+        Enrollment otherProcess = enroll();
+        try (Relay relay = new Relay(gateway.port());
+                RecordingNode node =
+                        new RecordingNode(builder().target(relay.target()).build())) {
+            await().until(() -> node.events.contains("snapshot"));
+            for (long term = 1; term <= 3; term++) {
+                otherProcess.renew();
+                node.session.reportLeader(1, OptionalLong.of(term));
+                String event = "term " + term;
+                await().until(() -> node.events.contains(event) && relay.connections() == 1);
+            }
+            assertThat(node.events).containsExactly("registered", "snapshot", "term 1", "term 2", "term 3");
+            assertThat(node.outages).isEmpty();
+            assertThat(relay.accepted()).isEqualTo(4);
+        }
+    }
+
+    @Test
+    void aClientWithOnlyAnIdleWatch_renewsAndReconnects_andCloseReleasesItsThreads() throws Exception {
+        ClientResources resources = new ClientResources();
+        namespace = admin.newNamespace(new NamespaceSettings(Duration.ofSeconds(30), false, null));
+        enroll();
+        List<String> events = new CopyOnWriteArrayList<>();
+        try (Relay relay = new Relay(gateway.port());
+                GatewayClient client = builder().target(relay.target()).build()) {
+            client.watch(RecordingNode.recorder(events, events));
+            await().until(() -> events.contains("snapshot"));
+            Path issued = EnrolledFiles.current(dir);
+
+            EnrolledFiles.makeDue(dir);
+
+            await().until(() -> relay.accepted() == 2 && relay.connections() == 1);
+            assertThat(EnrolledFiles.current(dir)).isNotEqualTo(issued);
+            assertThat(events).containsExactly("snapshot");
+        }
+        resources.awaitAllReleased();
+    }
+
+    @Test
+    void expiredCredentials_areRenewedBeforeTheFirstConnection() throws Exception {
+        enroll();
+        EnrolledFiles.expire(dir);
+        try (Relay relay = new Relay(gateway.port());
+                GatewayClient client = builder().target(relay.target()).build()) {
+            assertThat(client.stats().age()).isZero();
+            assertThat(relay.accepted()).isOne();
+        }
+    }
+
+    @Test
+    void withExpiredCredentials_anOutageOfTheEnrollmentPortIsTransient() throws Exception {
+        enroll();
+        EnrolledFiles.expire(dir);
+        try (Relay enrollPort = new Relay(1)) {
+            EnrolledFiles.setEnrollAddress(dir, enrollPort.target());
+            try (GatewayClient client = builder().build()) {
+                // Under TLS 1.3, the connection can also close before the client has read the gateway's alert.
+                await().untilAsserted(() -> assertThatThrownBy(client::stats)
+                        .hasMessageContaining("their renewal failed: cannot reach gateway " + enrollPort.target())
+                        .matches(e -> ((GatewayException) e).isTransient()));
+
+                enrollPort.redirect(HostPort.parse(gateway.enrollAddress(), 1).port());
+
+                assertThat(client.register(NodeDescription.of("10.0.0.1", 5000)).isBootstrap())
+                        .isTrue();
+            }
+        }
+    }
+
+    @Test
+    void credentialsThatTheGatewayRefuses_areRenewedWithinTheCall() throws Exception {
+        enroll();
+        EnrolledFiles.reissueWithUnknownCa(dir, Instant.now().plusSeconds(3600));
+        try (GatewayClient client = builder().build()) {
+            assertThat(client.nodes().nodes()).isEmpty();
+        }
+    }
+
+    @Test
+    void e4_aRevokedNode_learnsWhyItIsRefused() throws Exception {
+        enroll();
+        admin.admin().revoke(ADMIN, namespace, IdentityName.parse("node/1"), "stolen");
+        try (GatewayClient client = builder().build()) {
+            assertThatThrownBy(() -> client.register(NodeDescription.of("10.0.0.1", 5000)))
+                    .hasMessageContaining("identity_revoked")
+                    .matches(e -> !((GatewayException) e).isTransient());
+        }
+        EnrolledFiles.expire(dir);
+        assertThatThrownBy(builder()::build).hasMessageContaining("identity_revoked");
+    }
+}
