@@ -154,20 +154,18 @@ final class AdminClient {
     private AdminException notTheApi(int status) {
         return new AdminException(
                 ExitCode.UNREACHABLE,
-                file.url() + " returned HTTP status " + status
-                        + " without a response of the administration API; check that the url in " + file.path()
-                        + " is the console's");
+                file.url() + " returned HTTP status " + status + " without a response of the administration API; "
+                        + checkUrl());
     }
 
     private AdminException explain(HttpRequest request, ExecutionException failure) {
-        String checkUrl = "check the url in " + file.path();
         if (causedBy(failure, UnresolvedAddressException.class)) {
             return new AdminException(
-                    ExitCode.UNREACHABLE, "cannot resolve " + request.uri().getHost() + "; " + checkUrl);
+                    ExitCode.UNREACHABLE, "cannot resolve " + request.uri().getHost() + "; " + checkUrl());
         }
         if (causedBy(failure, ConnectException.class) || causedBy(failure, HttpConnectTimeoutException.class)) {
             return new AdminException(
-                    ExitCode.UNREACHABLE, "cannot connect to " + file.url() + "; start the gateway, or " + checkUrl);
+                    ExitCode.UNREACHABLE, "cannot connect to " + file.url() + "; start the gateway, or " + checkUrl());
         }
         String cause = causes(failure)
                 .map(Throwable::getMessage)
@@ -191,13 +189,12 @@ final class AdminClient {
             return new AdminException(
                     ExitCode.CREDENTIALS,
                     "the certificate of " + file.url() + " is not valid for "
-                            + request.uri().getHost() + " (" + cause + "); " + checkUrl);
+                            + request.uri().getHost() + " (" + cause + "); " + checkUrl());
         }
         if (causedBy(failure, SSLHandshakeException.class)) {
             return new AdminException(
                     ExitCode.UNREACHABLE,
-                    "the TLS handshake with " + file.url() + " failed (" + cause + "); " + checkUrl
-                            + ", which needs the console's port");
+                    "the TLS handshake with " + file.url() + " failed (" + cause + "); " + checkUrl());
         }
         return noResponse(request, cause);
     }
@@ -206,7 +203,12 @@ final class AdminClient {
         return new AdminException(
                 ExitCode.UNREACHABLE,
                 "no response from " + file.url() + " (" + cause + ")"
-                        + (request.method().equals("GET") ? "" : "; the change may have been applied anyway"));
+                        + (request.method().equals("GET") ? "" : ", so the change may have been applied anyway") + "; "
+                        + checkUrl());
+    }
+
+    private String checkUrl() {
+        return "check that the url in " + file.path() + " is the console's";
     }
 
     private static boolean causedBy(Throwable failure, Class<? extends Throwable> type) {

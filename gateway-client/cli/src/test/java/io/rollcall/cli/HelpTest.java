@@ -18,6 +18,20 @@ class HelpTest {
                         command.getCommandSpec().qualifiedName()));
     }
 
+    @Test
+    void theCommands_areListedInGroups() {
+        assertThat(Main.commandLine().getUsageMessage())
+                .containsSubsequence(
+                        "Run a node:",
+                        "  join ",
+                        "Inspect",
+                        "  watch ",
+                        "Administer",
+                        "  token ",
+                        "Set up",
+                        "  completion ");
+    }
+
     private static Stream<CommandLine> subcommandsOf(CommandLine parent) {
         return parent.getSubcommands().values().stream()
                 .flatMap(command -> Stream.concat(Stream.of(command), subcommandsOf(command)));

@@ -24,6 +24,7 @@ import io.rollcall.issuer.Credential;
 import io.rollcall.server.auth.cert.PemFile;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.testing.SharedEtcd;
+import io.rollcall.systemtests.admin.ApiClient;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -108,6 +109,13 @@ class AnyGatewayIT {
                     .extracting(NodeInfo::getNodeId)
                     .containsExactly(1);
             assertThat(Metrics.value(other, Metrics.forwarded("heartbeat"))).isGreaterThanOrEqualTo(2);
+
+            ApiClient api =
+                    new ApiClient(ConsoleHttp.client(other), other.consoleUrl(), console.addToken("job", "operator"));
+            await("the owner to receive the API token")
+                    .until(() -> api.send("POST /namespaces/alpha/nodes/1/remove", "{'reason': 'a test'}")
+                                    .status()
+                            == 204);
         }
     }
 

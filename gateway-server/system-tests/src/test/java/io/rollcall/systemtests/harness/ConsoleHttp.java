@@ -171,7 +171,12 @@ public final class ConsoleHttp {
 
     /** Creates an API token that can view all namespaces, and returns its secret. */
     public String addToken(String name) throws IOException, InterruptedException {
-        return secret(submit("/tokens", Map.of("token", name, "days", "1", "role", "viewer", "scope", "all"))
+        return addToken(name, "viewer");
+    }
+
+    /** Creates an API token that has the role in all namespaces, and returns its secret. */
+    public String addToken(String name, String role) throws IOException, InterruptedException {
+        return secret(submit("/tokens", Map.of("token", name, "days", "1", "role", role, "scope", "all"))
                 .body());
     }
 

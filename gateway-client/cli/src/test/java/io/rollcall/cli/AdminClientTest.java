@@ -1,0 +1,106 @@
+package io.rollcall.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the failures that need no gateway. {@code AdminApiIT} tests the others. */
+class AdminClientTest {
+
+    private static final String VALID = "{\"url\": \"https://example.org:8443\", \"token\": \"rollcall_secret\"}";
+
+    @TempDir
+    private Path dir;
+
+    @Test
+    void theUsersFile_takesPrecedenceOverTheSystems() throws IOException {
+        assertThat(AdminFile.defaultPaths(Map.of("HOME", "/home/ana", "XDG_CONFIG_HOME", "")))
+                .map(Path::toString)
+                .containsExactly("/home/ana/.config/rollcall/admin.json", "/etc/rollcall/admin.json");
+        assertThat(AdminFile.defaultPaths(Map.of("XDG_CONFIG_HOME", "/x")).get(0))
+                .hasToString("/x/rollcall/admin.json");
+
+        Path missing = dir.resolve("missing");
+        Path first = Files.writeString(dir.resolve("first"), VALID);
+        assertThat(AdminFile.readFirst(List.of(missing, first, dir)).path()).isEqualTo(first);
+        assertThatThrownBy(() -> AdminFile.readFirst(List.of(missing)))
+                .hasMessageContainingAll(missing.toString(), "rollcall-gateway init");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "\"rollcall_secret\" | rollcall_secret | not valid JSON",
+                "_secret | _secret\\nx | token: missing or malformed",
+                "https: | http: | url: missing or malformed",
+                ":8443 | :8443/api/v1 | url: missing or malformed",
+                "token | tokn | only the fields url, ca and token",
+                "} | ', \"ca\": \"ca.pem\"}' | not a file name"
+            })
+    void anInvalidFile_isRefused_withoutQuotingTheToken(String valid, String invalid, String message)
+            throws IOException {
+        Path file = Files.writeString(dir.resolve("admin.json"), VALID.replace(valid, invalid));
+
+        assertThatThrownBy(() -> AdminFile.readFirst(List.of(file)))
+                .isInstanceOf(AdminException.class)
+                .hasMessageContainingAll(file.toString(), message)
+                .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void aRefusedConnection_isRetried_butAnOpenedOneIsNot() throws Exception {
+        InetAddress loopback = InetAddress.getByName("127.0.0.1");
+        int port;
+        try (ServerSocket free = new ServerSocket(0, 1, loopback)) {
+            port = free.getLocalPort();
+        }
+        AdminFile file = new AdminFile(Path.of("admin.json"), "https://127.0.0.1:" + port, List.of(), "token");
+        AtomicInteger pauses = new AtomicInteger();
+        assertThatThrownBy(() -> new AdminClient(file, pauses::set).get("/namespaces"))
+                .hasMessageContaining("start the gateway");
+        assertThat(pauses).hasValue(AdminClient.MAX_CONNECT_ATTEMPTS - 1);
+
+        AdminClient client = new AdminClient(file, failures -> {
+            pauses.set(failures);
+            if (failures == 2) {
+                closeOneConnection(loopback, port);
+            }
+        });
+        assertThatThrownBy(() -> client.send("POST", "/namespaces", Map.of()))
+                .isInstanceOf(AdminException.class)
+                .hasMessageNotContaining("start the gateway");
+        assertThat(pauses).hasValue(2);
+    }
+
+    private static void closeOneConnection(InetAddress address, int port) {
+        try {
+            ServerSocket server = new ServerSocket(port, 1, address);
+            new Thread(() -> {
+                        try (server;
+                                Socket connection = server.accept()) {
+                            connection.getInputStream().read();
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    })
+                    .start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,335 @@
+package io.rollcall.systemtests.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.hash.Hashing;
+import io.rollcall.join.JoinToken;
+import io.rollcall.records.IdentityName;
+import io.rollcall.records.JoinTokenRecord;
+import io.rollcall.systemtests.admin.AdminCli.Result;
+import io.rollcall.systemtests.admin.ApiClient.Response;
+import io.rollcall.systemtests.harness.AuditLines;
+import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.EnrollingGateway;
+import io.rollcall.systemtests.harness.EnrollmentClient;
+import io.rollcall.systemtests.harness.GatewayExtension;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the administration API, and the commands that use it, against a real gateway with enrollment. */
+@Tag("etcd")
+class AdminApiIT {
+
+    private static final String TOKEN = "rollcall_the-token-of-this-test";
+    private static final String REASON = "{'reason': 'a test'}";
+    private static final String CERTIFICATE = "{'member': '{name}/node/1', 'serial': '1f', 'reason': 'a test'}";
+    private static final String ACCESS = "'role': 'administrator', 'namespaces': ['{name}']}";
+
+    /** A valid body for each route that needs more than a reason. */
+    private static final Map<String, String> BODIES = Map.of(
+            "POST /namespaces",
+            "{'name': '{name}'}",
+            "POST /namespaces/{name}/reset",
+            "{'epoch': {epoch}, 'force': true, 'reason': 'a test'}",
+            "POST /namespaces/{name}/quotas/{quota}/change",
+            "{'value': '5', 'reason': 'a test'}",
+            "POST /certificates/block",
+            CERTIFICATE,
+            "POST /certificates/unblock",
+            CERTIFICATE,
+            "POST /accounts",
+            "{'user': 'anna', " + ACCESS,
+            "PUT /accounts/{user}/access",
+            "{" + ACCESS,
+            "POST /tokens",
+            "{'name': 'more', " + ACCESS);
+
+    @RegisterExtension
+    static final GatewayExtension EXTENSION = new GatewayExtension(builder -> builder.enrollment()
+            .options(
+                    "--admin-token-sha256",
+                    Hashing.sha256().hashString(TOKEN, StandardCharsets.UTF_8).toString())
+            .options("--heartbeat-interval", "1h", "--node-timeout", "1d"));
+
+    @TempDir
+    private Path dir;
+
+    private final InProcessGateway gateway = EXTENSION.gateway();
+    private final EnrollingGateway backend = new EnrollingGateway(gateway);
+    private final Path ca = gateway.certs().dir().resolve("gateway/ca.pem");
+    private ApiClient api;
+    private long incarnation;
+
+    @BeforeEach
+    void connect() throws Exception {
+        api = new ApiClient(ConsoleHttp.client(gateway), gateway.consoleUrl(), TOKEN);
+    }
+
+    @Test
+    void everyEnrollmentOperation_matchesItsSchemas_andRevealsNoSecret() throws Exception {
+        String rule = "{'namespace': 'db', 'service_account': 'raft', 'stateful_set': 'raft', 'node_ids': '0-4',"
+                + " 'issuer': 'https://example.org', 'jwks': 'https://localhost:1/keys', 'jwks_ca': ''}";
+        api.ok("POST /namespaces", "{'name': 'schemas', 'credential_lifetime': 600, 'kubernetes': " + rule + "}");
+        JsonNode configured = api.ok("PATCH /namespaces/schemas", "{'discovery_credentials': 'certificate'}");
+        assertThat(configured.get("credential_lifetime").asInt()).isEqualTo(600);
+        assertThat(configured.at("/kubernetes/node_ids").asText()).isEqualTo("0-4");
+        JoinToken token = JoinToken.parse(
+                api.ok("POST /namespaces/schemas/join-tokens", "{'node_ids': '7-9', 'max_uses': 2, 'lifetime': 60}")
+                        .get("token")
+                        .asText());
+        assertThat(new EnrollmentClient("schemas").enroll(gateway, token).identity())
+                .isEqualTo("node/7");
+        String unused = api.ok("POST /namespaces/schemas/join-tokens", "{'identity': 'reader/prom'}")
+                .get("id")
+                .asText();
+        api.ok("POST /namespaces/schemas/join-tokens/" + unused + "/revoke", REASON);
+        api.ok("POST /namespaces/schemas/rotate-ca", "{'immediately': false, 'reason': 'a test'}");
+        api.ok("POST /namespaces/schemas/identities/node/7/revoke", REASON);
+
+        StringBuilder visible = new StringBuilder();
+        for (String path : List.of("", "/join-tokens", "/identities")) {
+            visible.append(api.ok("GET /namespaces/schemas" + path));
+        }
+        api.ok("DELETE /namespaces/schemas/identities/node/7", REASON);
+
+        assertThat(api.succeeded).containsAll(OpenApi.enrollmentRoutes());
+        String audit = new AuditLines(gateway.dataDir()).text();
+        assertThat(audit)
+                .contains(
+                        "create-namespace",
+                        "configure-namespace",
+                        "rotate-ca",
+                        "create-join-token",
+                        "revoke-join-token",
+                        "revoke-identity",
+                        "forget-identity",
+                        "node/7 of schemas: a test");
+        assertThat(visible + audit + gateway.log())
+                .doesNotContain(
+                        TOKEN,
+                        token.secret().orElseThrow().value(),
+                        backend.admin().joinTokens("schemas").get(0).secretHash(),
+                        backend.admin()
+                                .namespace("schemas")
+                                .orElseThrow()
+                                .newest()
+                                .encryptedKeys());
+    }
+
+    /** Sends a valid request to every route in the OpenAPI document, which {@link OpenApiIT} proves to be complete. */
+    @Test
+    void i1_aTenantsToken_changesOnlyItsOwnNamespace_andCannotTellAnotherFromAMissingOne() throws Exception {
+        String own = populatedNamespace();
+        String other = populatedNamespace();
+        ApiClient tenant = api.withNewToken("tenant", "administrator", own);
+        ApiClient viewer = api.withNewToken("viewer", "viewer", own);
+        String before = state(other);
+
+        for (String route : OpenApi.OPERATIONS.keySet()) {
+            if (route.startsWith("GET ") && !route.contains("{name}")) {
+                continue; // ConsoleIsolationIT checks that these lists omit other tenants.
+            }
+            Response hidden = send(tenant, route, other, other);
+            Response missing = send(tenant, route, "missing", other);
+            assertThat(hidden.status()).as("%s: %s", route, hidden).isIn(403, 404);
+            assertThat(hidden.toString().replace(other, "missing")).as(route).isEqualTo(missing.toString());
+            Response viewed = send(viewer, route, own, own);
+            assertThat(viewed.status())
+                    .as("%s: %s", route, viewed)
+                    .isIn(route.startsWith("GET ") ? List.of(200) : List.of(403, 404));
+        }
+
+        for (String route : OpenApi.OPERATIONS.keySet()) {
+            if (!route.startsWith("GET ")) {
+                // Recreate what an earlier route has removed.
+                populate(own);
+                send(tenant, route, own, own);
+            }
+        }
+        assertThat(tenant.succeeded)
+                .containsExactlyInAnyOrder(
+                        "POST /namespaces/{name}/join-tokens",
+                        "POST /namespaces/{name}/join-tokens/{id}/revoke",
+                        "POST /namespaces/{name}/identities/{kind}/{id}/revoke",
+                        "DELETE /namespaces/{name}/identities/{kind}/{id}",
+                        "POST /namespaces/{name}/rotate-ca",
+                        "POST /namespaces/{name}/nodes/{id}/remove",
+                        "POST /namespaces/{name}/reset",
+                        "POST /certificates/block",
+                        "POST /certificates/unblock");
+        assertThat(tenant.send("POST /namespaces/" + own + "/rotate-ca", "{'immediately': true}")
+                        .status())
+                .isEqualTo(403);
+        assertThat(state(other)).isEqualTo(before);
+        assertThat(api.ok("GET /audit?namespace=" + other).toString()).doesNotContain("token/tenant");
+    }
+
+    private String populatedNamespace() throws Exception {
+        String namespace = backend.newNamespace();
+        populate(namespace);
+        api.ok(
+                "POST /certificates/block",
+                CERTIFICATE.replace("{name}", namespace).replace("1f", "2f"));
+        return namespace;
+    }
+
+    /** Ensures that node 1 is enrolled and registered, and that the newest join token is unused. */
+    private void populate(String namespace) throws Exception {
+        IdentityName node = IdentityName.node(1);
+        if (backend.admin().identity(namespace, node).isPresent()) {
+            backend.admin().forget(EnrollingGateway.ADMIN, namespace, node);
+        }
+        try (MemberChannel channel = new EnrollmentClient(namespace)
+                .enroll(gateway, backend.token(namespace, "node/1"))
+                .connect(gateway)) {
+            NodeCalls.register(channel, 1, ++incarnation);
+        }
+        backend.token(namespace, 1);
+    }
+
+    /** @param source the namespace whose join token or epoch the request names */
+    private Response send(ApiClient client, String route, String namespace, String source) throws Exception {
+        String id = route.contains("join-tokens")
+                ? backend.admin().joinTokens(source).get(0).id()
+                : "1";
+        String request = route.replace("{name}", namespace)
+                .replace("{id}", id)
+                .replace("{kind}", "node")
+                .replace("{quota}", "quota-nodes")
+                .replace("{user}", "admin")
+                .replace("{token}", "viewer");
+        boolean hasReason = OpenApi.properties(OpenApi.requestSchema(route)).containsKey("reason");
+        String body = BODIES.getOrDefault(route, hasReason ? REASON : "").replace("{name}", namespace);
+        if (body.contains("{epoch}")) {
+            body = body.replace(
+                    "{epoch}", api.ok("GET /namespaces/" + source).get("epoch").asText());
+        }
+        return client.send(request, body);
+    }
+
+    private String state(String namespace) throws Exception {
+        JsonNode details = api.ok("GET /namespaces/" + namespace);
+        return List.of(
+                        details.get("revision"),
+                        details.get("enrollment"),
+                        backend.admin().joinTokens(namespace).stream()
+                                .map(JoinTokenRecord::revocation)
+                                .toList(),
+                        backend.admin().identities(namespace),
+                        api.ok("GET /namespaces/" + namespace + "/quotas").findValues("change"),
+                        api.ok("GET /security")
+                                .get("blocks")
+                                .valueStream()
+                                .filter(block -> block.toString().contains(namespace + "/"))
+                                .toList())
+                .toString();
+    }
+
+    @Test
+    void theCommands_enrollRotateAndRevoke() throws Exception {
+        AdminCli cli = AdminCli.create(dir, gateway.consoleUrl() + "/", ca, TOKEN);
+        assertThat(cli.ok("namespace create shop --credential-lifetime 10m").err())
+                .contains("rollcall token create shop --admin ");
+        Result created = cli.ok("token create shop --uses 3 --node-ids 0-7 --lifetime 2h");
+        assertThat(created.out()).hasLineCount(1);
+        assertThat(created.err()).contains("enrolls nodes 0-7 in shop", "3 times");
+        JoinToken token = JoinToken.parse(created.out());
+        String id = token.secret().orElseThrow().id();
+        assertThat(new EnrollmentClient("shop").enroll(gateway, token).identity())
+                .isEqualTo("node/0");
+        JsonNode reader =
+                cli.ok("token create shop --reader prom --json").json().get(0);
+        assertThat(new EnrollmentClient("shop")
+                        .enroll(gateway, JoinToken.parse(reader.get("token").asText()))
+                        .identity())
+                .isEqualTo("reader/prom");
+        assertThat(cli.ok("token list shop").out()).containsPattern(id + " +usable +nodes 0-7 +1/3 +node/0 ");
+        assertThat(cli.ok("namespace list").out())
+                .containsPattern("shop +managed")
+                .containsPattern("alpha +file-based");
+
+        assertThat(cli.ok("namespace rotate-ca shop").out())
+                .containsPattern("credential lifetime +10m")
+                .containsPattern("identities +2 enrolled, 2 on an old CA")
+                .containsPattern("CA 1 +signs since \\S+, retires at ")
+                .containsPattern("CA 2 +trusted, signs from ");
+        assertThat(cli.ok("node list shop").out()).containsPattern("node/0 +enrolled +\\S+Z +1 \\(old\\) +token " + id);
+        assertThat(cli.ok("node revoke shop 0 --reason stolen").err())
+                .contains("Join token " + id + " was revoked too");
+        cli.ok("node forget shop reader/prom");
+        assertThat(cli.ok("node list shop --json").json()).singleElement().satisfies(node -> {
+            assertThat(node.at("/revocation/reason").asText()).isEqualTo("stolen");
+            assertThat(node.get("on_old_ca").asBoolean()).isFalse();
+        });
+        JoinToken leaked =
+                JoinToken.parse(cli.ok("token create shop --node-id 5").out());
+        cli.ok("token revoke shop " + leaked.format());
+        assertThat(new EnrollmentClient("shop").enroll(gateway, leaked).message())
+                .contains("revoked");
+
+        String rule =
+                "namespace=db,service-account=raft,stateful-set=raft,node-ids=10-14,issuer=https://example.org,jwks=https://localhost:1/keys";
+        cli.ok("namespace configure shop --kubernetes " + rule + ",jwks-ca=" + ca);
+        assertThat(cli.ok("namespace show shop").out())
+                .contains(
+                        rule + " (with a jwks-ca)",
+                        backend.admin()
+                                .kubernetesJoinToken("shop")
+                                .orElseThrow()
+                                .format());
+        assertThat(cli.ok("namespace configure shop --kubernetes none").out())
+                .contains("10m")
+                .doesNotContain("pods");
+    }
+
+    @Test
+    void eachFailureOfACommand_hasItsOwnMessage() throws Exception {
+        String url = gateway.consoleUrl();
+        String name = backend.newNamespace();
+        String list = "token list " + name;
+        AdminCli cli = AdminCli.create(dir, url, ca, TOKEN);
+        cli.assertFails("token create nowhere", 5, "Namespace not found");
+        cli.assertFails("token create alpha", 1, "alpha is not a managed namespace");
+        cli.assertFails("namespace create " + name, 1, "Nothing was changed");
+        cli.assertFails("namespace create Upper", 2, "name: ", "lower-case");
+        cli.assertFails("namespace create brief --credential-lifetime 1s", 2, "30s to 7d");
+        cli.assertFails(
+                "namespace create pods --kubernetes namespace=db",
+                2,
+                "kubernetes.service_account: this field is required");
+        cli.assertFails("namespace create pods --kubernetes sts=db", 2, "'sts=db' is unknown");
+        cli.assertFails("token create " + name + " --node-id 1 --reader a", 2, "only one of");
+        cli.assertFails("token create " + name + " --node-id 1 --uses 2", 2, "can be used only once");
+        cli.assertFails("node revoke " + name + " 9 --json", 5, "{\"error\":\"node/9 is not enrolled");
+        cli.assertFails("node forget " + name + " node/..", 2, "'..' is not a valid name");
+
+        Path otherCa = Files.writeString(
+                dir.resolve("other.pem"),
+                backend.admin().namespace(name).orElseThrow().newest().certificate());
+        AdminCli.create(dir, url, otherCa, TOKEN).assertFails(list, 4, "is not from a trusted CA");
+        // A connection to 0.0.0.0 reaches the loopback interface, but the certificate does not have that address.
+        AdminCli.create(dir, "https://0.0.0.0:" + URI.create(url).getPort(), ca, TOKEN)
+                .assertFails(list, 4, "is not valid for 0.0.0.0");
+        AdminCli.create(dir, "https://" + gateway.target(), ca, TOKEN).assertFails(list, 3, "console");
+        AdminCli.create(dir, "https://" + gateway.enrollAddress(), ca, TOKEN)
+                .assertFails(list, 5, "this is the enrollment port");
+        AdminCli.create(dir, url, ca, "rollcall_old").assertFails(list, 4, "is unknown or has expired");
+        AdminCli viewer = AdminCli.create(
+                dir, url, ca, api.withNewToken("reads", "viewer", name).token());
+        viewer.ok(list);
+        viewer.assertFails("token create " + name, 1, "requires the administrator role in " + name, "lacks that role");
+    }
+}
