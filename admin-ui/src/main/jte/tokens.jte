@@ -4,7 +4,7 @@
 <div class="page">
 <h1>API tokens</h1>
 @if(model.issued() != null)
-    @template.part.issued(issued = model.issued(), title = "API token", note = "Send it as 'Authorization: Bearer …' in requests to /api/v1/.")
+    @template.part.issued(issued = model.issued(), title = "API token", note = "Send it as 'Authorization: Bearer …' in requests to /api/v1/. For the rollcall command, replace the token in a copy of admin.json with it.")
 @endif
 <div class="split">
     <section class="card" aria-labelledby="h-tokens">
