@@ -43,6 +43,7 @@
             </environment>
             <ports>
               <port>8090</port>
+              <port>8091</port>
               <port>8443</port>
             </ports>
             <volumes>

@@ -1,4 +1,5 @@
-# The configuration of a Rollcall gateway. Replace the example values, and then check the file:
+# An example configuration for a gateway whose credentials come from your own CAs and token issuers. If you have none,
+# run "rollcall-gateway init" instead. Otherwise, replace the example values, and then check the file:
 #
 #     rollcall-gateway check-config --config /etc/rollcall/gateway.yaml
 #

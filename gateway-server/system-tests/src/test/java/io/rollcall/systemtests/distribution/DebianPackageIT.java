@@ -91,10 +91,56 @@ class DebianPackageIT {
         assertThat(host.path("/etc/rollcall/gateway.yaml")).exists();
 
         assertThat(sh("dpkg --purge rollcall")).contains("Keeping /var/lib/rollcall", "Keeping /etc/rollcall");
-        assertThat(host.path("/etc/rollcall/gateway.yaml")).doesNotExist();
+        assertThat(host.path("/etc/rollcall/gateway.yaml")).exists();
         assertThat(host.path("/etc/default/rollcall-gateway")).doesNotExist();
         assertThat(sh("stat -c %U:%G /var/lib/rollcall/registry.db /etc/rollcall/gateway/key.pem"))
                 .isEqualTo("rollcall:rollcall\nroot:rollcall");
+    }
+
+    @Test
+    void afterInit_theServiceStarts_butCannotReadTheAdministratorsToken() throws Exception {
+        assertThat(sh("dpkg -i /tmp/rollcall.deb")).contains("rollcall-gateway init --dns-name");
+        assertThat(sh("runuser -u rollcall -- " + unitSetting("ExecStart") + " 2>&1 || echo exit $?"))
+                .contains("'rollcall-gateway init'")
+                .endsWith("exit " + unitSetting("RestartPreventExitStatus"));
+
+        assertThat(sh("umask 077; rollcall-gateway init --dns-name localhost")).contains("systemctl enable --now");
+
+        assertThat(sh("cd /etc/rollcall; stat -c '%n %U:%G %a' admin.json ca-key.pem master.key")
+                        .lines())
+                .containsExactly(
+                        "admin.json root:rollcall 600", "ca-key.pem root:rollcall 640", "master.key root:rollcall 640");
+        sh("""
+                sed -i 's/^host: .*/host: 127.0.0.1/' /etc/rollcall/gateway.yaml
+                printf 'port: 0\\nconsole-port: 0\\nenroll-port: 0\\n' >>/etc/rollcall/gateway.yaml
+                """);
+        try (GatewayProcess gateway = startUnit(DevCerts.in(dir))) {
+            sh("sed -i 's|https://localhost:8443|" + gateway.consoleUrl() + "|' /etc/rollcall/admin.json");
+            assertThat(sh("rollcall namespace create alpha; rollcall token create alpha"))
+                    .contains("rollcall1.");
+            assertThat(sh("runuser -u rollcall -- rollcall-gateway backup /tmp/backup.zip 2>&1"))
+                    .contains("Using the configuration in /etc/rollcall/gateway.yaml");
+            gateway.shutDown();
+        }
+    }
+
+    /** Earlier versions of the package had gateway.yaml as a conffile. */
+    @Test
+    void anUpgradeFromAPackageWithAConfiguration_keepsThatFile() throws Exception {
+        sh("""
+                cd /tmp
+                dpkg-deb --raw-extract rollcall.deb old
+                sed -i 's/^Version: .*/Version: 0~old/' old/DEBIAN/control
+                echo 'port: 1' >old/etc/rollcall/gateway.yaml
+                echo /etc/rollcall/gateway.yaml >>old/DEBIAN/conffiles
+                dpkg-deb -Znone --build old
+                dpkg -i old.deb
+                echo 'port: 2' >/etc/rollcall/gateway.yaml
+                """);
+
+        assertThat(sh("dpkg -i /tmp/rollcall.deb")).doesNotContain("rollcall-gateway init");
+
+        assertThat(host.path("/etc/rollcall/gateway.yaml")).hasContent("port: 2");
     }
 
     @Test
@@ -142,7 +188,7 @@ class DebianPackageIT {
         }
     }
 
-    /** Copies certificates to /etc/rollcall and edits the configuration, as the installation's message instructs. */
+    /** Copies certificates to /etc/rollcall and edits the configuration, as for an external PKI. */
     private DevCerts configure() throws Exception {
         DevCerts certs = DevCerts.in(dir.resolve("certs"));
         certs.issue(NodeRange.parse("alpha:1-1"));
@@ -183,13 +229,13 @@ class DebianPackageIT {
         return sh("sed -n s/^" + name + "=//p " + UNIT);
     }
 
-    /** Installs a copy of the package that has a higher version and different configuration files. */
+    /** Installs a copy of the package that has a higher version and a different configuration file. */
     private String upgrade() throws Exception {
         return sh("""
                 cd /tmp
                 dpkg-deb --raw-extract rollcall.deb next
                 sed -i 's/^Version: .*/Version: %s.1/' next/DEBIAN/control
-                echo '# A new comment' | tee -a next/etc/rollcall/gateway.yaml next/etc/default/rollcall-gateway
+                echo '# A new comment' | tee -a next/etc/default/rollcall-gateway
                 dpkg-deb -Znone --build next
                 dpkg --force-confold --refuse-downgrade -i next.deb
                 dpkg-query -W rollcall | grep -F %<s.1
