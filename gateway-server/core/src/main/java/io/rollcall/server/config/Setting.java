@@ -299,13 +299,13 @@ public final class Setting<T> {
             "tls-certificate",
             ReloadMode.LIVE,
             null,
-            "Path to the PEM file with the gateway's server certificate chain. Omit it and tls-key to have the gateway"
-                    + " issue the certificate with tls-ca-key.");
+            "Path to the PEM file with the gateway's server certificate chain. Not needed if tls-ca-key is set.");
     public static final Setting<Path> TLS_KEY = path(
             "tls-key",
             ReloadMode.LIVE,
             null,
-            "Path to the PEM file with the private key for tls-certificate (PKCS#8, SEC1 or PKCS#1).");
+            "Path to the PEM file with the private key for tls-certificate (PKCS#8, SEC1 or PKCS#1). Not needed if"
+                    + " tls-ca-key is set.");
     public static final Setting<String> TRUST_DOMAIN = text(
                     "trust-domain",
                     ReloadMode.LIVE,

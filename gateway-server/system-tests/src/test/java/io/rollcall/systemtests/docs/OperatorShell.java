@@ -18,8 +18,8 @@ import java.util.stream.Stream;
  * script to the next.
  */
 final class OperatorShell {
-    private static final List<String> UTILITIES =
-            List.of("sh", "cat", "date", "gzip", "install", "ln", "mkdir", "mv", "readlink", "rmdir", "sed", "tar");
+    private static final List<String> UTILITIES = List.of(
+            "sh", "cat", "date", "gzip", "install", "ln", "mkdir", "mv", "readlink", "rm", "rmdir", "sed", "tar", "tr");
     private static final boolean IS_ROOT = new UnixSystem().getUid() == 0;
     private static final String NOBODY = "65534";
 

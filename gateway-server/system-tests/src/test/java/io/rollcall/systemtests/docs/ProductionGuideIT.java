@@ -1,111 +1,58 @@
 package io.rollcall.systemtests.docs;
 
-import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.client.GatewayClient;
-import io.rollcall.client.GatewayClientBuilder;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
-import io.rollcall.client.NodeCredentials;
-import io.rollcall.client.NodeDescription;
-import io.rollcall.server.testing.Checkout;
-import io.rollcall.systemtests.distribution.Distribution;
-import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.MemberNode;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.LocalDate;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Follows docs/guides/production.md with the archive. Each {@code sh} block of the guide has a name, by which the test
- * runs it. The blocks run as written, except that directories move below a temporary one, and the gateway listens on
- * free loopback ports and requests frequent heartbeats.
- */
-class ProductionGuideIT {
-    private static final String HOST = "gateway.example.org";
-    private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```sh *(\\S*)\n(.*?)^ *```");
-    private static final List<String> DIRECTORIES =
-            List.of("/opt/rollcall", "/etc/rollcall", "/var/lib/rollcall", "/var/backups/rollcall");
+/** Follows docs/guides/production.md, without OpenSSL, development credentials or the setting {@code dev}. */
+class ProductionGuideIT extends HostGuideFixture {
+    private static final Pattern JOIN_TOKEN = Pattern.compile("rollcall1\\.\\S+");
 
-    @TempDir
-    private Path root;
+    private String enrollCommand;
 
-    private final Set<String> executed = new HashSet<>();
-    private final List<MemberNode> nodes = new ArrayList<>();
-    private Map<String, String> blocks;
-    private OperatorShell shell;
-    private ProductionPki pki;
-    private ChildProcess gateway;
-    private int port;
-
-    @BeforeEach
-    void prepareHost() throws IOException {
-        blocks = BLOCK.matcher(Files.readString(Checkout.path("docs/guides/production.md")))
-                .results()
-                .collect(toMap(block -> block.group(1), block -> block.group(2)));
-        shell = new OperatorShell(root, HOST);
-        pki = new ProductionPki(shell.home().resolve("credentials"));
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
-        for (String directory : DIRECTORIES) {
-            Path created = Files.createDirectories(Path.of(root + directory));
-            Files.setPosixFilePermissions(created, PosixFilePermissions.fromString("rwxr-x---"));
-        }
-        Files.copy(
-                Distribution.archive(),
-                shell.home().resolve(Distribution.archive().getFileName()));
-    }
-
-    @AfterEach
-    void stop() {
-        nodes.forEach(MemberNode::close);
-        if (gateway != null) {
-            gateway.close();
-        }
+    ProductionGuideIT() {
+        super("production.md");
     }
 
     @Test
-    void anOperatorWithOnlyAJre_canInstallAGatewayAndMakeABackup() throws Exception {
-        installAndStart();
-        join("alpha", 1);
-        assertThat(run("backup")).contains("1 node,");
+    void fiveCommands_leadFromTheArchiveToARegisteredNode() throws Exception {
+        MemberNode node = join(runFiveCommands());
+
+        assertThat(node.client().nodes().nodes()).extracting(Node::id).containsExactly(1);
     }
 
     @Test
     @Tag("long")
     void anOperatorWithOnlyAJre_canFollowTheGuide() throws Exception {
-        installAndStart();
-        MemberNode alpha = join("alpha", 1);
-        addTenant();
-        MemberNode beta = join("beta", 1);
+        MemberNode alpha = join(runFiveCommands());
+        run("doctor");
+        assertThat(run("check")).endsWith("The configuration is valid.");
+        MemberNode beta = join(enroll(run("add-tenant"), "beta-1"));
+        replaceAdminJson();
         revokeNode();
-        rotateCas(alpha);
-        MemberNode afterBackup = backUpAndRestore();
+        rotateCas();
+        backUpAndRestoreIntoAnEmptyDirectory();
         upgrade();
 
         assertThat(List.of(alpha, beta)).allSatisfy(node -> assertThat(node.registrations())
                 .as("the node kept its session throughout")
                 .hasSize(1));
-        assertThat(afterBackup.registrations()).hasSize(2);
-        assertThat(blocks.keySet()).filteredOn(name -> !executed.contains(name)).containsOnly("debian", "user");
+        assertThat(skippedBlocks()).containsOnly("debian", "user");
     }
 
     /** With "sudo -u rollcall" in root's home directory, a backup must not end up in another directory. */
@@ -123,60 +70,96 @@ class ProductionGuideIT {
         assertThat(properties).containsPattern("user.dir = .*/private");
     }
 
-    private void installAndStart() throws Exception {
-        pki.issueGatewayCertificate(HOST);
-        pki.addTenant("alpha");
+    /** Returns the node's credentials directory. */
+    private Path runFiveCommands() throws Exception {
         run("install");
-        run("configure");
-        start();
-        run("doctor");
+        List<String> commands = script("five-commands").lines().toList();
+        assertThat(commands).hasSize(5);
+        shell.run(commands.get(0));
+        useFreePorts();
+        start("exec " + commands.get(1));
+        shell.run(commands.get(2));
+        enrollCommand = commands.get(4);
+        return enroll(shell.run(commands.get(3)), "node");
     }
 
-    private void addTenant() throws Exception {
-        pki.addTenant("beta");
-        run("add-tenant");
-        awaitAccepted(pki.issueOperator("beta"));
-        assertThat(run("list-beta").lines()).singleElement().asString().startsWith("NODE");
+    private void useFreePorts() throws IOException {
+        Path yaml = configFile("gateway.yaml");
+        String ports = "port: " + port + "\nenroll-port: " + enrollPort + "\nconsole-port: " + consolePort + "\n";
+        Files.writeString(yaml, Files.readString(yaml).replace("host: 0.0.0.0", LOCAL_SETTINGS) + ports);
+        Path admin = configFile("admin.json");
+        Files.writeString(admin, Files.readString(admin).replace(":8443", ":" + consolePort));
+    }
+
+    private Path configFile(String name) {
+        return shell.home().resolve(".config/rollcall").resolve(name);
+    }
+
+    /** Enrolls with the join token in a command's output, and returns the credentials directory. */
+    private Path enroll(String output, String directory) throws Exception {
+        String token =
+                JOIN_TOKEN.matcher(output).results().findFirst().orElseThrow().group();
+        shell.run(enrollCommand.replace("JOIN-TOKEN", token).replace("~/node", "~/" + directory));
+        return shell.home().resolve(directory);
+    }
+
+    private MemberNode join(Path credentials) {
+        MemberNode node = register(credentials);
+        nodes.add(node);
+        return node;
+    }
+
+    private void replaceAdminJson() throws Exception {
+        Path admin = configFile("admin.json");
+        shell.run("export TOKEN="
+                + new ObjectMapper().readTree(admin.toFile()).path("token").asText());
+        Files.delete(admin);
+        run("admin-json");
+        assertThat(Files.getPosixFilePermissions(admin)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(shell.run("rollcall namespace list")).contains("alpha", "beta");
     }
 
     private void revokeNode() throws Exception {
-        Path credentials = pki.issueNode("alpha", 2);
+        Path credentials = enroll(shell.run("rollcall token create alpha"), "alpha-2");
         try (MemberNode revoked = register(credentials)) {
-            pki.revokeNode("alpha", 2);
-            assertThat(run("revoke")).isEqualTo("node 2 removed");
-            awaitRefused(credentials, "the certificate is revoked");
+            run("revoke");
             await("the open connection to close").untilAsserted(() -> assertThatThrownBy(revoked.client()::nodes)
-                    .hasMessageContaining("revoked"));
+                    .isInstanceOf(GatewayException.class));
         }
-        assertThat(nodes.get(0).client().nodes().nodes()).extracting(Node::id).containsExactly(1);
+        assertThatThrownBy(() -> shell.run("rollcall enroll --credentials ~/alpha-2"))
+                .hasMessageContaining("revoked");
     }
 
-    private void rotateCas(MemberNode alpha) throws Exception {
-        Path notRenewed = pki.issueNode("alpha", 3);
-        pki.replaceAuthority("alpha", "alpha/new");
-        run("add-ca");
-        awaitAccepted(pki.issueOperator("alpha"));
-
-        pki.issueGatewayCertificate(HOST);
-        run("renew");
-        restart();
-        awaitAccepted(notRenewed);
-        awaitRefused(shell.home().resolve("credentials/alpha/node-2"), "the certificate is revoked");
-
-        pki.issueNode("alpha", 1);
-        run("remove-ca");
-        awaitRefused(notRenewed, "check the certificate's CA");
-        alpha.awaitHeartbeat(alpha.client());
+    private void rotateCas() throws Exception {
+        run("rotate-tenant-ca");
+        run("add-gateway-ca");
+        run("admin-json");
+        Path newCa = Files.copy(shell.home().resolve("new-ca/ca.pem"), root.resolve("new-ca.pem"));
+        for (String node : List.of("node", "beta-1")) {
+            await("a renewal that has the new CA").untilAsserted(() -> {
+                shell.run("rollcall enroll --credentials ~/" + node);
+                assertThat(shell.home().resolve(node + "/ca.pem")).content().contains(Files.readString(newCa));
+            });
+        }
+        run("switch-gateway-ca");
+        await("a certificate from the new CA")
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .untilAsserted(() -> {
+                    try (SSLSocket socket = (SSLSocket)
+                            ConsoleHttp.trusting(newCa).getSocketFactory().createSocket("127.0.0.1", consolePort)) {
+                        socket.startHandshake();
+                    }
+                });
+        awaitAccepted(enroll(shell.run("rollcall token create beta"), "beta-2"));
     }
 
-    /** Returns a node that registered after the backup. */
-    private MemberNode backUpAndRestore() throws Exception {
+    private void backUpAndRestoreIntoAnEmptyDirectory() throws Exception {
         run("backup");
-        MemberNode late = join("beta", 2);
         assertThat(gateway.terminate()).isZero();
+        shell.run("rm -r \"$DATA_DIR\"");
         assertThat(run("restore")).contains("Audit log OK");
         start();
-        return late;
+        shell.run("rollcall enroll --credentials ~/node");
     }
 
     /** Upgrades to a copy of the same version, because no other version is available. */
@@ -192,67 +175,5 @@ class ProductionGuideIT {
                         .commandLine()
                         .orElseThrow())
                 .contains("rollcall-NEW/");
-    }
-
-    /** Starts the gateway, and waits until every node has sent a heartbeat. The start must cause no warning. */
-    private void start() throws Exception {
-        gateway = shell.start(script("serve"));
-        gateway.awaitLine("Gateway ready:");
-        assertThat(gateway.lines()).noneMatch(line -> line.contains(" WARN ") || line.contains(" ERROR "));
-        nodes.forEach(node -> node.awaitHeartbeat(node.client()));
-    }
-
-    private void restart() throws Exception {
-        assertThat(gateway.terminate()).isZero();
-        start();
-    }
-
-    private String run(String block) throws Exception {
-        return shell.run(script(block));
-    }
-
-    private String script(String block) {
-        executed.add(block);
-        String script = blocks.get(block)
-                .replace("VERSION", Distribution.VERSION)
-                .replace("-DATE", "-" + LocalDate.now())
-                .replace("host: 0.0.0.0", "host: 127.0.0.1\nheartbeat-interval: 500ms\nsuspect-after: 1m")
-                .replace("8090", Integer.toString(port))
-                .replace("console-port: 8443", "console-port: 0");
-        for (String directory : DIRECTORIES) {
-            script = script.replace(directory, root + directory);
-        }
-        return script;
-    }
-
-    private MemberNode join(String tenant, int id) throws IOException {
-        MemberNode node = register(pki.issueNode(tenant, id));
-        nodes.add(node);
-        return node;
-    }
-
-    private MemberNode register(Path credentials) {
-        return new MemberNode(clientBuilder(), credentials, NodeDescription.of("10.0.0.1", 5000));
-    }
-
-    private GatewayClientBuilder clientBuilder() {
-        return GatewayClient.builder().target("127.0.0.1:" + port).serverName(HOST);
-    }
-
-    private void listNodes(Path credentials) {
-        try (GatewayClient client = clientBuilder()
-                .credentials(NodeCredentials.fromDirectory(credentials))
-                .build()) {
-            client.nodes();
-        }
-    }
-
-    private void awaitAccepted(Path credentials) {
-        await().ignoreExceptionsInstanceOf(GatewayException.class).untilAsserted(() -> listNodes(credentials));
-    }
-
-    private void awaitRefused(Path credentials, String reason) {
-        await().untilAsserted(
-                        () -> assertThatThrownBy(() -> listNodes(credentials)).hasMessageContaining(reason));
     }
 }

@@ -73,13 +73,13 @@ class IdentityDocumentIT {
         }
 
         run(script("sh rotate"), workDir);
-        assertThat(filesOfTheProductionGuide()).isNotEmpty().allSatisfy(file -> assertThat(workDir.resolve(file))
+        assertThat(filesOfTheExternalPkiGuide()).isNotEmpty().allSatisfy(file -> assertThat(workDir.resolve(file))
                 .exists());
     }
 
-    private static List<String> filesOfTheProductionGuide() throws IOException {
+    private static List<String> filesOfTheExternalPkiGuide() throws IOException {
         return Pattern.compile("~/credentials/([\\w/.]+)")
-                .matcher(Files.readString(DOCUMENT.resolveSibling("production.md")))
+                .matcher(Files.readString(DOCUMENT.resolveSibling("external-pki.md")))
                 .results()
                 .map(path -> path.group(1))
                 .toList();

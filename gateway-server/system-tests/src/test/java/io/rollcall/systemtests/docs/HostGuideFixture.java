@@ -1,0 +1,167 @@
+package io.rollcall.systemtests.docs;
+
+import static java.util.stream.Collectors.toMap;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayClientBuilder;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.server.testing.Checkout;
+import io.rollcall.systemtests.distribution.Distribution;
+import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.MemberNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the guides for a host with the archive. Each {@code sh} block of a guide has a name, by which a test runs it.
+ * The blocks run as written, except that directories move below a temporary one, and the gateway listens on free
+ * loopback ports and requests frequent heartbeats.
+ */
+abstract class HostGuideFixture {
+    static final String HOST = "gateway.example.org";
+    static final String LOCAL_SETTINGS = "host: 127.0.0.1\nheartbeat-interval: 500ms\nsuspect-after: 1m";
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```sh *(\\S*)\n(.*?)^ *```");
+    private static final List<String> DIRECTORIES = List.of("/opt/rollcall", "/var/backups/rollcall");
+
+    @TempDir
+    Path root;
+
+    final List<MemberNode> nodes = new ArrayList<>();
+    OperatorShell shell;
+    ChildProcess gateway;
+    int port;
+    int enrollPort;
+    int consolePort;
+
+    private final Set<String> executed = new HashSet<>();
+    private final Map<String, String> ownBlocks;
+    private final Map<String, String> productionBlocks = blocksOf("production.md");
+
+    /** @param guide the guide to follow. A block that it lacks is taken from the production guide. */
+    HostGuideFixture(String guide) {
+        ownBlocks = blocksOf(guide);
+    }
+
+    private static Map<String, String> blocksOf(String guide) {
+        try {
+            return BLOCK.matcher(Files.readString(Checkout.path("docs/guides/" + guide)))
+                    .results()
+                    .collect(toMap(block -> block.group(1), block -> block.group(2)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @BeforeEach
+    void prepareHost() throws IOException {
+        shell = new OperatorShell(root, HOST);
+        try (ServerSocket node = new ServerSocket(0);
+                ServerSocket enroll = new ServerSocket(0);
+                ServerSocket console = new ServerSocket(0)) {
+            port = node.getLocalPort();
+            enrollPort = enroll.getLocalPort();
+            consolePort = console.getLocalPort();
+        }
+        for (String directory : DIRECTORIES) {
+            Path created = Files.createDirectories(Path.of(root + directory));
+            Files.setPosixFilePermissions(created, PosixFilePermissions.fromString("rwxr-x---"));
+        }
+        Files.copy(
+                Distribution.archive(),
+                shell.home().resolve(Distribution.archive().getFileName()));
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(MemberNode::close);
+        if (gateway != null) {
+            gateway.close();
+        }
+    }
+
+    List<String> skippedBlocks() {
+        return ownBlocks.keySet().stream()
+                .filter(name -> !executed.contains(name))
+                .toList();
+    }
+
+    void start() throws Exception {
+        start(script("serve"));
+    }
+
+    /** Starts the gateway, and waits until every node has sent a heartbeat. The start must cause no warning. */
+    void start(String command) throws Exception {
+        gateway = shell.start(command);
+        gateway.awaitLine("Gateway ready:");
+        assertThat(gateway.lines()).noneMatch(line -> line.contains(" WARN ") || line.contains(" ERROR "));
+        nodes.forEach(node -> node.awaitHeartbeat(node.client()));
+    }
+
+    void restart() throws Exception {
+        assertThat(gateway.terminate()).isZero();
+        start();
+    }
+
+    String run(String block) throws Exception {
+        return shell.run(script(block));
+    }
+
+    String script(String block) {
+        executed.add(block);
+        String script = ownBlocks
+                .getOrDefault(block, productionBlocks.get(block))
+                .replace("VERSION", Distribution.VERSION)
+                .replace("-DATE", "-" + LocalDate.now())
+                .replace("host: 0.0.0.0", LOCAL_SETTINGS)
+                .replaceAll("\\b8090\\b", Integer.toString(port))
+                .replaceAll("\\b8443\\b", Integer.toString(consolePort));
+        for (String directory : DIRECTORIES) {
+            script = script.replace(directory, root + directory);
+        }
+        return script;
+    }
+
+    MemberNode register(Path credentials) {
+        return new MemberNode(clientBuilder(), credentials, NodeDescription.of("10.0.0.1", 5000));
+    }
+
+    private GatewayClientBuilder clientBuilder() {
+        return GatewayClient.builder().target("127.0.0.1:" + port).serverName(HOST);
+    }
+
+    private void listNodes(Path credentials) {
+        try (GatewayClient client = clientBuilder()
+                .credentials(NodeCredentials.fromDirectory(credentials))
+                .build()) {
+            client.nodes();
+        }
+    }
+
+    void awaitAccepted(Path credentials) {
+        await().ignoreExceptionsInstanceOf(GatewayException.class).untilAsserted(() -> listNodes(credentials));
+    }
+
+    void awaitRefused(Path credentials, String reason) {
+        await().untilAsserted(
+                        () -> assertThatThrownBy(() -> listNodes(credentials)).hasMessageContaining(reason));
+    }
+}
