@@ -1,0 +1,203 @@
+package io.rollcall.systemtests.enrollment;
+
+import io.rollcall.server.console.AdminToken;
+import java.util.ArrayList;
+import org.junit.jupiter.api.BeforeEach;
+import java.time.Clock;
+import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.devcerts.DevCerts;
+import java.time.Duration;
+import java.nio.file.Files;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.server.auth.cert.GatewayCa;
+import io.rollcall.systemtests.harness.GatewayClock;
+import java.net.http.HttpResponse;
+import java.io.IOException;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.server.init.Installation;
+import java.time.Instant;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Map;
+import io.rollcall.systemtests.harness.MemberNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.rollcall.server.ops.system.OwnerOnly;
+import java.nio.file.Path;
+import java.io.PrintWriter;
+import java.security.SecureRandom;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.StandardCopyOption;
+import java.io.StringWriter;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import java.security.cert.X509Certificate;
+import java.util.zip.ZipInputStream;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import io.rollcall.cli.Main;
+import com.google.common.collect.ObjectArrays;
+import com.google.common.collect.Maps;
+import io.rollcall.server.command.CommandResult;
+
+/** Runs gateways from the files that {@code rollcall-gateway init} writes. */
+class InitIT {
+    private static final Duration LIFETIME = Duration.ofDays(90);
+
+    @TempDir
+    private Path dir;
+
+    private Path original;
+    private JsonNode admin;
+
+    @BeforeEach
+    void init() throws IOException {
+        original = dir.resolve("original");
+        Clock earlier = Clock.offset(Clock.systemUTC(), LIFETIME.multipliedBy(-2));
+        new Installation(original, List.of("localhost"), "example.org", dir.resolve("data")).write(earlier, new SecureRandom());
+        admin = new ObjectMapper().readTree(original.resolve("admin.json").toFile());
+    }
+
+    /** Returns a gateway that has its own copy of the files, except for admin.json. */
+    private GatewayBuilder copy(String name) throws IOException {
+        Path copy = dir.resolve(name);
+        Files.createDirectories(copy.resolve("gateway"));
+        for (String file : List.of("gateway.yaml", "ca.pem", "ca-key.pem", "master.key")) {
+            Files.copy(original.resolve(file), copy.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        Files.copy(original.resolve("ca.pem"), copy.resolve("gateway/ca.pem")); // for the test's HTTP clients
+        return GatewayBuilder.in(copy).certs(DevCerts.in(copy)).options("--host=localhost", "--enroll-port=0");
+    }
+
+    private GatewayBuilder copyOnEtcd(String name) throws IOException {
+        return copy(name).onEtcd().options("--dev", "--etcd-prefix=/" + dir.getFileName() + "/", "--cluster-lease-ttl=60s", "--peer-port=0");
+    }
+
+    @Test
+    void checkConfig_worksBeforeTheFirstStart_andChecksTheKeys() throws IOException {
+        List<String> check = new ArrayList<>(List.of("check-config"));
+        check.addAll(copy("a").options("--store=etcd", "--etcd-endpoints=localhost:1", "--dev", "--peer-port=0").arguments());
+
+        CommandResult valid = CommandResult.run(check.toArray());
+        assertThat(valid.exit()).as(valid.out()).isZero();
+        assertThat(valid.out()).doesNotContain("no namespace");
+        assertThat(dir.resolve("a/data")).doesNotExist();
+
+        Files.writeString(dir.resolve("a/master.key"), "c2hvcnQ=");
+        Files.writeString(dir.resolve("a/ca-key.pem"), GatewayCa.generate(Clock.systemUTC()).keyPem());
+        CommandResult invalid = CommandResult.run(check.toArray());
+        assertThat(invalid.out()).contains("- master-key: ", "- tls-ca-key: ");
+        assertThat(invalid.exit()).isEqualTo(1);
+    }
+
+    @Test
+    void theAdministratorsToken_isListed_andStaysRevokedAfterARestart() throws Exception {
+        GatewayBuilder builder = copy("a");
+        try (InProcessGateway gateway = builder.start()) {
+            revokeAdminToken(gateway);
+        }
+        try (InProcessGateway gateway = builder.start()) {
+            assertThat(listTokens(gateway).statusCode()).isEqualTo(401);
+
+            Path backup = dir.resolve("backup.zip");
+            assertThat(CommandResult.run("backup", "--config", dir.resolve("a/gateway.yaml"), "--data-dir", gateway.dataDir(), backup).exit()).isZero();
+            assertThat(unzipped(backup)).contains("IMPORTED_TOKEN").doesNotContain("PRIVATE KEY");
+        }
+    }
+
+    /** The gateways start 90 days in the past, so that the peer certificates of their first connections expire too. */
+    @Test
+    void gatewaysFromACopyOfTheFiles_formACluster_andRenewTheirCertificatesWhileNodesStayConnected() throws Exception {
+        GatewayClock clock = new GatewayClock();
+        clock.stepWallClock(LIFETIME.negated().plusMinutes(10));
+        try (InProcessGateway owner = copyOnEtcd("a").clock(clock).options("--heartbeat-interval=200ms", "--suspect-after=5m").start();
+                InProcessGateway standby = copyOnEtcd("b").clock(clock).options("--heartbeat-interval=200ms", "--suspect-after=5m").start()) {
+            List<InProcessGateway> gateways = List.of(owner, standby);
+            awaitRenewal(gateways, () -> clock.stepWallClock(LIFETIME.dividedBy(2).plusMinutes(5)));
+            clock.stepWallClock(LIFETIME.dividedBy(2).minusMinutes(15));
+            rollcall(owner, "namespace", "create", "alpha");
+            try (MemberNode direct = join(standby, owner);
+                    MemberNode forwarded = join(owner, standby)) {
+                X509Certificate before = ConsoleHttp.certificate(standby);
+
+                awaitRenewal(gateways, () -> clock.stepWallClock(Duration.ofMinutes(20)));
+
+                assertThat(ConsoleHttp.certificate(standby).getNotAfter()).isAfter(before.getNotAfter());
+                Instant renewedAt = clock.instant();
+                await("a heartbeat through each gateway").untilAsserted(() -> assertThat(direct.client().nodes().nodes())
+                        .hasSize(2)
+                        .allMatch(node -> node.lastSeen().isAfter(renewedAt)));
+                assertThat(direct.failedHeartbeats()).isEmpty();
+                assertThat(List.of(direct, forwarded)).allSatisfy(node -> assertThat(node.registrations()).hasSize(1));
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aRevokedAdministratorsToken_doesNotReturnWithANewGateway() throws Exception {
+        try (InProcessGateway first = copyOnEtcd("a").start()) {
+            revokeAdminToken(first);
+            try (InProcessGateway second = copyOnEtcd("b").start()) {
+                assertThat(listTokens(second).statusCode()).isEqualTo(401);
+            }
+        }
+    }
+
+    private static void awaitRenewal(List<InProcessGateway> gateways, Runnable cause) {
+        Map<InProcessGateway, Long> before = Maps.toMap(gateways, InitIT::activations);
+        cause.run();
+        await("new certificates").until(() -> gateways.stream().allMatch(gateway -> activations(gateway) > before.get(gateway)));
+    }
+
+    private static long activations(InProcessGateway gateway) {
+        return gateway.log().stream().filter(line -> line.contains("new connections now use the server certificate")).count();
+    }
+
+    /** Enrolls a node at one gateway, and connects it to another. */
+    private MemberNode join(InProcessGateway issuer, InProcessGateway target) throws IOException {
+        await().untilAsserted(() -> assertThat(rollcall(issuer, "namespace", "list")).contains("alpha"));
+        String token = rollcall(issuer, "token", "create", "alpha").strip();
+        Path credentials = dir.resolve("node-" + target.port());
+        run("enroll", token, "--credentials", credentials.toString());
+        return new MemberNode(List.of(target.target()), credentials);
+    }
+
+    private String rollcall(InProcessGateway gateway, String... arguments) throws IOException {
+        Path file = dir.resolve("admin.json");
+        OwnerOnly.createFile(file);
+        Files.writeString(file, admin.<ObjectNode>deepCopy().put("url", gateway.consoleUrl()).toString());
+        return run(ObjectArrays.concat(arguments, "--admin=" + file));
+    }
+
+    private static String run(String... arguments) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        assertThat(Main.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments)).as(err::toString).isZero();
+        return out.toString();
+    }
+
+    private HttpResponse<String> listTokens(InProcessGateway gateway) throws Exception {
+        return new ConsoleHttp(gateway).get("/api/v1/tokens", HttpResponse.BodyHandlers.ofString(), "Authorization", "Bearer " + admin.path("token").asText());
+    }
+
+    private void revokeAdminToken(InProcessGateway gateway) throws Exception {
+        String name = "admin-" + new AdminToken(admin.path("token").asText()).sha256().substring(0, 8);
+        assertThat(listTokens(gateway).body()).contains(name);
+        ConsoleHttp console = new ConsoleHttp(gateway);
+        console.signIn("admin", gateway.consolePassword());
+        console.submit("/tokens/" + name + "/remove", Map.of());
+        assertThat(listTokens(gateway).statusCode()).isEqualTo(401);
+    }
+
+    private static String unzipped(Path zip) throws IOException {
+        StringBuilder content = new StringBuilder();
+        try (ZipInputStream entries = new ZipInputStream(Files.newInputStream(zip))) {
+            while (entries.getNextEntry() != null) {
+                content.append(new String(entries.readAllBytes(), StandardCharsets.ISO_8859_1));
+            }
+        }
+        return content.toString();
+    }
+}
