@@ -501,6 +501,7 @@ public final class Gateway implements AutoCloseable {
                 // This check comes first, so that a refusal changes nothing.
                 new RestartCheck(config, (changed, problems) -> {
                     OwnCertificates.check(changed, clock, problems);
+                    Enrollment.checkCredentials(changed, problems);
                     ConsoleServer.checkCredentials(changed, problems);
                     Cluster.checkCredentials(changed, clock, problems);
                     problems.check(() -> cluster.checkAddress(changed));

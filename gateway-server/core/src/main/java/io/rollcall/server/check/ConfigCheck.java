@@ -14,6 +14,7 @@ import io.rollcall.server.cluster.peer.PeerTrust;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.console.ConsoleServer;
+import io.rollcall.server.enroll.Enrollment;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.health.ServingState;
@@ -79,11 +80,12 @@ public final class ConfigCheck {
             checkProcess();
             TrustPolicies policies = new TrustPolicies((namespace, certificate) -> false);
             checkServerCertificate(policies);
+            Enrollment.checkCredentials(config, problems);
             ConsoleServer.checkCredentials(config, problems);
             checkCluster();
             boolean hasXds = checkXds();
-            SortedMap<NamespaceName, List<String>> namespaces =
-                    new NamespaceCheck(policies, alarms, idle, clock).run(config.identity());
+            SortedMap<NamespaceName, List<String>> namespaces = new NamespaceCheck(policies, alarms, idle, clock)
+                    .run(config.identity(), config.get(Setting.MASTER_KEY).isPresent());
             // The constructor raises the alarms about files that will soon expire.
             var unused = new FileExpiry(config, policies, () -> serverChain, () -> peerFiles, alarms, clock);
             return new CheckReport(problems.all(), namespaces, capture.warnings(), hasXds, notChecked());
@@ -148,6 +150,8 @@ public final class ConfigCheck {
         List<String> subjects = new ArrayList<>(List.of(
                 "whether the gateway can listen on its host and ports",
                 "the stored data, and whether another gateway is using data-dir"));
+        config.get(Setting.MASTER_KEY)
+                .ifPresent(key -> subjects.add("the managed namespaces, and whether master-key decrypts their CAs"));
         subjects.addAll(Cluster.describeOnlineChecks(config));
         config.get(Setting.OIDC_ISSUER).ifPresent(issuer -> subjects.add("the OIDC provider at " + issuer));
         config.namespaces().stream()

@@ -35,8 +35,12 @@ final class NamespaceCheck {
         this.clock = clock;
     }
 
-    /** Returns the problems of each namespace. */
-    SortedMap<NamespaceName, List<String>> run(IdentityConfig config) {
+    /**
+     * Returns the problems of each namespace in the configuration.
+     *
+     * @param mayHaveManaged whether the store, which this check does not read, may hold further namespaces
+     */
+    SortedMap<NamespaceName, List<String>> run(IdentityConfig config, boolean mayHaveManaged) {
         SortedMap<NamespaceName, List<String>> found = new TreeMap<>();
         for (NamespaceConfig namespace : config.namespaces()) {
             Problems problems = new Problems();
@@ -47,7 +51,7 @@ final class NamespaceCheck {
                 .filter(namespace -> List.of().equals(found.get(namespace.name())))
                 .toList();
         // If all namespaces have problems, skip this step, whose alarm would claim that none is configured.
-        if (!usable.isEmpty() || config.namespaces().isEmpty()) {
+        if (!usable.isEmpty() || (config.namespaces().isEmpty() && !mayHaveManaged)) {
             var unused = TrustPolicyReload.begin(config.withNamespaces(usable), loader, policies, reports, clock);
         }
         usable.stream()

@@ -19,6 +19,7 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.reload.ReloadReports;
 import io.rollcall.server.ops.reload.Reloadable;
 import io.rollcall.server.ops.reload.WatchedFiles;
+import io.rollcall.server.ops.system.Problems;
 import io.rollcall.server.ops.watchdog.SharedExecutors;
 import io.rollcall.server.ops.watchdog.SharedTimer;
 import io.rollcall.server.registry.Freshness;
@@ -106,6 +107,11 @@ public final class Enrollment implements Reloadable, AutoCloseable {
                         freshness,
                         clock),
                 new PublicEndpoint(() -> config, reports)));
+    }
+
+    /** Loads the master key as a start would, without reading the store. */
+    public static void checkCredentials(GatewayConfig config, Problems problems) {
+        config.get(Setting.MASTER_KEY).ifPresent(file -> problems.check(() -> MasterKey.load(file)));
     }
 
     /** Starts to follow changes. Call this method once the registry and the ports are open. */

@@ -7,13 +7,13 @@ import io.rollcall.net.HostPort;
 import io.rollcall.server.auth.cert.GatewayCa;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.console.AdminToken;
+import io.rollcall.server.enroll.keys.MasterKey;
 import io.rollcall.server.init.ConfigDirectory.NewFile;
 import io.rollcall.server.init.ConfigDirectory.Readers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -67,14 +67,12 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
     public void write(Clock clock, SecureRandom random) throws IOException {
         Credential ca = GatewayCa.generate(clock);
         AdminToken token = AdminToken.generate(random);
-        byte[] masterKey = new byte[32];
-        random.nextBytes(masterKey);
         // The configuration comes last, so that no gateway can start from the files of an interrupted run.
         new ConfigDirectory(directory)
                 .create(List.of(
                         new NewFile(CA, ca.certificatePem(), Readers.EVERYONE),
                         new NewFile(CA_KEY, ca.keyPem(), Readers.GATEWAY),
-                        new NewFile(MASTER_KEY, Base64.getEncoder().encodeToString(masterKey) + "\n", Readers.GATEWAY),
+                        new NewFile(MASTER_KEY, MasterKey.generate(random), Readers.GATEWAY),
                         new NewFile(ADMIN, adminJson(ca, token), Readers.OWNER),
                         new NewFile(CONFIG, gatewayYaml(token), Readers.EVERYONE)));
     }

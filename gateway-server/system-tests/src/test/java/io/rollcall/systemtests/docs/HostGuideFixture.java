@@ -108,11 +108,16 @@ abstract class HostGuideFixture {
         start(script("serve"));
     }
 
-    /** Starts the gateway, and waits until every node has sent a heartbeat. The start must cause no warning. */
+    /**
+     * Starts the gateway, and waits until every node has sent a heartbeat. The only acceptable warning is that a new
+     * gateway has no namespace yet.
+     */
     void start(String command) throws Exception {
         gateway = shell.start(command);
         gateway.awaitLine("Gateway ready:");
-        assertThat(gateway.lines()).noneMatch(line -> line.contains(" WARN ") || line.contains(" ERROR "));
+        assertThat(gateway.lines())
+                .filteredOn(line -> line.contains(" WARN ") || line.contains(" ERROR "))
+                .allMatch(line -> nodes.isEmpty() && line.contains("create one with 'rollcall namespace create'"));
         nodes.forEach(node -> node.awaitHeartbeat(node.client()));
     }
 

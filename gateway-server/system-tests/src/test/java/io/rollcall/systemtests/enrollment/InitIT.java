@@ -1,45 +1,46 @@
 package io.rollcall.systemtests.enrollment;
 
-import io.rollcall.server.console.AdminToken;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeEach;
-import java.time.Clock;
-import io.rollcall.systemtests.harness.ConsoleHttp;
-import io.rollcall.devcerts.DevCerts;
-import java.time.Duration;
-import java.nio.file.Files;
-import io.rollcall.systemtests.harness.GatewayBuilder;
-import io.rollcall.server.auth.cert.GatewayCa;
-import io.rollcall.systemtests.harness.GatewayClock;
-import java.net.http.HttpResponse;
-import java.io.IOException;
-import io.rollcall.systemtests.harness.InProcessGateway;
-import io.rollcall.server.init.Installation;
-import java.time.Instant;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.util.Map;
-import io.rollcall.systemtests.harness.MemberNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.rollcall.server.ops.system.OwnerOnly;
-import java.nio.file.Path;
-import java.io.PrintWriter;
-import java.security.SecureRandom;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.StandardCopyOption;
-import java.io.StringWriter;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.security.cert.X509Certificate;
-import java.util.zip.ZipInputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import io.rollcall.cli.Main;
-import com.google.common.collect.ObjectArrays;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
+import com.google.common.collect.ObjectArrays;
+import io.rollcall.cli.Main;
+import io.rollcall.devcerts.DevCerts;
+import io.rollcall.server.auth.cert.GatewayCa;
 import io.rollcall.server.command.CommandResult;
+import io.rollcall.server.console.AdminToken;
+import io.rollcall.server.init.Installation;
+import io.rollcall.server.ops.system.OwnerOnly;
+import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.GatewayClock;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.MemberNode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs gateways from the files that {@code rollcall-gateway init} writes. */
 class InitIT {
@@ -55,7 +56,8 @@ class InitIT {
     void init() throws IOException {
         original = dir.resolve("original");
         Clock earlier = Clock.offset(Clock.systemUTC(), LIFETIME.multipliedBy(-2));
-        new Installation(original, List.of("localhost"), "example.org", dir.resolve("data")).write(earlier, new SecureRandom());
+        new Installation(original, List.of("localhost"), "example.org", dir.resolve("data"))
+                .write(earlier, new SecureRandom());
         admin = new ObjectMapper().readTree(original.resolve("admin.json").toFile());
     }
 
@@ -71,13 +73,21 @@ class InitIT {
     }
 
     private GatewayBuilder copyOnEtcd(String name) throws IOException {
-        return copy(name).onEtcd().options("--dev", "--etcd-prefix=/" + dir.getFileName() + "/", "--cluster-lease-ttl=60s", "--peer-port=0");
+        return copy(name)
+                .onEtcd()
+                .options(
+                        "--dev",
+                        "--etcd-prefix=/" + dir.getFileName() + "/",
+                        "--cluster-lease-ttl=60s",
+                        "--peer-port=0");
     }
 
     @Test
     void checkConfig_worksBeforeTheFirstStart_andChecksTheKeys() throws IOException {
         List<String> check = new ArrayList<>(List.of("check-config"));
-        check.addAll(copy("a").options("--store=etcd", "--etcd-endpoints=localhost:1", "--dev", "--peer-port=0").arguments());
+        check.addAll(copy("a")
+                .options("--store=etcd", "--etcd-endpoints=localhost:1", "--dev", "--peer-port=0")
+                .arguments());
 
         CommandResult valid = CommandResult.run(check.toArray());
         assertThat(valid.exit()).as(valid.out()).isZero();
@@ -85,7 +95,9 @@ class InitIT {
         assertThat(dir.resolve("a/data")).doesNotExist();
 
         Files.writeString(dir.resolve("a/master.key"), "c2hvcnQ=");
-        Files.writeString(dir.resolve("a/ca-key.pem"), GatewayCa.generate(Clock.systemUTC()).keyPem());
+        Files.writeString(
+                dir.resolve("a/ca-key.pem"),
+                GatewayCa.generate(Clock.systemUTC()).keyPem());
         CommandResult invalid = CommandResult.run(check.toArray());
         assertThat(invalid.out()).contains("- master-key: ", "- tls-ca-key: ");
         assertThat(invalid.exit()).isEqualTo(1);
@@ -101,7 +113,15 @@ class InitIT {
             assertThat(listTokens(gateway).statusCode()).isEqualTo(401);
 
             Path backup = dir.resolve("backup.zip");
-            assertThat(CommandResult.run("backup", "--config", dir.resolve("a/gateway.yaml"), "--data-dir", gateway.dataDir(), backup).exit()).isZero();
+            assertThat(CommandResult.run(
+                                    "backup",
+                                    "--config",
+                                    dir.resolve("a/gateway.yaml"),
+                                    "--data-dir",
+                                    gateway.dataDir(),
+                                    backup)
+                            .exit())
+                    .isZero();
             assertThat(unzipped(backup)).contains("IMPORTED_TOKEN").doesNotContain("PRIVATE KEY");
         }
     }
@@ -111,10 +131,17 @@ class InitIT {
     void gatewaysFromACopyOfTheFiles_formACluster_andRenewTheirCertificatesWhileNodesStayConnected() throws Exception {
         GatewayClock clock = new GatewayClock();
         clock.stepWallClock(LIFETIME.negated().plusMinutes(10));
-        try (InProcessGateway owner = copyOnEtcd("a").clock(clock).options("--heartbeat-interval=200ms", "--suspect-after=5m").start();
-                InProcessGateway standby = copyOnEtcd("b").clock(clock).options("--heartbeat-interval=200ms", "--suspect-after=5m").start()) {
+        try (InProcessGateway owner = copyOnEtcd("a")
+                        .clock(clock)
+                        .options("--heartbeat-interval=200ms", "--suspect-after=5m")
+                        .start();
+                InProcessGateway standby = copyOnEtcd("b")
+                        .clock(clock)
+                        .options("--heartbeat-interval=200ms", "--suspect-after=5m")
+                        .start()) {
             List<InProcessGateway> gateways = List.of(owner, standby);
-            awaitRenewal(gateways, () -> clock.stepWallClock(LIFETIME.dividedBy(2).plusMinutes(5)));
+            awaitRenewal(
+                    gateways, () -> clock.stepWallClock(LIFETIME.dividedBy(2).plusMinutes(5)));
             clock.stepWallClock(LIFETIME.dividedBy(2).minusMinutes(15));
             rollcall(owner, "namespace", "create", "alpha");
             try (MemberNode direct = join(standby, owner);
@@ -125,11 +152,13 @@ class InitIT {
 
                 assertThat(ConsoleHttp.certificate(standby).getNotAfter()).isAfter(before.getNotAfter());
                 Instant renewedAt = clock.instant();
-                await("a heartbeat through each gateway").untilAsserted(() -> assertThat(direct.client().nodes().nodes())
-                        .hasSize(2)
-                        .allMatch(node -> node.lastSeen().isAfter(renewedAt)));
+                await("a heartbeat through each gateway")
+                        .untilAsserted(() -> assertThat(direct.client().nodes().nodes())
+                                .hasSize(2)
+                                .allMatch(node -> node.lastSeen().isAfter(renewedAt)));
                 assertThat(direct.failedHeartbeats()).isEmpty();
-                assertThat(List.of(direct, forwarded)).allSatisfy(node -> assertThat(node.registrations()).hasSize(1));
+                assertThat(List.of(direct, forwarded))
+                        .allSatisfy(node -> assertThat(node.registrations()).hasSize(1));
             }
         }
     }
@@ -148,16 +177,20 @@ class InitIT {
     private static void awaitRenewal(List<InProcessGateway> gateways, Runnable cause) {
         Map<InProcessGateway, Long> before = Maps.toMap(gateways, InitIT::activations);
         cause.run();
-        await("new certificates").until(() -> gateways.stream().allMatch(gateway -> activations(gateway) > before.get(gateway)));
+        await("new certificates")
+                .until(() -> gateways.stream().allMatch(gateway -> activations(gateway) > before.get(gateway)));
     }
 
     private static long activations(InProcessGateway gateway) {
-        return gateway.log().stream().filter(line -> line.contains("new connections now use the server certificate")).count();
+        return gateway.log().stream()
+                .filter(line -> line.contains("new connections now use the server certificate"))
+                .count();
     }
 
     /** Enrolls a node at one gateway, and connects it to another. */
     private MemberNode join(InProcessGateway issuer, InProcessGateway target) throws IOException {
-        await().untilAsserted(() -> assertThat(rollcall(issuer, "namespace", "list")).contains("alpha"));
+        await().untilAsserted(
+                        () -> assertThat(rollcall(issuer, "namespace", "list")).contains("alpha"));
         String token = rollcall(issuer, "token", "create", "alpha").strip();
         Path credentials = dir.resolve("node-" + target.port());
         run("enroll", token, "--credentials", credentials.toString());
@@ -167,23 +200,33 @@ class InitIT {
     private String rollcall(InProcessGateway gateway, String... arguments) throws IOException {
         Path file = dir.resolve("admin.json");
         OwnerOnly.createFile(file);
-        Files.writeString(file, admin.<ObjectNode>deepCopy().put("url", gateway.consoleUrl()).toString());
+        Files.writeString(
+                file,
+                admin.<ObjectNode>deepCopy().put("url", gateway.consoleUrl()).toString());
         return run(ObjectArrays.concat(arguments, "--admin=" + file));
     }
 
     private static String run(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        assertThat(Main.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments)).as(err::toString).isZero();
+        assertThat(Main.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments))
+                .as(err::toString)
+                .isZero();
         return out.toString();
     }
 
     private HttpResponse<String> listTokens(InProcessGateway gateway) throws Exception {
-        return new ConsoleHttp(gateway).get("/api/v1/tokens", HttpResponse.BodyHandlers.ofString(), "Authorization", "Bearer " + admin.path("token").asText());
+        return new ConsoleHttp(gateway)
+                .get(
+                        "/api/v1/tokens",
+                        HttpResponse.BodyHandlers.ofString(),
+                        "Authorization",
+                        "Bearer " + admin.path("token").asText());
     }
 
     private void revokeAdminToken(InProcessGateway gateway) throws Exception {
-        String name = "admin-" + new AdminToken(admin.path("token").asText()).sha256().substring(0, 8);
+        String name =
+                "admin-" + new AdminToken(admin.path("token").asText()).sha256().substring(0, 8);
         assertThat(listTokens(gateway).body()).contains(name);
         ConsoleHttp console = new ConsoleHttp(gateway);
         console.signIn("admin", gateway.consolePassword());
