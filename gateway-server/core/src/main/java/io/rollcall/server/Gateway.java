@@ -259,6 +259,7 @@ public final class Gateway implements AutoCloseable {
                 audit,
                 reports,
                 namespace -> consoleChanges.reported(Optional.of(namespace)),
+                threads,
                 clock,
                 ticker));
         auth = Auth.start(

@@ -77,6 +77,7 @@ class ArchitectureTest {
             "audit",
             "enroll.keys",
             "enroll.state",
+            "enroll.kubernetes",
             "enroll",
             "backup",
             "cluster.membership",

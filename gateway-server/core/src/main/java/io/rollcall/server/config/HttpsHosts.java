@@ -3,11 +3,11 @@ package io.rollcall.server.config;
 import java.net.URI;
 
 /** Checks the host of a URL that the gateway fetches with the JDK's HTTPS client. */
-final class HttpsHosts {
+public final class HttpsHosts {
     private HttpsHosts() {}
 
     /** @throws IllegalArgumentException if the JDK would refuse every certificate for the URL's host name */
-    static void requireVerifiable(URI url) {
+    public static void requireVerifiable(URI url) {
         String authority = url.getRawAuthority();
         if (url.getHost() == null && authority != null && authority.contains("_")) {
             throw new IllegalArgumentException("expected a host name without underscores, because Java cannot verify"

@@ -9,6 +9,7 @@ import io.rollcall.records.EnrolledIdentity;
 import io.rollcall.records.IdentityName;
 import io.rollcall.records.JoinTokenOptions;
 import io.rollcall.records.JoinTokenRecord;
+import io.rollcall.records.KubernetesRule;
 import io.rollcall.records.ManagedNamespace;
 import io.rollcall.records.NamespaceSettings;
 import io.rollcall.server.enroll.Enrollment;
@@ -58,6 +59,7 @@ public final class EnrollmentConsole implements ConsoleEnrollment {
     @Override
     public void createNamespace(Actor actor, String name, NamespaceSettings settings)
             throws IOException, ActionRefusedException {
+        requireUsableRule(NamespaceSettings.DEFAULT, settings);
         try {
             state.namespaces().create(administrator(actor), parse(name), settings, nameCheck);
         } catch (ChangeRefusedException e) {
@@ -76,9 +78,22 @@ public final class EnrollmentConsole implements ConsoleEnrollment {
 
     @Override
     public void configureNamespace(Actor actor, ManagedNamespace previous, NamespaceSettings settings)
-            throws IOException {
+            throws IOException, ActionRefusedException {
+        requireUsableRule(previous.settings(), settings);
         state.namespaces().configure(administrator(actor), previous, settings);
         enrollment.applyChanges();
+    }
+
+    private void requireUsableRule(NamespaceSettings previous, NamespaceSettings settings)
+            throws ActionRefusedException {
+        KubernetesRule rule = settings.kubernetes();
+        try {
+            if (rule != null && !rule.equals(previous.kubernetes())) {
+                enrollment.requireUsable(rule);
+            }
+        } catch (ChangeRefusedException e) {
+            throw refused(e);
+        }
     }
 
     @Override

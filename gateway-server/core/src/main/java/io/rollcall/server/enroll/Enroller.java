@@ -8,7 +8,10 @@ import io.rollcall.records.ManagedNamespace;
 import io.rollcall.records.WriteConflictException;
 import io.rollcall.server.enroll.EnrollmentRefusedException.Reason;
 import io.rollcall.server.enroll.EnrollmentRequest.JoinProof;
+import io.rollcall.server.enroll.EnrollmentRequest.PodProof;
 import io.rollcall.server.enroll.EnrollmentRequest.RenewalProof;
+import io.rollcall.server.enroll.kubernetes.KubernetesKeys;
+import io.rollcall.server.enroll.kubernetes.PodToken;
 import io.rollcall.server.enroll.state.EnrollmentState;
 import io.rollcall.server.registry.Freshness;
 import java.io.IOException;
@@ -27,6 +30,7 @@ public final class Enroller {
 
     private final EnrollmentState state;
     private final TokenEnrollment tokenEnrollment;
+    private final PodEnrollment podEnrollment;
     private final CredentialIssuer issuer;
     private final EnrollmentLimits limits;
     private final EnrollmentAudit audit;
@@ -36,6 +40,7 @@ public final class Enroller {
 
     Enroller(
             EnrollmentState state,
+            KubernetesKeys kubernetesKeys,
             CredentialIssuer issuer,
             EnrollmentLimits limits,
             EnrollmentAudit audit,
@@ -44,6 +49,7 @@ public final class Enroller {
             Clock clock) {
         this.state = state;
         this.tokenEnrollment = new TokenEnrollment(state.tokens(), state.identities(), limits, audit, clock);
+        this.podEnrollment = new PodEnrollment(kubernetesKeys, state.identities(), limits, audit, clock);
         this.issuer = issuer;
         this.limits = limits;
         this.audit = audit;
@@ -93,7 +99,7 @@ public final class Enroller {
         } else if (request.proof() instanceof JoinProof join) {
             proven = join(request.namespace(), join.secret(), attempt);
         } else {
-            throw Reason.KUBERNETES_TOKEN_REFUSED.because("the namespace has no Kubernetes rule");
+            proven = pod(request.namespace(), ((PodProof) request.proof()).token(), attempt);
         }
         limits.countIssuance(proven.namespace().ref(), proven.identity().name());
         return issuer.issue(proven.namespace(), proven.identity(), request.key());
@@ -137,6 +143,24 @@ public final class Enroller {
         attempt.detail("join_token", token.id());
         accept(namespace, attempt);
         return new Proven(namespace, tokenEnrollment.enroll(namespace, token, attempt));
+    }
+
+    /** Refuses another workload's token before {@link #accept}, to protect the tenant's audit log and limits. */
+    private Proven pod(String name, String serviceAccountToken, Attempt attempt)
+            throws IOException, EnrollmentRefusedException {
+        ManagedNamespace namespace = state.namespaces().find(name).orElseThrow(podEnrollment::unverified);
+        PodToken token = podEnrollment.verify(namespace, serviceAccountToken);
+        attempt.detail("pod", token.pod().name());
+        attempt.detail("pod_uid", token.pod().uid());
+        accept(namespace, attempt);
+        IdentityName node = PodEnrollment.nodeOf(namespace, token);
+        attempt.concerns(node);
+        Optional<EnrolledIdentity> renewed = podEnrollment.renew(namespace, node, token.pod(), attempt);
+        if (renewed.isPresent()) {
+            return new Proven(namespace, renewed.get());
+        }
+        requireCurrentState();
+        return new Proven(namespace, podEnrollment.enroll(namespace, node, token.pod(), attempt));
     }
 
     private Optional<JoinTokenRecord> findToken(String name, JoinToken.Secret secret) {

@@ -2,13 +2,19 @@ package io.rollcall.server.enroll;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.KubernetesRule;
+import io.rollcall.records.ManagedNamespace;
 import io.rollcall.server.audit.Audit;
+import io.rollcall.server.auth.token.RemoteJwks.RefreshPolicy;
 import io.rollcall.server.auth.trust.TrustPolicies;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.IdentityConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.enroll.keys.Authorities;
 import io.rollcall.server.enroll.keys.MasterKey;
+import io.rollcall.server.enroll.kubernetes.KubernetesKeys;
+import io.rollcall.server.enroll.kubernetes.LocalCluster;
+import io.rollcall.server.enroll.state.ChangeRefusedException;
 import io.rollcall.server.enroll.state.EnrollmentState;
 import io.rollcall.server.enroll.state.Identities;
 import io.rollcall.server.enroll.state.JoinTokens;
@@ -28,7 +34,9 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -44,6 +52,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
 
     private final EnrollmentState state;
     private final ManagedPolicies managedPolicies;
+    private final KubernetesKeys kubernetesKeys;
     private final Optional<Issuing> issuing;
     private final RequestCounts counts = new RequestCounts();
 
@@ -71,6 +80,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
             Audit audit,
             ReloadReports reports,
             Consumer<NamespaceName> onChange,
+            SharedExecutors threads,
             Clock clock,
             Ticker ticker)
             throws IOException {
@@ -97,9 +107,12 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         managedPolicies = new ManagedPolicies(state, policies, quotas, () -> config, reports.alarms(), clock);
         managedPolicies.update();
 
+        kubernetesKeys = new KubernetesKeys(
+                LocalCluster.ofThisProcess(), reports.alarms(), threads.timers, threads.fetchers, ticker);
         issuing = authorities.map(keys -> new Issuing(
                 new Enroller(
                         state,
+                        kubernetesKeys,
                         new CredentialIssuer(keys, state.renewals(), identity, random, clock),
                         new EnrollmentLimits(quotas::of, ticker),
                         new EnrollmentAudit(audit, identity, counts, clock),
@@ -117,8 +130,9 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     /** Starts to follow changes. Call this method once the registry and the ports are open. */
     public void start(int nodePort, int enrollPort, SharedExecutors threads) {
         issuing.ifPresent(parts -> parts.endpoint().listeningOn(nodePort, enrollPort));
-        onNamespaceChange = () -> threads.timers.execute(managedPolicies::update);
-        threads.repeat(managedPolicies::update, UPDATE_INTERVAL);
+        applyChanges();
+        onNamespaceChange = () -> threads.timers.execute(this::applyChanges);
+        threads.repeat(this::applyChanges, UPDATE_INTERVAL);
         var unused = writer.scheduleWithFixedDelay(state.renewals()::flush, 1, 1, TimeUnit.SECONDS);
         unused = writer.scheduleWithFixedDelay(
                 state::prune, PRUNE_INTERVAL_SECONDS, PRUNE_INTERVAL_SECONDS, TimeUnit.SECONDS);
@@ -138,8 +152,27 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     }
 
     /** Applies a change to a managed namespace now, so that it is in effect when the administrator gets the reply. */
-    public void applyChanges() {
+    public synchronized void applyChanges() {
         managedPolicies.update();
+        if (issuing.isPresent()) {
+            Map<String, KubernetesRule> rules = new HashMap<>();
+            for (ManagedNamespace namespace : state.namespaces().all()) {
+                Optional.ofNullable(namespace.settings().kubernetes())
+                        .ifPresent(rule -> rules.put(namespace.name(), rule));
+            }
+            kubernetesKeys.update(
+                    rules,
+                    new RefreshPolicy(config.get(Setting.JWKS_REFRESH), config.get(Setting.JWKS_OUTAGE_TOLERANCE)));
+        }
+    }
+
+    /** @throws ChangeRefusedException if this gateway could never fetch the keys for the rule */
+    public void requireUsable(KubernetesRule rule) throws ChangeRefusedException {
+        try {
+            kubernetesKeys.check(rule);
+        } catch (IllegalArgumentException e) {
+            throw new ChangeRefusedException(String.valueOf(e.getMessage()));
+        }
     }
 
     @Override
@@ -153,7 +186,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
                     changed.namespaces(),
                     changed.quotas());
         }
-        managedPolicies.update();
+        applyChanges();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.github.bucket4j.Bucket;
 import io.rollcall.https.limits.Caller;
 import io.rollcall.https.limits.SharedPool;
 import io.rollcall.https.limits.TokenBuckets;
+import io.rollcall.records.EnrolledIdentity.Pod;
 import io.rollcall.records.IdentityName;
 import io.rollcall.records.JoinTokenRecord;
 import io.rollcall.records.ManagedNamespace.Ref;
@@ -68,6 +69,11 @@ final class EnrollmentLimits {
 
     void countTokenRequest(JoinTokenRecord token) throws EnrollmentRefusedException {
         require(token.namespace().key(token.id()), PER_TOKEN, "the join token was presented too often");
+    }
+
+    /** Counts by the pod's uid, so that a deleted pod's token cannot use up the limit of its successor. */
+    void countPodEnrollment(Ref namespace, Pod pod) throws EnrollmentRefusedException {
+        require(namespace.key("pod/" + pod.uid()), PER_IDENTITY, "pod " + pod.name() + " has enrolled too often");
     }
 
     /** Returns whether a request may read the store to look for a record that this gateway has not received. */

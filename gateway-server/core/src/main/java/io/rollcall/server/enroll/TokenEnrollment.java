@@ -144,7 +144,13 @@ final class TokenEnrollment {
             throws EnrollmentRefusedException {
         NodeIdRange range = token.options().nodeIds();
         if (range == null) {
-            return Objects.requireNonNull(token.options().identity());
+            IdentityName name = Objects.requireNonNull(token.options().identity());
+            NodeIdRange podIds = namespace.settings().podIds();
+            if (podIds != null && podIds.contains(name)) {
+                throw Reason.NO_FREE_NODE_ID.because(name + " has been reserved for the pods of a Kubernetes rule since"
+                        + " the join token was created; create a token for another id");
+            }
+            return name;
         }
         return identities
                 .firstFree(namespace.ref(), range, namespace.settings().podIds())

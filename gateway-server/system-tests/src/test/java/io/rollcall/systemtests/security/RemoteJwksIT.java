@@ -8,6 +8,7 @@ import io.rollcall.devcerts.TokenIssuer;
 import io.rollcall.issuer.CertificateIssuer;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
+import io.rollcall.server.testing.FakeJwksServer;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;

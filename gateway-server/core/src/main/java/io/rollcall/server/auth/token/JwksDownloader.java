@@ -10,6 +10,7 @@ import java.net.HttpURLConnection;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * the deadline. Downloads block the calling thread. Thread-safe.
  */
 public final class JwksDownloader implements ResourceRetriever {
+    public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
+
     private static final int MAX_RESPONSE_BYTES = 256 << 10;
     private static final int BUFFER_BYTES = 8 << 10;
     private static final int MIN_FAILURE_STATUS = 300;
@@ -48,6 +51,11 @@ public final class JwksDownloader implements ResourceRetriever {
 
     @Override
     public Resource retrieveResource(URL address) throws IOException {
+        return retrieve(address, Map.of());
+    }
+
+    /** Sends additional request headers, which reach no other URL because redirects are not followed. */
+    public Resource retrieve(URL address, Map<String, String> headers) throws IOException {
         if (!(address.openConnection() instanceof HttpURLConnection connection)) {
             throw new IOException("not an HTTP or HTTPS URL");
         }
@@ -56,6 +64,7 @@ public final class JwksDownloader implements ResourceRetriever {
         connection.setReadTimeout(millis);
         connection.setInstanceFollowRedirects(false);
         connection.setUseCaches(false);
+        headers.forEach(connection::setRequestProperty);
         if (connection instanceof HttpsURLConnection https) {
             trust.socketFactory().ifPresent(https::setSSLSocketFactory);
         }

@@ -1,7 +1,10 @@
 package io.rollcall.server.auth.token;
 
 import com.nimbusds.jose.Payload;
+import io.rollcall.server.auth.cert.Lifetime;
+import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every accessor throws a {@link RefusedException} with reason TOKEN_MALFORMED if the claim has the wrong type.
  */
-final class TokenClaims {
+public final class TokenClaims {
     /** The end of the year 9999, the latest time that RFC 3339 can represent. */
     private static final double MAX_EPOCH_SECONDS = 253_402_300_799d;
 
@@ -44,12 +47,12 @@ final class TokenClaims {
         return (String) value;
     }
 
-    String requiredString(String name) {
+    public String requiredString(String name) {
         return require(string(name), name);
     }
 
     /** Returns a required claim that is either a string or an array of strings (RFC 7519 §4.1.3). */
-    List<String> requiredStrings(String name) {
+    public List<String> requiredStrings(String name) {
         Object value = require(claims.get(name), name);
         if (value instanceof String single) {
             return List.of(single);
@@ -85,18 +88,54 @@ final class TokenClaims {
         return Instant.ofEpochMilli(Math.round(seconds * MILLIS_PER_SECOND));
     }
 
-    Instant requiredTime(String name) {
+    public Instant requiredTime(String name) {
         return require(time(name), name);
     }
 
     /** Returns a JSON object claim, or null if it is absent. */
-    @Nullable
-    Map<?, ?> object(String name) {
+    public @Nullable Map<?, ?> object(String name) {
         Object value = claims.get(name);
         if (value != null && !(value instanceof Map)) {
             throw wrongType(name, value, "an object");
         }
         return (Map<?, ?>) value;
+    }
+
+    /**
+     * Checks that the token is valid now, allowing for clock skew.
+     *
+     * @param maxLifetime the maximum time between the token's issue and its expiry
+     * @throws RefusedException TOKEN_EXPIRED, or TOKEN_MALFORMED if the times are otherwise unacceptable
+     */
+    public Lifetime checkTimes(Duration maxLifetime, boolean requireIat, Instant now) {
+        Instant expiry = requiredTime("exp");
+        Instant issued = requireIat ? requiredTime("iat") : time("iat");
+        Instant latest = now.plus(TokenVerifier.MAX_SKEW);
+        refuseFuture("iat", issued, latest);
+        refuseFuture("nbf", time("nbf"), latest);
+        // If the token has no iat claim, compute its lifetime from the latest acceptable issue time, which is now plus
+        // the maximum clock skew.
+        Duration lifetime = Duration.between(issued == null ? latest : issued, expiry);
+        if (issued != null && lifetime.isNegative()) {
+            throw TokenVerifier.malformed("claim exp (" + expiry + ") is before claim iat (" + issued + ")");
+        }
+        if (lifetime.compareTo(maxLifetime) > 0) {
+            throw TokenVerifier.malformed("lifetime is too long: " + lifetime.toSeconds() + "s "
+                    + (issued == null ? "remaining" : "from iat to exp") + " (expected: at most "
+                    + maxLifetime.toSeconds() + "s)");
+        }
+        if (!now.isBefore(expiry.plus(TokenVerifier.MAX_SKEW))) {
+            throw Refusal.TOKEN_EXPIRED.because(
+                    "token: expired at " + expiry + " (current time: " + now + "); get a new token");
+        }
+        return new Lifetime(issued == null ? now : issued, expiry);
+    }
+
+    private static void refuseFuture(String name, @Nullable Instant time, Instant latest) {
+        if (time != null && time.isAfter(latest)) {
+            throw TokenVerifier.malformed(name + " " + time + " is in the future (expected: no later than " + latest
+                    + "); check the issuer's clock");
+        }
     }
 
     private static <T> T require(@Nullable T claim, String name) {

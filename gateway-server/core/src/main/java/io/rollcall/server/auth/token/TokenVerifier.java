@@ -107,17 +107,31 @@ public final class TokenVerifier {
         checkIssuerSubjectAndAudience(claims, presenter);
         checkBinding(claims.object("cnf"), presenter);
         String id = id(claims, jwt);
-        Lifetime lifetime = checkTimes(claims, now);
+        Lifetime lifetime = claims.checkTimes(maxLifetime, requireBinding, now);
         long validForMillis = Math.min(
                 current.validForMillis(),
                 Duration.between(now, lifetime.end().plus(MAX_SKEW)).toMillis());
         return new Result(id, signer, lifetime, now.toEpochMilli() + validForMillis);
     }
 
+    /**
+     * Verifies only the header and the signature, for a token whose claims follow other rules than those of this class.
+     *
+     * @throws RefusedException if none of the keys has signed the token, or the keys are unavailable
+     */
+    public static TokenClaims signedClaims(String jwt, KeySource keys) {
+        SignedJWT token = parse(jwt);
+        SignatureVerifier signatures = new SignatureVerifier(true, keys::onUnknownKey);
+        signatures.checkHeader(token.getHeader());
+        var unused = signatures.check(token, keys.keys().keys(), () -> {});
+        return TokenClaims.of(token.getPayload());
+    }
+
     private static SignedJWT parse(String jwt) {
         try {
             return SignedJWT.parse(jwt);
-        } catch (ParseException | IllegalArgumentException e) {
+        } catch (ParseException | RuntimeException e) {
+            // Nimbus also reports some invalid headers with unchecked exceptions.
             throw malformed("not a signed JWT");
         }
     }
@@ -176,37 +190,6 @@ public final class TokenVerifier {
     private static String digest(String jwt) {
         byte[] hash = Hashing.sha256().hashString(jwt, StandardCharsets.UTF_8).asBytes();
         return Base64URL.encode(Arrays.copyOf(hash, DIGEST_BYTES)).toString();
-    }
-
-    private Lifetime checkTimes(TokenClaims claims, Instant now) {
-        Instant expiry = claims.requiredTime("exp");
-        Instant issued = requireBinding ? claims.requiredTime("iat") : claims.time("iat");
-        Instant latest = now.plus(MAX_SKEW);
-        refuseFuture("iat", issued, latest);
-        refuseFuture("nbf", claims.time("nbf"), latest);
-        // If the token has no iat claim, compute its lifetime from the latest acceptable issue time, which is now plus
-        // the maximum clock skew.
-        Duration lifetime = Duration.between(issued == null ? latest : issued, expiry);
-        if (issued != null && lifetime.isNegative()) {
-            throw malformed("claim exp (" + expiry + ") is before claim iat (" + issued + ")");
-        }
-        if (lifetime.compareTo(maxLifetime) > 0) {
-            throw malformed("lifetime is too long: " + lifetime.toSeconds() + "s "
-                    + (issued == null ? "remaining" : "from iat to exp") + " (expected: at most "
-                    + maxLifetime.toSeconds() + "s)");
-        }
-        if (!now.isBefore(expiry.plus(MAX_SKEW))) {
-            throw Refusal.TOKEN_EXPIRED.because(
-                    "token: expired at " + expiry + " (current time: " + now + "); get a new token");
-        }
-        return new Lifetime(issued == null ? now : issued, expiry);
-    }
-
-    private static void refuseFuture(String name, @Nullable Instant time, Instant latest) {
-        if (time != null && time.isAfter(latest)) {
-            throw malformed(name + " " + time + " is in the future (expected: no later than " + latest
-                    + "); check the issuer's clock");
-        }
     }
 
     /** Returns a TOKEN_MALFORMED refusal. The description is sent to the caller and must not contain the token. */

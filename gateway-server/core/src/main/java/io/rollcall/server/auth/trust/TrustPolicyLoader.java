@@ -17,7 +17,6 @@ import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.system.Problems;
 import io.rollcall.tls.ServerTrust;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * is not thread-safe. It is used first by the startup thread and then by the reloader thread.
  */
 public final class TrustPolicyLoader {
-    private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(5);
 
     private final TrustPolicies policies;
     private final Clock clock;
@@ -184,7 +182,7 @@ public final class TrustPolicyLoader {
 
     private RemoteJwks source(IdentityConfig config, NamespaceConfig namespace, ServerTrust trust) {
         RemoteJwks.Dependencies dependencies = new RemoteJwks.Dependencies(
-                new JwksDownloader(FETCH_TIMEOUT, scheduler, fetchers, trust),
+                new JwksDownloader(JwksDownloader.DEFAULT_TIMEOUT, scheduler, fetchers, trust),
                 scheduler,
                 fetchers,
                 Ticker.systemTicker());

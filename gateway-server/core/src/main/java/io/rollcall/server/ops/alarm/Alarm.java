@@ -80,6 +80,11 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         TOKEN_KEYS,
         /**
+         * The signing keys for a namespace's Kubernetes rule cannot be fetched. The last fetched keys remain valid for
+         * jwks-outage-tolerance. After that, the namespace's pods cannot enroll or renew their credentials.
+         */
+        KUBERNETES_KEYS,
+        /**
          * A namespace's key set (JWKS) has no usable key, or contains a key that should have been kept secret. Tokens
          * signed with the affected keys are refused.
          */

@@ -1,4 +1,4 @@
-package io.rollcall.systemtests.security;
+package io.rollcall.server.testing;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -11,19 +11,22 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.awaitility.Awaitility;
 
 /** An HTTPS server that responds with either a JSON Web Key Set (JWKS) or an error status, as set by the test. */
-final class FakeJwksServer implements AutoCloseable {
+public final class FakeJwksServer implements AutoCloseable {
     private static final String PASSWORD = "changeit";
 
     private record Response(int status, byte[] content) {}
 
     private final HttpsServer server;
     private volatile Response response = new Response(503, new byte[0]);
+    private final List<String> requests = new CopyOnWriteArrayList<>();
     private final AtomicInteger completedFetches = new AtomicInteger();
 
     /**
@@ -31,7 +34,7 @@ final class FakeJwksServer implements AutoCloseable {
      *
      * @param identity the server's certificate and key, which must be valid for localhost
      */
-    FakeJwksServer(Credential identity) throws IOException, GeneralSecurityException {
+    public FakeJwksServer(Credential identity) throws IOException, GeneralSecurityException {
         server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls(identity)));
         server.createContext("/", this::handle);
@@ -56,6 +59,8 @@ final class FakeJwksServer implements AutoCloseable {
     }
 
     private void handle(HttpExchange exchange) throws IOException {
+        requests.add(
+                exchange.getRequestURI() + " " + exchange.getRequestHeaders().getFirst("Authorization"));
         Response current = response;
         try (exchange) {
             exchange.sendResponseHeaders(current.status, current.content.length == 0 ? -1 : current.content.length);
@@ -64,17 +69,22 @@ final class FakeJwksServer implements AutoCloseable {
         }
     }
 
-    String url() {
+    /** Returns the path and the Authorization header of each request so far. */
+    public List<String> requests() {
+        return List.copyOf(requests);
+    }
+
+    public String url() {
         return "https://localhost:" + server.getAddress().getPort() + "/jwks.json";
     }
 
     /** Responds to all further requests with this content. */
-    void serve(String content) {
+    public void serve(String content) {
         response = new Response(200, content.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Responds to all further requests with this status and an empty body. */
-    void fail(int status) {
+    public void fail(int status) {
         response = new Response(status, new byte[0]);
     }
 
@@ -82,7 +92,7 @@ final class FakeJwksServer implements AutoCloseable {
      * Waits until the server has answered {@code count} requests that started after this method was called. One request
      * may already be in flight, so this method waits for {@code count + 1} responses.
      */
-    void awaitFetches(int count) {
+    public void awaitFetches(int count) {
         int target = completedFetches.get() + count + 1;
         Awaitility.await().until(() -> completedFetches.get() >= target);
     }

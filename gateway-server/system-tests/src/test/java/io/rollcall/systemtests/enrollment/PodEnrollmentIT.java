@@ -1,0 +1,249 @@
+package io.rollcall.systemtests.enrollment;
+
+import static io.rollcall.server.testing.Eventually.await;
+import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
+import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.records.IdentityName;
+import io.rollcall.records.KubernetesRule;
+import io.rollcall.records.NamespaceSettings;
+import io.rollcall.records.NodeIdRange;
+import io.rollcall.server.testing.FakeJwksServer;
+import io.rollcall.server.testing.ServiceAccountTokens;
+import io.rollcall.systemtests.harness.AuditLines;
+import io.rollcall.systemtests.harness.EnrollingGateway;
+import io.rollcall.systemtests.harness.EnrollmentClient;
+import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.GatewayExtension;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.TenantFiles;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Enrolls the pods of the StatefulSet {@code web} as nodes 10 to 12, with tokens that the test signs. */
+@Tag("etcd")
+class PodEnrollmentIT {
+    @RegisterExtension
+    static final GatewayExtension EXTENSION = new GatewayExtension(GatewayBuilder::enrollment);
+
+    private static final String REFUSED = "kubernetes_token_refused";
+    private static final ServiceAccountTokens CLUSTER = new ServiceAccountTokens("cluster");
+    private static final CertificateIssuer CA = TenantFiles.newAuthority("keys");
+    private static final String CA_PEM = CA.credential().certificatePem();
+    private static FakeJwksServer keyServer;
+
+    private final InProcessGateway gateway = EXTENSION.gateway();
+    private final EnrollingGateway admin = new EnrollingGateway(gateway);
+    private final Instant now = gateway.clock().instant();
+    private String namespace;
+
+    @BeforeAll
+    static void publishTheKeys() throws Exception {
+        keyServer = new FakeJwksServer(CA.certificate(CertificateSpec.server("CN=keys")));
+        keyServer.serve(CLUSTER.keySet());
+    }
+
+    @AfterAll
+    static void stopTheKeyServer() {
+        keyServer.close();
+    }
+
+    @BeforeEach
+    void createNamespace() throws Exception {
+        namespace = admin.newNamespace(rule(keyServer.url(), CA_PEM));
+        awaitKeys();
+    }
+
+    private void awaitKeys() {
+        await().until(() -> send(newKey(), "not a token").error().equals(REFUSED));
+    }
+
+    private static NamespaceSettings rule(String jwks, String ca) {
+        String issuer = ServiceAccountTokens.ISSUER;
+        return new NamespaceSettings(
+                Duration.ofHours(1),
+                false,
+                new KubernetesRule("shop", "frontend", "web", new NodeIdRange(10, 12), issuer, jwks, ca));
+    }
+
+    private void configure(NamespaceSettings settings) throws Exception {
+        admin.admin()
+                .configureNamespace(ADMIN, admin.admin().namespace(namespace).orElseThrow(), settings);
+    }
+
+    private EnrollmentClient newKey() {
+        return new EnrollmentClient(namespace);
+    }
+
+    private String token(String pod, String uid, int ageSeconds) throws Exception {
+        return CLUSTER.sign(ServiceAccountTokens.claims(namespace, pod, uid, now.minusSeconds(ageSeconds)));
+    }
+
+    private String tokenWith(String claim, Object value) throws Exception {
+        Map<String, Object> claims = ServiceAccountTokens.claims(namespace, "web-0", "a", now);
+        claims.put(claim, value);
+        return CLUSTER.sign(claims);
+    }
+
+    private Reply send(EnrollmentClient key, String token) throws Exception {
+        return key.send(gateway, "kubernetes_token", token);
+    }
+
+    private void assertRefused(EnrollmentClient key, String token, String message) throws Exception {
+        Reply reply = send(key, token);
+        assertThat(reply.error()).as(message).isEqualTo(REFUSED);
+        assertThat(reply.message()).contains(message);
+    }
+
+    private List<JsonNode> tenantsRecords() {
+        return new AuditLines(gateway.dataDir())
+                .of("enrollment", line -> line.path("namespace").asText().equals(namespace));
+    }
+
+    @Test
+    void theNodeId_isTheFirstIdPlusTheOrdinal_withinTheRange() throws Exception {
+        assertThat(send(newKey(), token("web-0", "a", 0)).identity()).isEqualTo("node/10");
+        assertThat(send(newKey(), token("web-2", "b", 0)).identity()).isEqualTo("node/12");
+        assertThat(send(newKey(), token("web-3", "c", 0)).error()).isEqualTo("no_free_node_id");
+        assertThat(send(newKey(), token("web-4294967296", "d", 0)).error()).isEqualTo("no_free_node_id");
+    }
+
+    @Test
+    void anotherWorkloadsToken_getsAPreciseReason_andStaysOutOfTheTenantsLog() throws Exception {
+        EnrollmentClient key = newKey();
+        assertRefused(key, tokenWith("iss", "https://other.example.org"), "the issuer 'https://other.example.org'");
+        assertRefused(key, tokenWith("aud", "rollcall/other"), "lacks the audience rollcall/" + namespace);
+        assertRefused(key, tokenWith("exp", now.getEpochSecond() + 3_601), "lifetime is too long");
+        assertRefused(key, token("web-0", "a", 7_200), "expired at");
+        assertRefused(key, tokenWith("kubernetes.io", Map.of("namespace", "shop")), "not bound to a pod");
+        for (String account : List.of("system:serviceaccount:shop:backend", "system:serviceaccount:test:frontend")) {
+            assertRefused(key, tokenWith("sub", account), "the service account '" + account + "'");
+        }
+        for (String pod : List.of("db-0", "web-extra-0", "my-web-0", "web-01", "web--1", "web")) {
+            assertRefused(key, token(pod, "a", 0), "the pod '" + pod + "'");
+        }
+
+        assertThat(send(key, token("web-0", "a", 0)).identity()).isEqualTo("node/10");
+        assertThat(tenantsRecords())
+                .extracting(line -> line.path("pod").asText())
+                .containsExactly("web-0");
+    }
+
+    @Test
+    void aClientWithoutASignedToken_learnsNothing_evenWhileAKeySetIsUnreachable() throws Exception {
+        String forged =
+                new ServiceAccountTokens("cluster").sign(ServiceAccountTokens.claims(namespace, "web-0", "a", now));
+        List<EnrollmentClient> others =
+                List.of(new EnrollmentClient(admin.newNamespace()), new EnrollmentClient("none"));
+        Reply refused = send(newKey(), forged);
+        assertThat(refused.error()).isEqualTo(REFUSED);
+        for (EnrollmentClient other : others) {
+            assertThat(send(other, forged).body()).isEqualTo(refused.body());
+        }
+
+        configure(rule(
+                keyServer.url(),
+                TenantFiles.newAuthority("unrelated").credential().certificatePem()));
+        try {
+            gateway.awaitLogged("the signing keys of the Kubernetes cluster cannot be fetched");
+            Reply unavailable = send(newKey(), token("web-0", "a", 0));
+            assertThat(unavailable.error()).isEqualTo("unavailable");
+            for (EnrollmentClient other : others) {
+                assertThat(send(other, forged).body()).isEqualTo(unavailable.body());
+            }
+        } finally {
+            configure(NamespaceSettings.DEFAULT);
+        }
+    }
+
+    @Test
+    void aRenewal_writesNothing_andNeedsATokenAndTheRule() throws Exception {
+        EnrollmentClient key = newKey();
+        assertThat(send(key, token("web-0", "a", 60)).identity()).isEqualTo("node/10");
+
+        assertThat(send(key, token("web-0", "a", 0)).identity()).isEqualTo("node/10");
+        assertThat(tenantsRecords()).hasSize(1);
+        assertThat(key.renew(gateway, "node/10").error()).isEqualTo(REFUSED);
+        configure(NamespaceSettings.DEFAULT);
+        assertRefused(key, token("web-0", "a", 0), "has no Kubernetes rule");
+    }
+
+    @Test
+    void aRecreatedPod_replacesTheKey_andTheFormerPodCannotTakeTheIdBack() throws Exception {
+        EnrollmentClient former = newKey();
+        EnrollmentClient current = newKey();
+        assertThat(send(former, token("web-0", "a", 90)).identity()).isEqualTo("node/10");
+
+        assertThat(send(current, token("web-0", "b", 60)).identity()).isEqualTo("node/10");
+        assertThat(tenantsRecords().get(1).path("key").asText()).isEqualTo(current.fingerprint());
+        assertThat(tenantsRecords().get(1).path("replaced_key").asText()).isEqualTo(former.fingerprint());
+        assertRefused(former, token("web-0", "a", 70), "belongs to a deleted pod");
+        assertRefused(newKey(), token("web-0", "a", 60), "belongs to a deleted pod");
+
+        // The next pod keeps the key on a persistent volume, and later loses it.
+        assertThat(send(current, token("web-0", "c", 30)).identity()).isEqualTo("node/10");
+        assertRefused(newKey(), token("web-0", "b", 40), "belongs to a deleted pod");
+        assertThat(send(newKey(), token("web-0", "c", 30)).identity()).isEqualTo("node/10");
+    }
+
+    @Test
+    void e4_aRevokedId_staysBlockedForEveryPod_untilItIsForgotten() throws Exception {
+        EnrollmentClient key = newKey();
+        assertThat(send(key, token("web-0", "a", 60)).identity()).isEqualTo("node/10");
+
+        admin.admin().revoke(ADMIN, namespace, IdentityName.node(10), "stolen");
+        assertThat(send(key, token("web-0", "a", 30)).error()).isEqualTo("identity_revoked");
+        assertThat(send(newKey(), token("web-0", "b", 0)).error()).isEqualTo("identity_revoked");
+        admin.admin().forget(ADMIN, namespace, IdentityName.node(10));
+        assertThat(send(newKey(), token("web-0", "b", 0)).identity()).isEqualTo("node/10");
+    }
+
+    @Test
+    void podsAndJoinTokensFromBeforeTheRule_doNotTakeEachOthersIds() throws Exception {
+        configure(NamespaceSettings.DEFAULT);
+        EnrollmentClient machine = newKey();
+        assertThat(machine.enroll(gateway, admin.token(namespace, "node/10")).identity())
+                .isEqualTo("node/10");
+        var earlierToken = admin.token(namespace, "node/10");
+        configure(rule(keyServer.url(), CA_PEM));
+        awaitKeys();
+
+        assertRefused(newKey(), token("web-0", "a", 0), "'rollcall node forget " + namespace + " node/10'");
+        assertThat(machine.renew(gateway, "node/10").identity()).isEqualTo("node/10");
+        admin.admin().forget(ADMIN, namespace, IdentityName.node(10));
+        assertThat(send(newKey(), token("web-0", "a", 0)).identity()).isEqualTo("node/10");
+        assertThat(newKey().enroll(gateway, earlierToken).error()).isEqualTo("no_free_node_id");
+    }
+
+    @Test
+    void aRuleThatCannotWork_isRefusedWhenItIsConfigured() {
+        Map<NamespaceSettings, String> problems = Map.of(
+                rule("http://keys.example.org/", ""), "invalid JWKS URL",
+                rule("https://user:secret@keys.example.org/", ""), "invalid JWKS URL",
+                rule("https://keys example", ""), "invalid JWKS URL",
+                rule(keyServer.url(), "text"), "contains no certificate",
+                rule(keyServer.url(), CA_PEM + CA.credential().keyPem()), "contains a private key");
+        problems.forEach((settings, message) -> {
+            assertThatThrownBy(() -> configure(settings))
+                    .isInstanceOf(ActionRefusedException.class)
+                    .hasMessageContaining(message);
+            assertThatThrownBy(() -> admin.newNamespace(settings))
+                    .isInstanceOf(ActionRefusedException.class)
+                    .hasMessageContaining(message);
+        });
+    }
+}
