@@ -14,6 +14,7 @@ import io.rollcall.adminui.accounts.TokensPage;
 import io.rollcall.adminui.actions.ActionPage;
 import io.rollcall.adminui.actions.ActionPages;
 import io.rollcall.adminui.actions.BlockPages;
+import io.rollcall.adminui.actions.DeleteNamespacePage;
 import io.rollcall.adminui.actions.DismissGatewayPage;
 import io.rollcall.adminui.actions.QuotaPages;
 import io.rollcall.adminui.api.AccountApi;
@@ -289,6 +290,7 @@ public final class AdminConsole implements AutoCloseable {
             new NodePage(pages, clock).register(config.routes);
             new QuotasPage(pages).register(config.routes);
             new ActionPages(action).register(config.routes);
+            new DeleteNamespacePage(action).register(config.routes);
             new BlockPages(action).register(config.routes);
             new QuotaPages(action).register(config.routes);
             new EventsPage(pages, clock).register(config.routes);

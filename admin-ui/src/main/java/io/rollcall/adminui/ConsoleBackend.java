@@ -49,6 +49,9 @@ public interface ConsoleBackend extends StateFreshness {
     /** Returns the managed namespaces, with their join tokens and enrolled identities. */
     ConsoleEnrollment enrollment();
 
+    /** Returns the operation that deletes a namespace, and the namespaces that have data but are not served. */
+    ConsoleDeletion deletion();
+
     /**
      * Subscribes to changes. The listener receives a namespace's name after each change to that namespace, and
      * {@link #GATEWAY} after a change to the gateway's own state. The listener runs on the thread that made the change,

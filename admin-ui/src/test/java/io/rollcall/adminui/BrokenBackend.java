@@ -63,6 +63,11 @@ final class BrokenBackend implements ConsoleBackend {
     }
 
     @Override
+    public ConsoleDeletion deletion() {
+        throw new IllegalStateException("simulated failure");
+    }
+
+    @Override
     public ConsoleEnrollment enrollment() {
         throw new IllegalStateException("simulated failure");
     }

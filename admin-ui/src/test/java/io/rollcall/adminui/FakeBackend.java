@@ -16,6 +16,7 @@ import java.util.function.UnaryOperator;
 
 /** An in-memory backend that changes only when a test changes it, and notifies its listeners synchronously. */
 public final class FakeBackend implements ConsoleBackend {
+    private final FakeDeletion deletion = new FakeDeletion();
 
     private final TreeMap<String, NamespaceDetail> namespaces = new TreeMap<>();
     private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
@@ -100,6 +101,11 @@ public final class FakeBackend implements ConsoleBackend {
     @Override
     public FakeAdmission admission() {
         return admission;
+    }
+
+    @Override
+    public FakeDeletion deletion() {
+        return deletion;
     }
 
     @Override

@@ -36,6 +36,11 @@ public final class ActionPage {
         pages.renderStatic(ctx, form.button(), active, "action.jte", new ActionModel(form, csrf, concernsNamespace));
     }
 
+    /** Responds with 403, and records the refusal, unless the user has the operation's role. */
+    void requireRole(Context ctx, Operation<?> operation) {
+        actions.requireRole(ctx, operation);
+    }
+
     /** Checks the user's role, the reason and the version of a submitted form, and performs the operation. */
     void execute(Context ctx, ActionForm form, Operation<?> operation) {
         actions.requireRole(ctx, operation);

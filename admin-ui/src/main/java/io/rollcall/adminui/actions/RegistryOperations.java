@@ -1,8 +1,10 @@
 package io.rollcall.adminui.actions;
 
 import io.javalin.http.NotFoundResponse;
+import io.rollcall.adminui.ConsoleActions;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.adminui.ConsoleDeletion;
 import io.rollcall.adminui.ConsoleReports.GatewayMemberView;
 import io.rollcall.adminui.ConsoleReports.GatewayState;
 import io.rollcall.adminui.page.Operation;
@@ -10,7 +12,7 @@ import io.rollcall.adminui.page.Operation.Done;
 import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
 
-/** The operations of {@link ConsoleActions}, which change the registry of nodes or the gateway cluster. */
+/** The operations that change the registry of nodes or the gateway cluster. */
 public final class RegistryOperations {
 
     private RegistryOperations() {}
@@ -30,6 +32,27 @@ public final class RegistryOperations {
                 Role.OPERATOR,
                 namespace,
                 (gateway, actor, reason) -> gateway.actions().resetBootstrap(actor, namespace, epoch, force, reason));
+    }
+
+    /** Returns the name of a namespace that is served or has data. Responds with 404 for any other name. */
+    public static String servedOrStoredNamespace(Viewer viewer, String name) {
+        ConsoleBackend backend = viewer.backend();
+        if (backend.summary(name).isEmpty()
+                && backend.enrollment().namespace(name).isEmpty()
+                && backend.deletion().unserved().stream()
+                        .noneMatch(stored -> stored.name().equals(name))) {
+            throw Viewer.noSuchNamespace();
+        }
+        return name;
+    }
+
+    /** See {@link ConsoleDeletion#delete}. */
+    public static Operation<Boolean> deleteNamespace(String namespace) {
+        return new Operation<>(
+                new UserAction("delete-namespace", namespace, namespace),
+                Role.ADMINISTRATOR,
+                ConsoleBackend.GATEWAY,
+                (gateway, actor, reason) -> gateway.deletion().delete(actor, namespace));
     }
 
     /** Returns a lost or stopped gateway. Responds with 404 if there is none with this id. */

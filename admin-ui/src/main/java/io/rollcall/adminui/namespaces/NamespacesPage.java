@@ -8,6 +8,7 @@ import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.page.Part;
 import io.rollcall.adminui.page.View;
+import io.rollcall.adminui.viewer.Role;
 import io.rollcall.adminui.viewer.Viewer;
 import java.util.List;
 
@@ -23,11 +24,14 @@ public final class NamespacesPage {
     public void register(RoutesConfig routes) {
         routes.get("/namespaces", ctx -> {
             NamespaceQuery query = NamespaceQuery.of(new Parameters(ctx), NamespaceOrder.SEVERITY);
-            pages.renderLive(ctx, () -> view(Viewer.of(ctx).backend(), query));
+            pages.renderLive(ctx, () -> view(Viewer.of(ctx), query));
         });
     }
 
-    private static View view(ConsoleBackend backend, NamespaceQuery query) {
+    private static View view(Viewer viewer, NamespaceQuery query) {
+        ConsoleBackend backend = viewer.backend();
+        UnservedModel unserved = new UnservedModel(
+                backend.deletion().unserved(), viewer.access().allows(Role.ADMINISTRATOR, ConsoleBackend.GATEWAY));
         List<NamespaceSummary> all = backend.namespaces();
         NamespacesModel model = NamespacesModel.of(query, all);
         return new View(
@@ -40,6 +44,7 @@ public final class NamespacesPage {
                         // The filter form is separate from the list and the form's HTML never changes, so a refresh
                         // does not replace the form or discard what the user has typed.
                         new Part("namespaces-filter", "namespaces/filter.jte", query),
-                        new Part("namespaces-list", "namespaces/list.jte", model)));
+                        new Part("namespaces-list", "namespaces/list.jte", model),
+                        new Part("namespaces-unserved", "namespaces/unserved.jte", unserved)));
     }
 }

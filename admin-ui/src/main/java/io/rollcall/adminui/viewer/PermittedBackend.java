@@ -7,6 +7,7 @@ import io.rollcall.adminui.ConsoleBackend.GatewayView;
 import io.rollcall.adminui.ConsoleBackend.NamespaceDetail;
 import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
 import io.rollcall.adminui.ConsoleBackend.Subscription;
+import io.rollcall.adminui.ConsoleDeletion;
 import io.rollcall.adminui.ConsoleEnrollment;
 import io.rollcall.adminui.ConsoleReports;
 import io.rollcall.adminui.OverviewBackend;
@@ -102,6 +103,11 @@ final class PermittedBackend implements ConsoleBackend {
     @Override
     public ConsoleEnrollment enrollment() {
         return new PermittedEnrollment(gateway.enrollment(), access);
+    }
+
+    @Override
+    public ConsoleDeletion deletion() {
+        return new PermittedDeletion(gateway.deletion(), access);
     }
 
     @Override

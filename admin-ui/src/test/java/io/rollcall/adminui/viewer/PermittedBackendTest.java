@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.adminui.ConsoleActions;
 import io.rollcall.adminui.ConsoleAdmission;
 import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.adminui.ConsoleDeletion;
 import io.rollcall.adminui.ConsoleEnrollment;
 import io.rollcall.adminui.ConsoleReports;
 import io.rollcall.adminui.OverviewBackend;
@@ -26,12 +27,20 @@ class PermittedBackendTest {
     @Test
     void everyBackendMethod_isOverridden() {
         Map<Class<?>, Class<?>> permitted = Map.of(
-                ConsoleBackend.class, PermittedBackend.class,
-                OverviewBackend.class, PermittedOverview.class,
-                ConsoleReports.class, PermittedReports.class,
-                ConsoleActions.class, PermittedActions.class,
-                ConsoleAdmission.class, PermittedAdmission.class,
-                ConsoleEnrollment.class, PermittedEnrollment.class);
+                ConsoleBackend.class,
+                PermittedBackend.class,
+                OverviewBackend.class,
+                PermittedOverview.class,
+                ConsoleReports.class,
+                PermittedReports.class,
+                ConsoleActions.class,
+                PermittedActions.class,
+                ConsoleAdmission.class,
+                PermittedAdmission.class,
+                ConsoleDeletion.class,
+                PermittedDeletion.class,
+                ConsoleEnrollment.class,
+                PermittedEnrollment.class);
         permitted.forEach((backendInterface, declared) -> assertThat(Arrays.stream(backendInterface.getMethods())
                         .filter(method -> !Modifier.isStatic(method.getModifiers()))
                         .filter(method -> !isOverridden(method, declared)))

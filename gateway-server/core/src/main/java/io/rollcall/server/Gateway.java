@@ -2,7 +2,6 @@ package io.rollcall.server;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.net.HostPort;
-import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.api.GatewayService;
 import io.rollcall.server.api.NodePort;
 import io.rollcall.server.api.enroll.EnrollPort;
@@ -23,6 +22,7 @@ import io.rollcall.server.config.Setting;
 import io.rollcall.server.console.AdmissionConsole;
 import io.rollcall.server.console.ConsoleChanges;
 import io.rollcall.server.console.ConsoleServer;
+import io.rollcall.server.console.DeletionConsole;
 import io.rollcall.server.console.EnrollmentConsole;
 import io.rollcall.server.console.GatewayReports;
 import io.rollcall.server.console.GatewaySummary;
@@ -39,15 +39,15 @@ import io.rollcall.server.console.history.LastHour;
 import io.rollcall.server.deletion.DamageAlarms;
 import io.rollcall.server.deletion.DeletionWorker;
 import io.rollcall.server.deletion.Deletions;
+import io.rollcall.server.deletion.NameUses;
+import io.rollcall.server.deletion.NamespaceDeleter;
 import io.rollcall.server.deletion.NamespaceRecords;
 import io.rollcall.server.enroll.Enrollment;
-import io.rollcall.server.enroll.state.ChangeRefusedException;
 import io.rollcall.server.limits.NamespaceQuotas;
 import io.rollcall.server.limits.QuotaOverrides;
 import io.rollcall.server.liveness.DuplicateNodeDetector;
 import io.rollcall.server.liveness.LeaseSweeper;
 import io.rollcall.server.liveness.Leases;
-import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.alarm.OpenFilesAlarm;
 import io.rollcall.server.ops.health.Readiness;
@@ -123,6 +123,8 @@ public final class Gateway implements AutoCloseable {
     private final ReplicatedEvents replicatedEvents;
     private final Registry registry;
     private final Deletions deletions;
+    private final NameUses nameUses;
+    private final NamespaceDeleter deleter;
     private final LeaseSweeper sweeper;
     private final Forwarding forwarding;
     private final Readiness readiness;
@@ -295,7 +297,14 @@ public final class Gateway implements AutoCloseable {
         listeners.addAll(dependencies.extraListeners());
         registry = lifecycle.register(
                 Registry.open(store, cluster.auditSink(), policies.served(), listeners, clock, ticker));
-        deletions = new Deletions(cluster.consoleStore(), registry, audit, alarms, clock);
+        deletions = new Deletions(cluster.consoleStore(), registry, audit, alarms, consoleChanges::reported, clock);
+        nameUses = new NameUses(
+                config,
+                registry,
+                cluster::status,
+                () -> Stream.concat(blocklist.namespaces(), quotaOverrides.namespaces()));
+        deleter = new NamespaceDeleter(deletions, enrollment.state().namespaces(), nameUses, clock);
+        enrollment.deferNewNamespacesWhile(nameUses::mayHaveMissedADeletion);
         cluster.join(registry, policies);
         sweeper = new LeaseSweeper(registry, leases, config.settings().leases(), ticker, clock);
         forwarding = lifecycle.register(cluster.forwarding(registry, leases, reports, threads));
@@ -347,7 +356,7 @@ public final class Gateway implements AutoCloseable {
                 config, policies, nodePort.endpoint()::certificates, forwarding::expiringFiles, alarms, clock);
         metrics.addExpiryMetrics(fileExpiry, nodeCredentials, clock);
         actions = new RegistryActions(registry, forwarding, forwarding.noOwnerRetry(), cluster::dismiss, clock);
-        enrollmentConsole = new EnrollmentConsole(enrollment, this::requireUnusedName, registry, actions);
+        enrollmentConsole = new EnrollmentConsole(enrollment, deleter::requireUnused, registry, actions);
         console = lifecycle.register(new ConsoleServer(config, reports, clock));
         console.start(cluster, consoleBackend(), audit, readiness, metrics);
         httpSd = lifecycle.register(new HttpSdPort(
@@ -417,7 +426,7 @@ public final class Gateway implements AutoCloseable {
         // The roles are removed first, so that the namespace's administrators cannot add another block.
         List<NamespaceRecords> records = List.of(console::removeRoles, blocklist::removeAll, quotaOverrides::removeAll);
         lifecycle
-                .register(new DeletionWorker(deletions, registry, cluster::status, records, clock))
+                .register(new DeletionWorker(deletions, registry, enrollment, cluster::status, records, clock))
                 .start();
         DamageAlarms damage = new DamageAlarms(registry, alarms);
         damage.check();
@@ -485,14 +494,8 @@ public final class Gateway implements AutoCloseable {
                 reports,
                 actions,
                 new AdmissionConsole(blocklist, quotaOverrides, quotas, clock),
-                enrollmentConsole);
-    }
-
-    private List<ConsoleStore.Change> requireUnusedName(NamespaceName name) throws ChangeRefusedException {
-        if (registry.find(name).isPresent()) {
-            throw new ChangeRefusedException("the configuration file already defines the namespace " + name);
-        }
-        return List.of();
+                enrollmentConsole,
+                new DeletionConsole(deleter));
     }
 
     /** Returns the features that apply a changed configuration or credential file, in the order in which they do so. */
@@ -512,6 +515,7 @@ public final class Gateway implements AutoCloseable {
                 new CertificateRenewal(ownCertificates, reports),
                 new CertificateReloader(config, certificateFiles, this::installCertificate, reports),
                 enrollment,
+                nameUses,
                 auth.reloader(),
                 console,
                 fileExpiry,

@@ -1,5 +1,6 @@
 package io.rollcall.server.backup;
 
+import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import io.rollcall.server.store.ConsoleRecord;
@@ -36,17 +37,27 @@ final class SqliteBackupStore implements BackupStore {
         return dataDir.toAbsolutePath().toString();
     }
 
-    /** No record refers to the registry, so the two databases do not have to be read at the same instant. */
+    /** Only the deletion of a namespace changes both databases, so they need not be read at the same instant. */
     @Override
     public StoreContent read() throws IOException {
         pending.requireNone();
+        Optional<List<ConsoleRecord>> before = SqliteConsoleStore.readAll(dataDir);
         StoreContent content;
         try (TemporaryDirectory temporary = new TemporaryDirectory()) {
             RegistryCopy.copy(dataDir, temporary.database());
             content = new StoreContent(verify(temporary.database()), SqliteConsoleStore.readAll(dataDir));
         }
         pending.requireNone();
+        if (!deletions(before).equals(deletions(content.records()))) {
+            throw new IOException("a namespace was deleted while the backup was being made; try again");
+        }
         return content;
+    }
+
+    private static List<ConsoleRecord> deletions(Optional<List<ConsoleRecord>> records) {
+        return records.orElse(List.of()).stream()
+                .filter(record -> record.hasKind(ConsoleStore.Kind.NAMESPACE_DELETION))
+                .toList();
     }
 
     private Map<NamespaceName, StoredNamespace> verify(Path copy) throws IOException {

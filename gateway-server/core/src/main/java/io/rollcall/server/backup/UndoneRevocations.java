@@ -43,6 +43,12 @@ final class UndoneRevocations {
                 .entriesOnlyOnLeft()
                 .keySet()
                 .forEach(key -> undone.add("certificate " + key + " was blocked"));
+        Map<String, String> deletions = byKey(backup, Kind.NAMESPACE_DELETION);
+        byKey(existing, Kind.NAMESPACE_DELETION).forEach((name, json) -> {
+            if (!json.equals(deletions.get(name))) {
+                undone.add("namespace " + name + " was deleted");
+            }
+        });
         Map<String, String> accounts = byKey(existing, Kind.ACCOUNT);
         byKey(backup, Kind.ACCOUNT).forEach((name, json) -> {
             if (!accounts.containsKey(name)) {

@@ -68,7 +68,7 @@ public final class EnrollmentConsole implements ConsoleEnrollment {
         enrollment.applyChanges();
     }
 
-    private static NamespaceName parse(String name) throws ChangeRefusedException {
+    static NamespaceName parse(String name) throws ChangeRefusedException {
         try {
             return new NamespaceName(name);
         } catch (IllegalArgumentException e) {
@@ -206,11 +206,11 @@ public final class EnrollmentConsole implements ConsoleEnrollment {
         }
     }
 
-    private static Administrator administrator(Actor actor) {
+    static Administrator administrator(Actor actor) {
         return new Administrator(actor.user(), actor.conditions());
     }
 
-    private static ActionRefusedException refused(ChangeRefusedException refusal) {
+    static ActionRefusedException refused(ChangeRefusedException refusal) {
         return new ActionRefusedException("Nothing was changed: " + refusal.getMessage() + ".");
     }
 }

@@ -8,6 +8,7 @@ import io.rollcall.adminui.ConsoleBackend.LeaderView;
 import io.rollcall.adminui.ConsoleBackend.NamespaceDetail;
 import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
 import io.rollcall.adminui.ConsoleBackend.Subscription;
+import io.rollcall.adminui.ConsoleDeletion;
 import io.rollcall.adminui.ConsoleEnrollment;
 import io.rollcall.adminui.ConsoleReports;
 import io.rollcall.adminui.OverviewBackend;
@@ -36,7 +37,8 @@ public record RegistryConsole(
         ConsoleReports reports,
         ConsoleActions actions,
         ConsoleAdmission admission,
-        ConsoleEnrollment enrollment)
+        ConsoleEnrollment enrollment,
+        ConsoleDeletion deletion)
         implements ConsoleBackend {
 
     @Override

@@ -4,6 +4,7 @@ import io.rollcall.records.ConsoleStore.Change;
 import io.rollcall.records.NamespaceDeletion;
 import io.rollcall.records.NamespaceDeletion.Completion;
 import io.rollcall.server.cluster.ClusterStatus;
+import io.rollcall.server.enroll.Enrollment;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.watchdog.SharedTimer;
 import io.rollcall.server.registry.Registry;
@@ -28,6 +29,7 @@ public final class DeletionWorker implements AutoCloseable {
 
     private final Deletions deletions;
     private final Registry registry;
+    private final Enrollment enrollment;
     private final Supplier<Optional<ClusterStatus>> cluster;
     private final List<NamespaceRecords> records;
     private final Clock clock;
@@ -43,11 +45,13 @@ public final class DeletionWorker implements AutoCloseable {
     public DeletionWorker(
             Deletions deletions,
             Registry registry,
+            Enrollment enrollment,
             Supplier<Optional<ClusterStatus>> cluster,
             List<NamespaceRecords> records,
             Clock clock) {
         this.deletions = deletions;
         this.registry = registry;
+        this.enrollment = enrollment;
         this.cluster = cluster;
         this.records = List.copyOf(records);
         this.clock = clock;
@@ -63,6 +67,10 @@ public final class DeletionWorker implements AutoCloseable {
                 if (registry.owns(name) && !isServedByAPeer(name)) {
                     complete(name);
                 }
+                if (deletions.find(name).filter(NamespaceDeletion::isComplete).isPresent()) {
+                    enrollment.refresh(name); // The old credentials must be refused before the name is served again.
+                    deletions.tryEnd(name);
+                }
                 failing.remove(name);
             } catch (IOException | ExecutionException | TimeoutException e) {
                 if (failing.add(name)) {
@@ -75,7 +83,6 @@ public final class DeletionWorker implements AutoCloseable {
                 Thread.currentThread().interrupt();
                 return;
             }
-            deletions.tryEnd(name);
         }
     }
 

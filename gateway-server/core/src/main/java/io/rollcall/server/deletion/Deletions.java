@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,7 @@ public final class Deletions {
     private final Registry registry;
     private final Audit audit;
     private final Alarms alarms;
+    private final Consumer<Optional<NamespaceName>> onChange;
     private final Clock clock;
     private final StoredRecords<NamespaceDeletion> records;
 
@@ -42,12 +44,22 @@ public final class Deletions {
     /** @param at the time until which this gateway may have logged events of the deleted namespace */
     private record Ended(NamespaceDeletion deletion, Instant at) {}
 
-    /** @throws IOException if the store is unreadable or corrupt */
-    public Deletions(ConsoleStore store, Registry registry, Audit audit, Alarms alarms, Clock clock)
+    /**
+     * @param onChange called when a deletion begins or ends at this gateway, and must not block
+     * @throws IOException if the store is unreadable or corrupt
+     */
+    public Deletions(
+            ConsoleStore store,
+            Registry registry,
+            Audit audit,
+            Alarms alarms,
+            Consumer<Optional<NamespaceName>> onChange,
+            Clock clock)
             throws IOException {
         this.registry = registry;
         this.audit = audit;
         this.alarms = alarms;
+        this.onChange = onChange;
         this.clock = clock;
         records = new StoredRecords<>(
                 store,
@@ -75,6 +87,7 @@ public final class Deletions {
             pending.put(name, new CompletableFuture<>());
             registry.beginDeletion(name);
             audit.flushSummaries();
+            onChange.accept(Optional.of(name));
         }
     }
 
@@ -89,6 +102,7 @@ public final class Deletions {
             ended.put(name, new Ended(deletion, Comparators.max(completion.at(), clock.instant())));
             registry.endDeletion(name);
             pending.remove(name);
+            onChange.accept(Optional.of(name));
             end.complete(null);
         }
     }

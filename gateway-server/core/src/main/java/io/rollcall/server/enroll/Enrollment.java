@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -173,6 +174,17 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw new ChangeRefusedException(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Like {@link #applyChanges}, but first reads the namespace's record from the store. */
+    public void refresh(NamespaceName name) throws IOException {
+        var unused = state.namespaces().findLatest(name.value());
+        managedPolicies.update();
+    }
+
+    /** Postpones serving a new managed namespace for as long as the condition, which must not block, holds. */
+    public void deferNewNamespacesWhile(Predicate<NamespaceName> condition) {
+        managedPolicies.deferNewWhile(condition);
     }
 
     @Override

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -49,6 +50,7 @@ final class ManagedPolicies {
     private final Alarms alarms;
     private final Clock clock;
     private final Map<String, Applied> applied = new ConcurrentHashMap<>();
+    private volatile Predicate<NamespaceName> isDeferred = name -> false;
 
     /** Everything from which a namespace's policy was built. Time changes the list of trusted CAs. */
     private record Applied(ManagedNamespace namespace, List<Authority> trusted, Settings settings) {}
@@ -73,6 +75,10 @@ final class ManagedPolicies {
         return current != null && current.namespace().ref().equals(namespace.ref());
     }
 
+    void deferNewWhile(Predicate<NamespaceName> condition) {
+        isDeferred = condition;
+    }
+
     /** Applies all changes since the last call. Does not block on the store. */
     synchronized void update() {
         GatewayConfig current = config.get();
@@ -87,6 +93,9 @@ final class ManagedPolicies {
             }
         }
         for (ManagedNamespace namespace : state.namespaces().all()) {
+            if (!isServed(namespace) && isDeferred.test(new NamespaceName(namespace.name()))) {
+                continue;
+            }
             Applied wanted = new Applied(namespace, namespace.trusted(clock.instant()), current.settings());
             if (!wanted.equals(applied.get(namespace.name()))) {
                 apply(wanted, current);

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  */
 public record Administrator(String name, List<Change> conditions) {
     /** Returns the conditions, followed by further changes for the same transaction. */
-    List<Change> and(List<Change> others) {
+    public List<Change> and(List<Change> others) {
         return Stream.concat(conditions.stream(), others.stream()).toList();
     }
 }

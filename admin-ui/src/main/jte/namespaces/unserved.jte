@@ -1,0 +1,28 @@
+@import io.rollcall.adminui.ConsoleDeletion.Cause
+@import io.rollcall.adminui.namespaces.UnservedModel
+@import io.rollcall.adminui.page.Formats
+@param UnservedModel model
+@if(!model.rows().isEmpty())
+<section class="card" aria-labelledby="h-unserved" data-testid="unserved">
+    <h2 id="h-unserved">Not served</h2>
+    <p class="small">These namespaces still have data. A name cannot be used for a new namespace until its data is deleted.</p>
+    <table class="table stack">
+        <thead><tr>
+            <th scope="col">Name</th>
+            <th scope="col">State</th>
+            <th scope="col" class="right">Stored nodes</th>
+            <th scope="col"><span class="sr">Action</span></th>
+        </tr></thead>
+        <tbody>
+        @for(var namespace : model.rows())
+            <tr>
+                <th scope="row">${namespace.name()}</th>
+                <td data-label="State">${UnservedModel.label(namespace.cause())}</td>
+                <td data-label="Stored nodes" class="right num">@if(namespace.cause() == Cause.DAMAGED)<span class="muted">unknown</span>@else${Formats.number(namespace.nodes())}@endif</td>
+                <td class="right">@if(model.canDelete() && namespace.cause() != Cause.DELETING)<a id="delete-${namespace.name()}" href="/namespaces/${namespace.name()}/delete">Delete<span class="sr"> ${namespace.name()}</span></a>@endif</td>
+            </tr>
+        @endfor
+        </tbody>
+    </table>
+</section>
+@endif
