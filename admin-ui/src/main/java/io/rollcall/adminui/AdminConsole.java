@@ -19,6 +19,7 @@ import io.rollcall.adminui.actions.DismissGatewayPage;
 import io.rollcall.adminui.actions.QuotaPages;
 import io.rollcall.adminui.api.AccountApi;
 import io.rollcall.adminui.api.ConsoleJson;
+import io.rollcall.adminui.api.DeletionApi;
 import io.rollcall.adminui.api.EventApi;
 import io.rollcall.adminui.api.GatewaysApi;
 import io.rollcall.adminui.api.IdentityApi;
@@ -305,6 +306,7 @@ public final class AdminConsole implements AutoCloseable {
             new ManagedNamespaceApi(actions, clock).register(config.routes);
             new JoinTokenApi(actions, clock).register(config.routes);
             new IdentityApi(actions, clock).register(config.routes);
+            new DeletionApi(actions).register(config.routes);
             new NodeApi().register(config.routes);
             new JoinApi(clock).register(config.routes);
             new QuotaApi().register(config.routes);

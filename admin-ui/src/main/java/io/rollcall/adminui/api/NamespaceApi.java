@@ -6,6 +6,7 @@ import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleBackend.NamespaceDetail;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
+import io.rollcall.adminui.ConsoleDeletion.UnservedNamespace;
 import io.rollcall.adminui.ConsoleEnrollment;
 import io.rollcall.adminui.OverviewBackend;
 import io.rollcall.adminui.namespaces.NamespaceOrder;
@@ -41,11 +42,14 @@ public final class NamespaceApi {
     public void register(RoutesConfig routes) {
         routes.get(
                 "/api/v1/namespaces",
-                ctx ->
-                        ctx.json(new Namespaces(NamespaceQuery.of(new Parameters(ctx), NamespaceOrder.NAME)
+                ctx -> ctx.json(new Namespaces(
+                        NamespaceQuery.of(new Parameters(ctx), NamespaceOrder.NAME)
                                 .select(Viewer.of(ctx).backend().namespaces())
                                 .stream()
                                 .map(summary -> NamespaceJson.of(summary, enrollment(ctx)))
+                                .toList(),
+                        Viewer.of(ctx).backend().deletion().unserved().stream()
+                                .map(Unserved::of)
                                 .toList())));
         routes.get("/api/v1/namespaces/{name}", ctx -> {
             NamespaceDetail detail = requestedNamespace(ctx);
@@ -132,7 +136,13 @@ public final class NamespaceApi {
         return duration.toMillis() / 1_000.0;
     }
 
-    record Namespaces(List<NamespaceJson> namespaces) {}
+    record Namespaces(List<NamespaceJson> namespaces, List<Unserved> unserved) {}
+
+    record Unserved(String name, String cause, int nodes) {
+        static Unserved of(UnservedNamespace stored) {
+            return new Unserved(stored.name(), Parameters.enumValue(stored.cause()), stored.nodes());
+        }
+    }
 
     record Namespace(
             @JsonUnwrapped NamespaceJson namespace,

@@ -60,6 +60,25 @@ paths:
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/Namespace"}}}
         default: {$ref: "#/components/responses/Error"}
+    delete:
+      operationId: deleteNamespace
+      tags: [namespaces]
+      summary: Delete a namespace
+      description: >-
+        Deletes a managed namespace, or the data of a namespace that no gateway's configuration file defines. Closes
+        its connections, and removes its keys, nodes, certificate blocks, quota overrides and the roles in it. The audit
+        records are kept. Requires an administrator of all namespaces.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NamespaceDeletion"}}}
+      responses:
+        "200":
+          description: The namespace is deleted, and its name can be used again.
+          content: {application/json: {schema: {$ref: "#/components/schemas/DeletionResult"}}}
+        "202":
+          description: The deletion did not complete within ten seconds, and continues in the background.
+          content: {application/json: {schema: {$ref: "#/components/schemas/DeletionResult"}}}
+        default: {$ref: "#/components/responses/Error"}
     patch:
       operationId: configureNamespace
       tags: [enrollment]
@@ -788,9 +807,13 @@ components:
         message: {type: string}
     NamespaceList:
       type: object
-      required: [namespaces]
+      required: [namespaces, unserved]
       properties:
         namespaces: {type: array, items: {$ref: "#/components/schemas/NamespaceSummary"}}
+        unserved:
+          type: array
+          description: The namespaces that have data but are not served. Empty without a role in all namespaces.
+          items: {$ref: "#/components/schemas/UnservedNamespace"}
     NamespaceSummary:
       type: object
       required: [name, managed, revision, epoch, bootstrap, term, leader, nodes, issues]
@@ -815,6 +838,26 @@ components:
         enrollment:
           oneOf: [{$ref: "#/components/schemas/ManagedNamespace"}, {type: "null"}]
           description: Null unless the namespace is managed.
+    NamespaceDeletion:
+      type: object
+      additionalProperties: false
+      required: [confirm]
+      properties:
+        confirm: {type: string, description: The namespace's name.}
+        reason: {type: string, minLength: 1, maxLength: 200, description: The reason for the audit log.}
+    DeletionResult:
+      type: object
+      required: [namespace, complete]
+      properties:
+        namespace: {type: string}
+        complete: {type: boolean}
+    UnservedNamespace:
+      type: object
+      required: [name, cause, nodes]
+      properties:
+        name: {type: string}
+        cause: {type: string, enum: [unconfigured, damaged, deleting]}
+        nodes: {type: integer, description: "The number of stored nodes, or 0 if the data is damaged."}
     Leader:
       type: object
       required: [node_id, address, since]

@@ -1,5 +1,6 @@
 package io.rollcall.server.deletion;
 
+import com.google.common.collect.Sets;
 import io.rollcall.records.ConsoleStore.Change;
 import io.rollcall.records.NamespaceDeletion;
 import io.rollcall.records.NamespaceDeletion.Completion;
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class DeletionWorker implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DeletionWorker.class);
     private static final long POLL_MILLIS = 100;
+    private static final int POLLS_PER_RETRY = 10;
     private static final long ERASE_TIMEOUT_SECONDS = 10;
 
     private final Deletions deletions;
@@ -35,8 +37,10 @@ public final class DeletionWorker implements AutoCloseable {
     private final Clock clock;
     private final SharedTimer thread = new SharedTimer("namespace-deletion");
 
-    /** The names whose last attempt failed, so that a lasting failure is logged only once. */
+    /** The names whose last attempt failed. They are retried less often, and a lasting failure is logged only once. */
     private final Set<NamespaceName> failing = new HashSet<>();
+
+    private long polls;
 
     /**
      * @param cluster supplies the state of the gateway cluster, or empty for a standalone gateway
@@ -61,8 +65,10 @@ public final class DeletionWorker implements AutoCloseable {
         var unused = thread.scheduleWithFixedDelay(this::poll, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    void poll() {
-        for (NamespaceName name : deletions.pending()) {
+    private void poll() {
+        boolean isRetryDue = ++polls % POLLS_PER_RETRY == 0;
+        for (NamespaceName name :
+                isRetryDue ? deletions.pending() : Sets.difference(deletions.pending(), Set.copyOf(failing))) {
             try {
                 if (registry.owns(name) && !isServedByAPeer(name)) {
                     complete(name);
@@ -114,5 +120,6 @@ public final class DeletionWorker implements AutoCloseable {
     @Override
     public void close() {
         thread.shutdown();
+        deletions.stopWaiting();
     }
 }

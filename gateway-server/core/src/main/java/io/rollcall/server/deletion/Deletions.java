@@ -36,7 +36,7 @@ public final class Deletions {
     private final StoredRecords<NamespaceDeletion> records;
 
     /** The deletions that have not ended at this gateway. Updates are guarded by {@code this}. */
-    private final Map<NamespaceName, CompletableFuture<Void>> pending = new ConcurrentHashMap<>();
+    private final Map<NamespaceName, CompletableFuture<Boolean>> pending = new ConcurrentHashMap<>();
 
     /** The deletions that have ended at this gateway. Updates are guarded by {@code this}. */
     private final Map<NamespaceName, Ended> ended = new ConcurrentHashMap<>();
@@ -95,7 +95,7 @@ public final class Deletions {
     synchronized void tryEnd(NamespaceName name) {
         NamespaceDeletion deletion = find(name).orElse(null);
         Completion completion = deletion == null ? null : deletion.completion();
-        CompletableFuture<Void> end = pending.get(name);
+        CompletableFuture<Boolean> end = pending.get(name);
         if (end != null && deletion != null && completion != null && hasReached(name, completion)) {
             audit.flushSummaries();
             alarms.forNamespace(Optional.of(name)).forEach(alarm -> alarms.clear(alarm.subject()));
@@ -103,7 +103,7 @@ public final class Deletions {
             registry.endDeletion(name);
             pending.remove(name);
             onChange.accept(Optional.of(name));
-            end.complete(null);
+            end.complete(true);
         }
     }
 
@@ -126,9 +126,15 @@ public final class Deletions {
         return Set.copyOf(pending.keySet());
     }
 
-    /** Returns a future that completes once no deletion of the name is pending at this gateway. */
-    CompletableFuture<Void> whenEnded(NamespaceName name) {
-        return pending.getOrDefault(name, CompletableFuture.completedFuture(null));
+    /** Returns a future that yields true once no deletion of the name is pending here, or false at shutdown. */
+    CompletableFuture<Boolean> whenEnded(NamespaceName name) {
+        return pending.getOrDefault(name, CompletableFuture.completedFuture(true))
+                .copy();
+    }
+
+    /** Releases the callers of {@link #whenEnded} at shutdown. */
+    void stopWaiting() {
+        pending.values().forEach(end -> end.complete(false));
     }
 
     Optional<NamespaceDeletion> find(NamespaceName name) {

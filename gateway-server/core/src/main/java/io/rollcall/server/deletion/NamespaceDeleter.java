@@ -124,7 +124,6 @@ public final class NamespaceDeleter {
     private boolean awaitEnd(NamespaceName name) {
         return deletions
                 .whenEnded(name)
-                .thenApply(ended -> true)
                 .completeOnTimeout(false, WAIT_SECONDS, TimeUnit.SECONDS)
                 .join();
     }

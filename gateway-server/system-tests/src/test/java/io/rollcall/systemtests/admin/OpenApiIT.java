@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.Severity;
+import io.rollcall.adminui.ConsoleDeletion.Cause;
+import io.rollcall.adminui.ConsoleDeletion.UnservedNamespace;
 import io.rollcall.adminui.ConsoleFixture;
 import io.rollcall.adminui.FakeBackend;
 import io.rollcall.adminui.SampleEvents;
@@ -33,6 +35,7 @@ class OpenApiIT {
     /** The API routes of the forms whose route is not a POST to the form's own path. */
     private static final Map<String, String> FORM_ROUTES = Map.ofEntries(
             Map.entry("/accounts/{user}/access", "PUT /accounts/{user}/access"),
+            Map.entry("/namespaces/{name}/delete", "DELETE /namespaces/{name}"),
             Map.entry("/accounts/{user}/remove", "DELETE /accounts/{user}"),
             Map.entry("/tokens/{token}/remove", "DELETE /tokens/{token}"));
 
@@ -99,6 +102,7 @@ class OpenApiIT {
         Issue issue = new Issue(Severity.PROBLEM, "summary", Instant.now(), "consequence", "remedy");
         fixture.backend.putNamespace("alpha", 3, List.of(FakeBackend.leader(1), FakeBackend.node(2)), issue);
         SampleEvents.fill(fixture.backend.reports(), "alpha");
+        fixture.backend.deletion().unserved.add(new UnservedNamespace("old", Cause.UNCONFIGURED, 3));
         String reason = "{'reason': 'a test'}";
         String certificate = "{'member': 'alpha/node/7', 'serial': '1F:2E', 'reason': 'stolen'}";
         api.ok("POST /certificates/block", certificate);
@@ -124,6 +128,12 @@ class OpenApiIT {
         api.ok("POST /accounts/anna/password");
         api.ok("DELETE /accounts/anna");
         api.ok("DELETE /tokens/job");
+        api.ok("DELETE /namespaces/old", "{'confirm': 'old'}");
+        fixture.backend.deletion().completesInTime = false;
+        assertThat(api.send("DELETE /namespaces/alpha", "{'confirm': 'alpha', 'reason': 'a test'}")
+                        .status())
+                .isEqualTo(202);
+        assertThat(fixture.backend.deletion().deleted).containsExactly("old", "alpha");
         assertThat(api.succeeded).containsAll(routes);
     }
 }

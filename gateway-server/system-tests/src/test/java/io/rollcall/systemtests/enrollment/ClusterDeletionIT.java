@@ -1,0 +1,183 @@
+package io.rollcall.systemtests.enrollment;
+
+import static io.rollcall.systemtests.harness.NodeCalls.heartbeat;
+import static io.rollcall.systemtests.harness.NodeCalls.listed;
+import static io.rollcall.systemtests.harness.NodeCalls.node;
+import static io.rollcall.systemtests.harness.NodeCalls.register;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.server.audit.AuditSource;
+import io.rollcall.server.audit.LogVerification;
+import io.rollcall.server.testing.EtcdProcess;
+import io.rollcall.server.testing.SharedEtcd;
+import io.rollcall.systemtests.admin.ApiClient;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.Relay;
+import io.rollcall.systemtests.harness.RunningGateway;
+import io.rollcall.systemtests.harness.TenantFiles;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Deletes namespaces in a gateway cluster. The first gateway owns all namespaces until it stops. */
+class ClusterDeletionIT {
+    @TempDir
+    private Path dir;
+
+    private GatewayBuilder gateway(String name) {
+        return GatewayBuilder.in(dir.resolve(name))
+                .onEtcd()
+                .enrollment()
+                .options("--peer-port=0", "--cluster-lease-ttl=60s");
+    }
+
+    private static DeletionAdmin follow(DeletionAdmin admin, RunningGateway other) throws Exception {
+        DeletionAdmin there = admin.at(other);
+        await().until(() -> there.api().send("GET /namespaces", "").status() == 200);
+        return there;
+    }
+
+    private void assertLogsVerify(String... gateways) throws Exception {
+        List<AuditSource> logs = Stream.of(gateways)
+                .map(name -> new AuditSource(dir.resolve(name).resolve("data")))
+                .toList();
+        assertThat(new LogVerification(logs, null, Set.of(), line -> {}).run()).isEmpty();
+    }
+
+    @Test
+    void i1_aNamespaceIsDeletedAtAllGateways_andTheNextOwnerCompletesAnInterruptedDeletion() throws Exception {
+        InterruptedErasure interruption = new InterruptedErasure(false);
+        try (InProcessGateway a = gateway("a").wrapStore(interruption).start();
+                InProcessGateway b = gateway("b").certs(a.certs()).start();
+                Tenant neighbor = new Tenant(b, "bank");
+                Tenant first = new Tenant(b, "shop")) {
+            DeletionAdmin admin = DeletionAdmin.signIn(a);
+            DeletionAdmin atB = follow(admin, b);
+            admin.startDeleting("shop");
+            first.awaitDisconnected();
+            interruption.awaitFailure();
+            assertThat(atB.unserved()).containsExactly("shop deleting");
+            a.shutDown();
+            await().until(atB::unserved, List::isEmpty);
+
+            try (InProcessGateway restarted = gateway("a").start();
+                    Tenant second = new Tenant(restarted, "shop")) {
+                first.assertLockedOut(restarted);
+                first.assertLockedOut(b);
+                admin.at(restarted).delete("shop");
+                second.awaitDisconnected();
+                try (Tenant third = new Tenant(b, "shop")) {
+                    second.assertLockedOut(b);
+                    third.assertUndisturbed();
+                    neighbor.assertUndisturbed();
+                }
+            }
+        }
+        assertLogsVerify("a", "b");
+    }
+
+    @Test
+    @Tag("long")
+    void aNamespaceThatOnlyAnotherGatewayConfigures_isNeitherDeletedNorCreated_andDamageToItIsConfined()
+            throws Exception {
+        TenantFiles files = new TenantFiles(dir);
+        Path withoutAlpha = Files.writeString(files.yaml.resolveSibling("other.yaml"), files.withoutAlpha());
+        try (InProcessGateway a = gateway("a")
+                        .certs(files.certs)
+                        .options("--config", withoutAlpha.toString())
+                        .start();
+                Tenant neighbor = new Tenant(a, "bank")) {
+            DeletionAdmin admin = DeletionAdmin.signIn(a);
+            try (InProcessGateway b = gateway("b").certs(files.certs).start();
+                    MemberChannel node = node(b, 1)) {
+                await().ignoreExceptions().until(() -> register(node, 1, 11).getIsBootstrap());
+                SharedEtcd.get().ctl("put", commitKey(files, "alpha"), "damaged");
+                await().until(admin::unserved, List.of("alpha damaged")::equals);
+                await().untilAsserted(
+                                () -> assertThatThrownBy(() -> listed(node)).hasMessageContaining("damaged"));
+                assertThat(admin.tryDelete("alpha").message()).contains("configuration file of gateway " + b.target());
+                assertThatThrownBy(() -> new Tenant(a, "alpha")).hasMessageContaining(b.target());
+            }
+            await().until(() -> admin.tryDelete("alpha").status() != 409);
+
+            // This gateway remembers a revision of the damaged namespace, and must not find a rollback.
+            try (InProcessGateway b = gateway("b").certs(files.certs).start();
+                    MemberChannel node = node(b, 2)) {
+                await().ignoreExceptions().until(() -> register(node, 2, 21).getIsBootstrap());
+                assertThat(listed(node)).containsExactly(2);
+            }
+            await().ignoreExceptions().untilAsserted(neighbor::assertUndisturbed);
+        }
+        assertLogsVerify("a", "b");
+    }
+
+    private static String commitKey(TenantFiles files, String namespace) {
+        return "/" + UUID.nameUUIDFromBytes(files.certs.dir().toString().getBytes(StandardCharsets.UTF_8)) + "/w/ns/"
+                + namespace;
+    }
+
+    @Test
+    @Tag("long")
+    void i1_aGatewayThatWasCutOffAndMustReload_servesOnlyTheNewNamespace() throws Exception {
+        Semaphore traffic = new Semaphore(1);
+        String shortLease = "--cluster-lease-ttl=5s";
+        try (EtcdProcess etcd = EtcdProcess.start(dir, 1);
+                Relay relay = new Relay(etcd.addresses().get(0).port(), () -> {
+                    traffic.acquire();
+                    traffic.release();
+                });
+                InProcessGateway a = gateway("a")
+                        .options(shortLease, "--etcd-endpoints=" + etcd.endpoints())
+                        .start();
+                InProcessGateway b = gateway("b")
+                        .certs(a.certs())
+                        .options(shortLease, "--etcd-endpoints=" + relay.target())
+                        .start();
+                Tenant first = new Tenant(b, "shop")) {
+            DeletionAdmin admin = DeletionAdmin.signIn(a);
+            DeletionAdmin atB = follow(admin, b);
+            traffic.acquire();
+            Tenant second;
+            try {
+                admin.delete("shop");
+                second = new Tenant(a, "shop");
+                String revision = new ObjectMapper()
+                        .readTree(etcd.ctl("get", "x", "-w", "json"))
+                        .at("/header/revision")
+                        .asText();
+                etcd.ctl("compact", revision);
+                relay.closeConnections();
+            } finally {
+                traffic.release();
+            }
+            try (second) {
+                first.awaitDisconnected();
+                await().ignoreExceptions().until(() -> {
+                    try (MemberChannel node = second.credentials.connect(b)) {
+                        return heartbeat(node, 3, 11).getStatus().equals("acknowledged");
+                    }
+                });
+                b.awaitLogged("reloading the registry");
+                first.assertLockedOut(b);
+                ApiClient user = atB.api().withNewToken("new", "viewer", "shop");
+                String oldSerial =
+                        first.credentials.certificate().getSerialNumber().toString(16);
+                assertThat(atB.api().ok("GET /audit").toString()).contains(oldSerial);
+                assertThat(user.ok("GET /audit").toString()).doesNotContain(oldSerial);
+            }
+        }
+    }
+}
