@@ -1,6 +1,7 @@
 package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Option;
             NamespaceCommand.ListAll.class,
             NamespaceCommand.Show.class,
             NamespaceCommand.Configure.class,
+            DeleteNamespaceCommand.class,
             NamespaceCommand.RotateCa.class
         },
         footerHeading = Main.EXAMPLES,
@@ -58,18 +60,26 @@ final class NamespaceCommand {
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
-            description = "Lists the namespaces.",
+            description = {
+                "Lists the namespaces.",
+                "A namespace that has data but is not served has the type unconfigured, damaged or deleting."
+            },
             footerHeading = Main.EXAMPLES,
             footer = "  rollcall namespace list --json")
     static final class ListAll extends AdminCommand {
         @Override
         void run(AdminClient api) {
+            JsonNode lists = api.get("/namespaces");
+            ArrayNode all = lists.withArray("namespaces");
+            lists.path("unserved").forEach(all::add);
             printList(
-                    api.get("/namespaces").path("namespaces"),
+                    all,
                     List.of("NAMESPACE", "TYPE", "ACTIVE", "SUSPECTED", "FAILED", "LEADER"),
                     namespace -> List.of(
                             text(namespace, "name"),
-                            namespace.path("managed").asBoolean() ? "managed" : "file-based",
+                            namespace
+                                    .path("cause")
+                                    .asText(namespace.path("managed").asBoolean() ? "managed" : "file-based"),
                             text(namespace.path("nodes"), "active"),
                             text(namespace.path("nodes"), "suspected"),
                             text(namespace.path("nodes"), "failed"),

@@ -23,6 +23,7 @@ import io.rollcall.systemtests.harness.TenantFiles;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -44,6 +45,11 @@ class ClusterDeletionIT {
                 .options("--peer-port=0", "--cluster-lease-ttl=60s");
     }
 
+    private GatewayBuilder standbyOf(RunningGateway owner) {
+        owner.awaitTakeover(Instant.EPOCH);
+        return gateway("b").certs(owner.certs());
+    }
+
     private static DeletionAdmin follow(DeletionAdmin admin, RunningGateway other) throws Exception {
         DeletionAdmin there = admin.at(other);
         await().until(() -> there.api().send("GET /namespaces", "").status() == 200);
@@ -61,7 +67,7 @@ class ClusterDeletionIT {
     void i1_aNamespaceIsDeletedAtAllGateways_andTheNextOwnerCompletesAnInterruptedDeletion() throws Exception {
         InterruptedErasure interruption = new InterruptedErasure(false);
         try (InProcessGateway a = gateway("a").wrapStore(interruption).start();
-                InProcessGateway b = gateway("b").certs(a.certs()).start();
+                InProcessGateway b = standbyOf(a).start();
                 Tenant neighbor = new Tenant(b, "bank");
                 Tenant first = new Tenant(b, "shop")) {
             DeletionAdmin admin = DeletionAdmin.signIn(a);

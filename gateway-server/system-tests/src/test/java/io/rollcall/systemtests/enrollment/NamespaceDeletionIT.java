@@ -64,8 +64,11 @@ class NamespaceDeletionIT {
             first.assertUndisturbed();
             assertThat(submitForm(admin, "shop", "shop")).isEqualTo(303);
             first.awaitDisconnected();
-            assertThat(ConsoleHttp.scrape(gateway)).doesNotContain("\"shop\"");
+
             assertThat(admin.tryDelete("shop").status()).isEqualTo(404);
+
+            await("the metrics to disappear")
+                    .until(() -> !ConsoleHttp.scrape(gateway).contains("\"shop\""));
 
             try (Tenant second = new Tenant(gateway, "shop")) {
                 first.assertLockedOut(gateway);
@@ -142,7 +145,7 @@ class NamespaceDeletionIT {
             admin = admin.at(gateway);
             await().until(admin::unserved, List::isEmpty);
             assertThat(register(node, 2, 21).getIsBootstrap()).isTrue();
-            assertThat(ConsoleHttp.scrape(gateway)).doesNotContain("namespace=\"alpha\",type=\"namespace_damaged\"");
+            await().until(() -> !ConsoleHttp.scrape(gateway).contains("alpha\",type=\"namespace_damaged"));
 
             TenantFiles.write(files.yaml, files.withoutAlpha());
             gateway.sendSighup();

@@ -60,6 +60,7 @@ final class SlotAssignment {
 
     private List<List<Candidate>> rank(List<Member> members) {
         Map<Integer, List<String>> namespaces = Fitness.servedByAny(members).stream()
+                .filter(name -> mayBeUnservable(name, members))
                 .collect(Collectors.groupingBy(name -> canForward ? slotOf.applyAsInt(new NamespaceName(name)) : 0));
         List<List<Candidate>> ranked = IntStream.range(0, canForward ? rules.slots() : 1)
                 .mapToObj(slot -> members.stream()
@@ -69,6 +70,16 @@ final class SlotAssignment {
                         .toList())
                 .toList();
         return canForward ? ranked : Collections.nCopies(rules.slots(), ranked.get(0));
+    }
+
+    /**
+     * Every current gateway version serves a managed namespace. Gateways report its creation or deletion at slightly
+     * different times, which must not move the other tenants of its slot (I4).
+     */
+    private static boolean mayBeUnservable(String namespace, List<Member> members) {
+        return members.stream()
+                .map(Member::fitness)
+                .anyMatch(fitness -> fitness.configured() == null || fitness.hasConfigured(namespace));
     }
 
     /**

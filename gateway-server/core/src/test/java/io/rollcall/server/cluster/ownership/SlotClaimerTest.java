@@ -231,6 +231,16 @@ class SlotClaimerTest {
         assertThat(alarms.all()).hasSize(1);
     }
 
+    @Test
+    void i4_aManagedNamespaceThatAStandbyReportsFirst_movesNoSlot() throws IOException {
+        Gateway owner = new Gateway("a", "a:1");
+        owner.publisher.reportFitness(new Fitness(Set.of(), Set.of(), true, Set.of()));
+        advance(MOMENT);
+        new Gateway("b", "b:1").publisher.reportFitness(new Fitness(Set.of("alpha"), Set.of(), true, Set.of()));
+        advance(MOMENT);
+        assertThat(owner.owned).hasSize(RULES.slots());
+    }
+
     /** A write that has timed out may take effect after a later write. */
     @Test
     void aFitnessThatWasOverwritten_isPublishedAgain() throws IOException {
