@@ -26,10 +26,11 @@ public final class ErrorPages {
     public void register(RoutesConfig routes) {
         routes.exception(
                 HttpResponseException.class,
-                (exception, ctx) -> respond(ctx, HttpStatus.forStatus(exception.getStatus()), userMessage(exception)));
+                (exception, ctx) ->
+                        respond(ctx, HttpStatus.forStatus(exception.getStatus()), userMessage(ctx, exception)));
         routes.exception(LimitExceededException.class, (exception, ctx) -> {
             ctx.header(Header.RETRY_AFTER, LimitExceededException.RETRY_AFTER_SECONDS);
-            respond(ctx, HttpStatus.forStatus(exception.getStatus()), userMessage(exception));
+            respond(ctx, HttpStatus.forStatus(exception.getStatus()), userMessage(ctx, exception));
         });
         routes.exception(
                 ActionRefusedException.class,
@@ -67,8 +68,11 @@ public final class ErrorPages {
      * Returns the message to show on the error page. Javalin's default "Endpoint GET /x not found" is replaced, because
      * it only repeats the page's heading.
      */
-    private static String userMessage(HttpResponseException exception) {
+    private static String userMessage(Context ctx, HttpResponseException exception) {
+        String noRoute = Problem.isJson(ctx)
+                ? "The API has no route for this method and path. See /api/v1/openapi.yaml."
+                : "There is no page at this URL.";
         String message = exception.getMessage();
-        return message == null || message.startsWith("Endpoint ") ? "There is no page at this URL." : message;
+        return message == null || message.startsWith("Endpoint ") ? noRoute : message;
     }
 }

@@ -177,6 +177,18 @@ class AdminApiIT {
         assertThat(api.ok("GET /audit?namespace=" + other).toString()).doesNotContain("token/tenant");
     }
 
+    @Test
+    void anApiToken_canRemoveItself() throws Exception {
+        String secret = api.ok("POST /tokens", "{'name': 'once', 'role': 'administrator', 'all_namespaces': true}")
+                .get("secret")
+                .asText();
+        ApiClient once = new ApiClient(ConsoleHttp.client(gateway), gateway.consoleUrl(), secret);
+
+        once.ok("DELETE /tokens/once");
+
+        assertThat(once.send("POST /namespaces", "{'name': 'late'}").status()).isEqualTo(401);
+    }
+
     private String populatedNamespace() throws Exception {
         String namespace = backend.newNamespace();
         populate(namespace);
