@@ -77,7 +77,7 @@ class EnrollmentTest(GatewayCase):
         token = self.token(max_uses=2)
         directories = [self.enroll(token, name) for name in ("node", "observer")]
         relay, listener, changes = self.relay(self.gateway), RecordingListener(), queue.SimpleQueue()
-        with mock.patch("rollcall._renewal._POLL_INTERVAL", 0.02):
+        with mock.patch("rollcall._renewal._POLL_INTERVAL", 0.02), mock.patch("rollcall._watch._log") as watch_log:
             node, observer = (self.client_of(directory, relay.target) for directory in directories)
             session = node.register("10.0.0.1", 5000, listener=listener)
             session.heartbeat_interval = 0.05
@@ -98,6 +98,7 @@ class EnrollmentTest(GatewayCase):
                 eventually(lambda: relay.accepted == 2 + 2 * term, "both clients use the new certificate")
                 await_heartbeats(session, 2)
         eventually(lambda: relay.connections == 2, "the earlier connections have closed")
+        self.assertEqual([], watch_log.mock_calls, "the watch reports no outage and no resync")
         self.assertEqual(["registered"], listener.events)
         self.assertEqual([(incarnation, "active")], [(each.incarnation, each.status) for each in observer.nodes()])
 

@@ -79,6 +79,7 @@ class CredentialsTest(unittest.TestCase):
     def test_identity(self):
         with self.client() as client:
             self.assertEqual(("alpha", 1), (client.namespace, client.node_id))
+        self.assertNotIn("PRIVATE KEY", repr(Credentials.from_directory(self.directory).read()))
 
     def test_development_directory_falls_back_to_the_shared_ca(self):
         with GatewayClient("localhost:1", self.files.node(2, "beta")) as client:

@@ -7,7 +7,7 @@ import os
 import re
 import ssl
 import threading
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any, Dict, List, Optional, Tuple, Union
@@ -62,7 +62,7 @@ class TlsMaterial:
 
     identity: Identity
     certificate: bytes
-    key: bytes
+    key: bytes = field(repr=False)
     ca_certificates: bytes
     validity: Validity
 

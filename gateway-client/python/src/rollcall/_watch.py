@@ -138,6 +138,7 @@ class ClusterWatch:
         while not self._closed.is_set():
             cause: Failure
             stamp = self._calls.connections.credentials.stamp_with_token()
+            certificate = self._calls.connections.certificate_validity
             try:
                 for change in self._read_stream(can_resume, is_retry=failures > 0):
                     failures, can_resume, self._disconnect_reason = 0, True, None
@@ -150,7 +151,9 @@ class ClusterWatch:
                 cause = GatewayError(f"the watch stream is inconsistent ({e}); requesting a new snapshot", "DATA_LOSS")
             except (GatewayError, CredentialsError) as e:
                 cause = e
-            if not self._closed.is_set():
+            # A new certificate closes the stream. That is not an outage, so the watch resumes immediately.
+            is_renewed = self._calls.connections.certificate_validity is not certificate and _may_retry_now(cause)
+            if not (self._closed.is_set() or is_renewed):
                 if str(cause) != self._disconnect_reason:
                     _log.info("The watch is disconnected from the gateway; retrying: %s", cause)
                 self._disconnect_reason = str(cause)
@@ -321,6 +324,10 @@ class _ViewBuilder:
         if self.view is None or self._awaits_snapshot:
             raise _GapError("expected a snapshot, but received a different message")
         return self.view
+
+
+def _may_retry_now(cause: Failure) -> bool:
+    return isinstance(cause, GatewayError) and cause.is_transient and cause.retry_after is None
 
 
 def _apply_change(
