@@ -9,7 +9,16 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# Required. The Secret with the gateway's server certificate (tls.crt) and its key (tls.key).
+enrollment:
+  # The Secret with the files master.key, ca.pem and ca-key.pem from "rollcall-gateway init". The gateways then issue
+  # the credentials of nodes, and their own certificates. Copy admin-token-sha256 from init's gateway.yaml to "config".
+  secret: ""
+  # Whether pods of this Kubernetes cluster may enroll. The gateways then get a service account token without any role,
+  # with which they fetch the cluster's public keys. Has no effect without the Secret above.
+  localPods: true
+
+# The Secret with your own server certificate (tls.crt) and its key (tls.key). Required without enrollment.secret. If
+# both are set, this Secret also needs the certificate's CA (ca.crt), and enrollment.secret needs only master.key.
 tlsSecret: ""
 # The Secret whose key "password" is the first password of the console's administrator. If this value is empty, the
 # gateway writes a one-time password to its volume.
@@ -23,7 +32,8 @@ config:
   # Required. The SPIFFE trust domain of all clients, such as example.org.
   trust-domain: ""
   log-format: json
-  # The tenants. Relative paths name the keys of "files", as in {alpha: {trust-bundle: alpha-ca.pem, ...}}.
+  # With enrollment, public-addresses defaults to the DNS name of the nodes' Service.
+  # The tenants with their own CA. Relative paths name the keys of "files", as in {alpha: {trust-bundle: ca.pem, ...}}.
   namespaces: {}
 
 # The ConfigMaps and Secrets whose keys appear as files next to the configuration file, in the format of a projected
@@ -41,8 +51,8 @@ etcd:
   # The Secret with etcd's CA (ca.crt), and the gateways' client certificate (tls.crt, tls.key). To use a password
   # instead, leave this value empty, and set etcd-ca and etcd-login in "config".
   tlsSecret: ""
-# Required with etcd. The Secret with the certificate that the gateways present to each other (tls.crt, tls.key), and
-# its CA (ca.crt).
+# The Secret with the certificate that the gateways present to each other (tls.crt, tls.key), and its CA (ca.crt).
+# Required if etcd and tlsSecret are both set.
 peerTlsSecret: ""
 
 # The heap is a percentage of the memory limit. 3Gi fits three namespaces with the default quotas. There is no CPU
@@ -71,13 +81,15 @@ service:
 serviceMonitor:
   enabled: false
   labels: {}
-  # By default, Prometheus expects a certificate for the name of the nodes' Service, from the ca.crt in tlsSecret.
+  # By default, Prometheus trusts the gateways' own CA. With tlsSecret, it expects a certificate for the name of the
+  # nodes' Service, from that Secret's ca.crt.
   tlsConfig: {}
 
 # A NetworkPolicy that admits only gateways to the peer port. It does not restrict outgoing connections.
 networkPolicy:
   enabled: false
   # The clients that may connect, in the format of a NetworkPolicy's "from". An empty list admits every client.
+  # Also applies to the enrollment port.
   nodePortFrom: []
   # Also applies to sd-port. Include Prometheus and any ingress controller.
   consolePortFrom: []

@@ -5,8 +5,18 @@ port: 8090
 console-port: 8443
 # Use a subdirectory, which the gateway creates as private. The volume's root is accessible to a group or to everyone.
 data-dir: /var/lib/rollcall/data
+{{- if .Values.tlsSecret }}
 tls-certificate: tls/tls.crt
 tls-key: tls/tls.key
+{{- else }}
+tls-ca-key: enrollment/ca-key.pem
+{{- end }}
+{{- if .Values.enrollment.secret }}
+master-key: enrollment/master.key
+enroll-port: 8091
+tls-ca: {{ get .Values.config "tls-ca" | default (ternary "enrollment/ca.pem" "tls/ca.crt" (empty .Values.tlsSecret)) | quote }}
+public-addresses: {{ get .Values.config "public-addresses" | default (include "rollcall.serviceHost" .) | quote }}
+{{- end }}
 {{- if .Values.adminPasswordSecret }}
 console-admin-password: admin/password
 {{- end }}
@@ -22,9 +32,11 @@ etcd-certificate: etcd/tls.crt
 etcd-key: etcd/tls.key
 {{- end }}
 peer-port: 8092
+{{- if .Values.peerTlsSecret }}
 peer-ca: {{ get .Values.config "peer-ca" | default "peer/ca.crt" | quote }}
 peer-certificate: peer/tls.crt
 peer-key: peer/tls.key
+{{- end }}
 {{- else }}
 store: sqlite
 {{- end }}

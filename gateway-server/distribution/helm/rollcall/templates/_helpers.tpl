@@ -8,6 +8,11 @@
 {{ include "rollcall.name" . }}.{{ .Release.Namespace }}.svc
 {{- end }}
 
+{{/* Not empty if the gateways need a service account token. */}}
+{{- define "rollcall.mountsToken" -}}
+{{ if and .Values.enrollment.secret .Values.enrollment.localPods }}true{{ end }}
+{{- end }}
+
 {{- define "rollcall.selectorLabels" -}}
 app.kubernetes.io/name: rollcall
 app.kubernetes.io/instance: {{ .Release.Name | quote }}

@@ -14,6 +14,9 @@ spec:
   ingress:
     - ports:
         - port: 8090
+        {{- if .Values.enrollment.secret }}
+        - port: 8091
+        {{- end }}
       {{- with .Values.networkPolicy.nodePortFrom }}
       from:
         {{- toYaml . | nindent 8 }}

@@ -23,9 +23,14 @@ spec:
       tlsConfig:
         {{- if .Values.serviceMonitor.tlsConfig }}
         {{- toYaml .Values.serviceMonitor.tlsConfig | nindent 8 }}
-        {{- else }}
+        {{- else if .Values.tlsSecret }}
         serverName: {{ include "rollcall.serviceHost" . }}
         ca:
           secret: {name: {{ .Values.tlsSecret | quote }}, key: ca.crt}
+        {{- else }}
+        # A certificate that a gateway has issued to itself always has this name, whatever public-addresses is.
+        serverName: localhost
+        ca:
+          secret: {name: {{ .Values.enrollment.secret | quote }}, key: ca.pem}
         {{- end }}
 {{- end }}

@@ -19,6 +19,9 @@ spec:
     {{- include "rollcall.selectorLabels" . | nindent 4 }}
   ports:
     - {name: node, port: 8090, targetPort: node}
+    {{- if .Values.enrollment.secret }}
+    - {name: enroll, port: 8091, targetPort: enroll}
+    {{- end }}
 ---
 apiVersion: v1
 kind: Service

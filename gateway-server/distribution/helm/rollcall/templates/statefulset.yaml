@@ -29,7 +29,12 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
+      {{- if include "rollcall.mountsToken" . }}
+      serviceAccountName: {{ $name }}
+      automountServiceAccountToken: true
+      {{- else }}
       automountServiceAccountToken: false
+      {{- end }}
       enableServiceLinks: false
       # A gateway exits at most 20 seconds after SIGTERM. The idle maintenance container ignores that signal.
       terminationGracePeriodSeconds: {{ ternary 1 30 .Values.maintenance }}
@@ -78,6 +83,9 @@ spec:
             {{- end }}
           ports:
             - {name: node, containerPort: 8090}
+            {{- if .Values.enrollment.secret }}
+            - {name: enroll, containerPort: 8091}
+            {{- end }}
             - {name: console, containerPort: 8443}
             {{- with get .Values.config "sd-port" }}
             - {name: sd, containerPort: {{ int . }}}
@@ -136,7 +144,14 @@ spec:
               {{- end }}
               - configMap:
                   name: {{ $name }}
+              {{- if not .Values.tlsSecret }}
+              {{- include "rollcall.secretFiles" (list .Values.enrollment.secret "enrollment" "master.key" "ca.pem" "ca-key.pem") | nindent 14 }}
+              {{- else if .Values.enrollment.secret }}
+              {{- include "rollcall.secretFiles" (list .Values.enrollment.secret "enrollment" "master.key") | nindent 14 }}
+              {{- include "rollcall.secretFiles" (list .Values.tlsSecret "tls" "ca.crt" "tls.crt" "tls.key") | nindent 14 }}
+              {{- else }}
               {{- include "rollcall.secretFiles" (list .Values.tlsSecret "tls" "tls.crt" "tls.key") | nindent 14 }}
+              {{- end }}
               {{- with .Values.adminPasswordSecret }}
               {{- include "rollcall.secretFiles" (list . "admin" "password") | nindent 14 }}
               {{- end }}

@@ -8,8 +8,8 @@
 {{- if not .Values.image.repository -}}
   {{- $errors = append $errors "image.repository is required. Set it to the repository to which you pushed the image." -}}
 {{- end -}}
-{{- if not .Values.tlsSecret -}}
-  {{- $errors = append $errors "tlsSecret is required. Set it to the Secret with the gateway's tls.crt and tls.key." -}}
+{{- if not (or .Values.enrollment.secret .Values.tlsSecret) -}}
+  {{- $errors = append $errors "enrollment.secret or tlsSecret is required. Name the Secret with the files from 'rollcall-gateway init', or with your own tls.crt and tls.key." -}}
 {{- end -}}
 {{- if not (get $config "trust-domain") -}}
   {{- $errors = append $errors "config.trust-domain is required. Set it to the SPIFFE trust domain of the clients." -}}
@@ -19,8 +19,8 @@
 {{- end -}}
 
 {{- if .Values.etcd.endpoints -}}
-  {{- if not .Values.peerTlsSecret -}}
-    {{- $errors = append $errors "etcd.endpoints requires peerTlsSecret, with which the gateways authenticate each other." -}}
+  {{- if and .Values.tlsSecret (not .Values.peerTlsSecret) -}}
+    {{- $errors = append $errors "etcd.endpoints with tlsSecret requires peerTlsSecret, with which the gateways authenticate each other." -}}
   {{- end -}}
   {{- if not (or .Values.etcd.tlsSecret (get $config "etcd-ca")) -}}
     {{- $errors = append $errors "etcd.endpoints requires etcd.tlsSecret or config.etcd-ca, because the gateways connect to etcd with TLS." -}}
@@ -33,13 +33,14 @@
     {{- $errors = append $errors "etcd.tlsSecret and peerTlsSecret require etcd.endpoints." -}}
   {{- end -}}
 {{- end -}}
-{{- if has (get $config "sd-port" | int) (list (int 8090) (int 8092) (int 8443)) -}}
-  {{- $errors = append $errors "config.sd-port must not be 8090, 8092 or 8443, which are the gateway's other ports." -}}
+{{- if has (get $config "sd-port" | int) (list (int 8090) (int 8091) (int 8092) (int 8443)) -}}
+  {{- $errors = append $errors "config.sd-port must not be 8090, 8091, 8092 or 8443, which are the gateway's other ports." -}}
 {{- end -}}
 
 {{- $settings := .Files.Get "settings.yaml" | fromYaml -}}
 {{- $reserved := list "etcd-endpoints" "peer-port" "advertise-host" "advertise-ports" -}}
-{{- $reserved = concat $reserved (omit (include "rollcall.chartSettings" . | fromYaml) "etcd-ca" "peer-ca" | keys) -}}
+{{- $reserved = concat $reserved (list "master-key" "enroll-port" "tls-certificate" "tls-key" "tls-ca-key") -}}
+{{- $reserved = concat $reserved (omit (include "rollcall.chartSettings" . | fromYaml) "etcd-ca" "peer-ca" "tls-ca" "public-addresses" | keys) -}}
 {{- range $key, $_ := omit $config "namespaces" -}}
   {{- if has $key $reserved -}}
     {{- $errors = append $errors (printf "config.%s is managed by the chart. Remove it, and see the chart's values.yaml." $key) -}}

@@ -65,6 +65,7 @@ class ChartIT {
             {config: {store: memory}}                      | config.store is managed by the chart
             {config: {advertise-host: a}}                  | config.advertise-host is managed by the chart
             {config: {node-timeot: 60s}}                   | config.node-timeot is not a setting
+            {config: {master-key: a}}                      | config.master-key is managed by the chart
             {config: {sd-port: 8443}}                      | config.sd-port must not be
             """, quoteCharacter = '"')
     void invalidValues_areRefused(String values, String message) throws Exception {
@@ -111,6 +112,40 @@ class ChartIT {
                         - {ports: [port: 8443, port: 9443], from: [podSelector: {}]}
                         - {ports: [port: 8092], from: [podSelector: %s]}
                         """.formatted(gateways)));
+    }
+
+    @Test
+    void enrollment_opensItsPort_andMountsATokenOnlyForLocalPods() throws Exception {
+        String enrollment = "{enrollment: {secret: keys}, networkPolicy: {enabled: true}}";
+        String token = "/spec/template/spec/automountServiceAccountToken";
+
+        assertThat(render("Service", enrollment).at("/spec/ports/1/port").asInt())
+                .isEqualTo(8091);
+        assertThat(render("NetworkPolicy", enrollment)
+                        .at("/spec/ingress/0/ports/1/port")
+                        .asInt())
+                .isEqualTo(8091);
+        assertThat(render("StatefulSet", enrollment).findValues("containerPort"))
+                .map(JsonNode::asInt)
+                .contains(8091);
+        assertThat(render("StatefulSet", enrollment).at(token)).hasToString("true");
+        assertThat(render("StatefulSet", enrollment, "{enrollment: {localPods: false}}")
+                        .at(token))
+                .hasToString("false");
+        assertThat(render("StatefulSet", "{}").at(token)).hasToString("false");
+    }
+
+    @Test
+    void enrollment_withAnOwnServerCertificate_needsOnlyTheMasterKey() throws Exception {
+        String values = "{enrollment: {secret: keys}, config: {public-addresses: gateway.example.org}}";
+
+        assertThat(render("ConfigMap", values).at("/data/gateway.yaml").asText())
+                .contains("tls-ca: tls/ca.crt", "public-addresses: gateway.example.org")
+                .doesNotContain("tls-ca-key");
+        assertThat(render("StatefulSet", values)
+                        .at("/spec/template/spec/volumes")
+                        .findValuesAsText("path"))
+                .containsExactly("enrollment/master.key", "tls/ca.crt", "tls/tls.crt", "tls/tls.key");
     }
 
     /** Returns the first rendered object of the given kind. */

@@ -10,6 +10,7 @@ import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.TestNetwork;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -51,24 +52,25 @@ final class ControlPlane implements AutoCloseable {
     private final String url;
     private final HttpClient http;
 
-    /** Starts the servers, and configures the shell's kubectl and Helm to use them. */
-    ControlPlane(Shell shell) throws Exception {
+    /** Starts the servers, and configures the shell's kubectl and Helm to use them. Pods can reach the API server. */
+    ControlPlane(Shell shell, TestNetwork network) throws Exception {
         Path dir = Files.createDirectory(shell.directory().resolve("control-plane"));
+        String address = network.balancerAddress();
         int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName(address))) {
             port = free.getLocalPort();
         }
-        url = "https://127.0.0.1:" + port;
+        url = "https://" + address + ":" + port;
         shell.run("""
                 cd control-plane
-                %s req -x509 -newkey rsa:2048 -noenc -subj /CN=api -addext subjectAltName=IP:127.0.0.1 \
+                %s req -x509 -newkey rsa:2048 -noenc -subj /CN=api -addext subjectAltName=IP:%4$s \
                   -keyout key.pem -out cert.pem 2>/dev/null
                 echo %s,admin,admin,system:masters > tokens.csv
                 kubectl config set-cluster test --server=%s --certificate-authority=cert.pem --embed-certs
                 kubectl config set-credentials admin --token=%2$s
                 kubectl config set-context test --cluster=test --user=admin
                 kubectl config use-context test
-                """.formatted(Tool.OPENSSL.path(), token, url));
+                """.formatted(Tool.OPENSSL.path(), token, url, address));
         http = HttpClient.newBuilder()
                 .sslContext(ConsoleHttp.trusting(dir.resolve("cert.pem")))
                 .build();
@@ -76,19 +78,19 @@ final class ControlPlane implements AutoCloseable {
             EtcdProcess etcd = EtcdProcess.start(dir, 1);
             closer.register(etcd::close);
             ChildProcess server = start(dir, """
-                    kube-apiserver --etcd-servers=http://%s --secure-port=%d --bind-address=127.0.0.1 \
-                      --advertise-address=127.0.0.1 --endpoint-reconciler-type=none --tls-cert-file=cert.pem \
+                    kube-apiserver --etcd-servers=http://%s --secure-port=%d --bind-address=%3$s \
+                      --advertise-address=%3$s --endpoint-reconciler-type=none --tls-cert-file=cert.pem \
                       --tls-private-key-file=key.pem --token-auth-file=tokens.csv --authorization-mode=RBAC \
                       --service-cluster-ip-range=10.96.0.0/24 --service-account-issuer=https://kubernetes.example \
                       --service-account-key-file=key.pem --service-account-signing-key-file=key.pem
-                    """.formatted(etcd.endpoints(), port));
+                    """.formatted(etcd.endpoints(), port, address));
             await("the API server")
                     .failFast(() -> !server.isAlive())
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .until(() -> send(request("/readyz")).statusCode() == 200);
             start(dir, """
                     kube-controller-manager --kubeconfig=../kubeconfig --secure-port=0 --leader-elect=false \
-                      --controllers=statefulset,serviceaccount,disruption
+                      --root-ca-file=cert.pem --controllers=statefulset,serviceaccount,disruption,root-ca-cert-publisher
                     """);
             shell.run("kubectl create -f - <<END\n" + SERVICE_MONITORS + "END\n"
                     + "kubectl wait --for=condition=Established --timeout=80s crd --all");
@@ -108,8 +110,47 @@ final class ControlPlane implements AutoCloseable {
 
     /** Returns a resource of the core API in the guide's namespace, such as {@code pods} or {@code secrets/NAME}. */
     JsonNode get(String resource) throws IOException, InterruptedException {
-        HttpResponse<String> response = send(request("/api/v1/namespaces/" + NAMESPACE + "/" + resource));
-        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return get(NAMESPACE, resource);
+    }
+
+    JsonNode get(String namespace, String resource) throws IOException, InterruptedException {
+        return json(request("/api/v1/namespaces/" + namespace + "/" + resource), 200);
+    }
+
+    /** Returns the pods of all namespaces, except for those that name another scheduler and therefore never run. */
+    JsonNode scheduledPods() throws IOException, InterruptedException {
+        return json(request("/api/v1/pods?fieldSelector=spec.schedulerName%3Ddefault-scheduler"), 200)
+                .get("items");
+    }
+
+    /** Returns the variables in which the kubelet gives each container the API server's address. */
+    Map<String, String> serviceVariables() {
+        URI server = URI.create(url);
+        return Map.of("KUBERNETES_SERVICE_HOST", server.getHost(), "KUBERNETES_SERVICE_PORT", "" + server.getPort());
+    }
+
+    /** Requests a token for a projected volume's {@code serviceAccountToken} source, as the kubelet does. */
+    String podToken(JsonNode pod, JsonNode source) throws IOException, InterruptedException {
+        String body = """
+                {"spec": {"audiences": [%s], "expirationSeconds": %s,
+                  "boundObjectRef": {"apiVersion": "v1", "kind": "Pod", "name": %s, "uid": %s}}}
+                """.formatted(
+                        source.path("audience"),
+                        source.get("expirationSeconds"),
+                        pod.at("/metadata/name"),
+                        pod.at("/metadata/uid"));
+        String path = "/api/v1/namespaces/%s/serviceaccounts/%s/token"
+                .formatted(
+                        pod.at("/metadata/namespace").asText(),
+                        pod.at("/spec/serviceAccountName").asText());
+        HttpRequest.Builder request =
+                request(path).header("Content-Type", "application/json").POST(BodyPublishers.ofString(body));
+        return json(request, 201).at("/status/token").asText();
+    }
+
+    private JsonNode json(HttpRequest.Builder request, int status) throws IOException, InterruptedException {
+        HttpResponse<String> response = send(request);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
         return new JsonMapper().readTree(response.body());
     }
 
@@ -120,7 +161,8 @@ final class ControlPlane implements AutoCloseable {
                   [{"type": "Ready", "status": "%s", "lastTransitionTime": "2020-01-01T00:00:00Z"}]}}
                 """.formatted(pod.at("/metadata/uid"), isReady ? "True" : "False");
         String name = pod.at("/metadata/name").asText();
-        HttpResponse<String> response = send(request("/api/v1/namespaces/" + NAMESPACE + "/pods/" + name + "/status")
+        String namespace = pod.at("/metadata/namespace").asText();
+        HttpResponse<String> response = send(request("/api/v1/namespaces/" + namespace + "/pods/" + name + "/status")
                 .header("Content-Type", "application/merge-patch+json")
                 .method("PATCH", BodyPublishers.ofString(patch)));
         // The request fails with one of the other codes if the pod has just been deleted or replaced.

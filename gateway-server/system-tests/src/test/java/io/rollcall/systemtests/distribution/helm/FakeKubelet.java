@@ -7,6 +7,7 @@ import io.rollcall.systemtests.harness.TestNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +35,11 @@ final class FakeKubelet implements AutoCloseable {
         this.machine = Files.createDirectory(machine);
         Files.writeString(
                 machine.resolve("hosts"), "127.0.0.1 localhost\n" + network.etcdAddress() + " " + ETCD_HOST + "\n");
+    }
+
+    /** Stands in for a Service, by making its DNS name lead to one pod. */
+    void resolve(String name, Pod pod) throws IOException {
+        Files.writeString(machine.resolve("hosts"), pod.address() + " " + name + "\n", StandardOpenOption.APPEND);
     }
 
     /** Returns a shell function that runs {@code kubectl -n NAMESPACE exec [-i] POD -- COMMAND} in the pod. */
@@ -82,7 +88,7 @@ final class FakeKubelet implements AutoCloseable {
 
     private void sync() throws Exception {
         Map<JsonNode, JsonNode> objects = new HashMap<>();
-        api.get("pods").get("items").forEach(object -> objects.put(object.at("/metadata/uid"), object));
+        api.scheduledPods().forEach(object -> objects.put(object.at("/metadata/uid"), object));
         for (JsonNode uid : List.copyOf(podsByUid.keySet())) {
             if (!objects.containsKey(uid)) {
                 podsByUid.remove(uid).stop();
@@ -90,16 +96,13 @@ final class FakeKubelet implements AutoCloseable {
         }
         for (Map.Entry<JsonNode, JsonNode> entry : objects.entrySet()) {
             if (!podsByUid.containsKey(entry.getKey())) {
-                podsByUid.put(entry.getKey(), new Pod(entry.getValue(), network.add(), machine));
-            }
-        }
-        for (Map.Entry<JsonNode, Pod> entry : podsByUid.entrySet()) {
-            Pod pod = entry.getValue();
-            pod.updateVolumes(api);
-            if (!started.contains(pod)) {
-                pod.start();
+                Pod pod = new Pod(entry.getValue(), network.add(), machine, api);
+                podsByUid.put(entry.getKey(), pod);
                 started.add(pod);
             }
+        }
+        for (Pod pod : podsByUid.values()) {
+            pod.sync(api);
             api.reportStatus(pod.object(), pod.passes("startupProbe") && pod.passes("readinessProbe"));
         }
     }

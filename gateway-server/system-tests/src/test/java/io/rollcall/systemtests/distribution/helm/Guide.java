@@ -8,16 +8,23 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Reads the code blocks of docs/guides/kubernetes.md. */
-final class Guide {
+/** Reads the code blocks of the Kubernetes guides. */
+enum Guide {
+    ENROLLMENT("docs/guides/kubernetes.md"),
+    OWN_CA("docs/guides/kubernetes-own-ca.md");
+
     private static final Pattern BLOCK = Pattern.compile("(?ms)^( *)```\\w+\n(.*?)^ *```");
     private static final Pattern FUNCTION = Pattern.compile("(?ms)^\\w+\\(\\) \\{\n.*?^}\n");
 
-    private Guide() {}
+    private final String file;
+
+    Guide(String file) {
+        this.file = file;
+    }
 
     /** Returns the blocks under a heading, without the indentation of a list that contains them. */
-    static List<String> blocks(String heading) throws IOException {
-        String page = Files.readString(Checkout.path("docs/guides/kubernetes.md"));
+    List<String> blocks(String heading) throws IOException {
+        String page = Files.readString(Checkout.path(file));
         String[] parts = page.split("\n## " + heading + "\n", 2);
         assertThat(parts).as(heading).hasSize(2);
         return BLOCK.matcher(parts[1].split("\n## ", 2)[0])
@@ -28,7 +35,7 @@ final class Guide {
 
     /** Returns the shell function that the installation defines, and that later sections call. */
     static String function() throws IOException {
-        return FUNCTION.matcher(blocks("Install").get(1))
+        return FUNCTION.matcher(OWN_CA.blocks("Install").get(1))
                 .results()
                 .findFirst()
                 .orElseThrow()

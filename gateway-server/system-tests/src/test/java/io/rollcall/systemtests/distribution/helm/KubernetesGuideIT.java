@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/guides/kubernetes.md with both forms of the chart. A real control plane enforces the "restricted" level
- * and creates the pods, and a {@link FakeKubelet} runs them.
+ * Follows docs/guides/kubernetes-own-ca.md, and the operations in kubernetes.md, with both forms of the chart. A real
+ * control plane enforces the "restricted" level and creates the pods, and a {@link FakeKubelet} runs them.
  */
 @Tag("long")
 class KubernetesGuideIT {
@@ -57,13 +57,13 @@ class KubernetesGuideIT {
     void prepareTheInstallation() throws Exception {
         shell = new Shell(dir);
         network = closeLater(new TestNetwork());
-        api = closeLater(new ControlPlane(shell));
+        api = closeLater(new ControlPlane(shell, network));
         kubelet = closeLater(new FakeKubelet(api, network, dir.resolve("machine")));
         credentials = new Credentials(dir);
         follow("Install", 0);
         follow("Install", 1);
-        values = Guide.blocks("Monitor and restrict access").get(0)
-                + Guide.blocks("Install").get(2);
+        values = Guide.ENROLLMENT.blocks("Monitor and restrict access").get(0)
+                + Guide.OWN_CA.blocks("Install").get(2);
     }
 
     @AfterEach
@@ -76,7 +76,11 @@ class KubernetesGuideIT {
     @Test
     void oneGateway() throws Exception {
         // The default resources must fit three namespaces, including the one that is added below.
-        values += Guide.blocks("Add a tenant").get(0).replace("beta-", "alpha-").replace("beta", "gamma");
+        values += Guide.OWN_CA
+                .blocks("Add a tenant")
+                .get(0)
+                .replace("beta-", "alpha-")
+                .replace("beta", "gamma");
         assertThatTheRestrictedLevelIsEnforced();
         assertThat(follow("Install", 3)).contains(Credentials.SERVICE_HOST + ":8090");
         Pod pod = kubelet.pod("rollcall-0");
@@ -102,7 +106,8 @@ class KubernetesGuideIT {
                 network.etcdAddress(), Files.createDirectory(dir.resolve("etcd-data")), credentials.etcd()));
         String endpoint = FakeKubelet.ETCD_HOST + ":" + etcd.addresses().get(0).port();
         follow("Run several gateways", 0);
-        values = Guide.blocks("Run several gateways")
+        values = Guide.OWN_CA
+                        .blocks("Run several gateways")
                         .get(1)
                         .replace("replicas: 3", "replicas: 2")
                         .replaceFirst("\\[.*]", "[" + endpoint + "]")
@@ -118,7 +123,7 @@ class KubernetesGuideIT {
         assertThatNoGatewayWarned();
 
         values = values.replace("config:\n", "config:\n  node-timeout: 10m\n");
-        follow("Upgrade", 0);
+        follow(Guide.ENROLLMENT, "Upgrade", 0);
         assertThat(kubelet.started()).as("node-timeout needs a restart").hasSize(4);
         assertThatEachGatewayAcceptsAWrite(
                 credentials.node("alpha", "alpha", 3), credentials.node("alpha", "alpha", 4));
@@ -191,7 +196,7 @@ class KubernetesGuideIT {
     private void addATenant(Pod pod) throws Exception {
         Node node = credentials.node("beta", "beta", 1);
         assertThat(node.isAdmitted(pod)).isFalse();
-        values += Guide.blocks("Add a tenant").get(0);
+        values += Guide.OWN_CA.blocks("Add a tenant").get(0);
         follow("Add a tenant", 1);
         kubelet.until(() -> node.isAdmitted(pod));
         assertThat(follow("Add a tenant", 2)).doesNotContainIgnoringCase("warning");
@@ -220,10 +225,10 @@ class KubernetesGuideIT {
 
     /** Returns the first gateway's new pod. */
     private Pod backUpAndRestore(Node registered, Node later) throws Exception {
-        follow("Back up", 0);
+        follow(Guide.ENROLLMENT, "Back up", 0);
         later.register(kubelet.pod("rollcall-0"));
-        follow("Restore", 0);
-        follow("Restore", 1);
+        follow(Guide.ENROLLMENT, "Restore", 0);
+        follow(Guide.ENROLLMENT, "Restore", 1);
         Pod pod = kubelet.pod("rollcall-0");
         assertThat(registered.list(pod)).contains(registered.id()).doesNotContain(later.id());
         kubelet.until(() -> registered.renewsLease(pod));
@@ -267,7 +272,11 @@ class KubernetesGuideIT {
     }
 
     private String follow(String heading, int block) throws Exception {
-        return run(Guide.function() + Guide.blocks(heading).get(block));
+        return follow(Guide.OWN_CA, heading, block);
+    }
+
+    private String follow(Guide guide, String heading, int block) throws Exception {
+        return run(Guide.function() + guide.blocks(heading).get(block));
     }
 
     private String run(String script) throws Exception {

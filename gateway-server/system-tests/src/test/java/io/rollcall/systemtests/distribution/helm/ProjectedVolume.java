@@ -27,13 +27,15 @@ import java.util.Map;
 final class ProjectedVolume {
     private final Path directory;
     private final JsonNode spec;
+    private final JsonNode pod;
     private final int group;
     private Map<String, String> written = Map.of();
     private int version;
 
-    ProjectedVolume(Path directory, JsonNode spec, int group) {
+    ProjectedVolume(Path directory, JsonNode spec, JsonNode pod, int group) {
         this.directory = directory;
         this.spec = spec;
+        this.pod = pod;
         this.group = group;
     }
 
@@ -69,10 +71,21 @@ final class ProjectedVolume {
     private Map<String, String> read(ControlPlane api) throws IOException, InterruptedException {
         Map<String, String> files = new HashMap<>();
         for (JsonNode source : spec.get("sources")) {
+            if (source.has("serviceAccountToken")) {
+                JsonNode token = source.get("serviceAccountToken");
+                String path = token.get("path").asText();
+                files.put(path, written.containsKey(path) ? written.get(path) : api.podToken(pod, token));
+                continue;
+            }
+            if (source.has("downwardAPI")) {
+                continue; // Kubernetes adds a file with the pod's namespace, which no test reads.
+            }
             boolean isSecret = source.has("secret");
             JsonNode reference = source.get(isSecret ? "secret" : "configMap");
-            JsonNode object = api.get((isSecret ? "secrets/" : "configmaps/")
-                    + reference.get("name").asText());
+            JsonNode object = api.get(
+                    pod.at("/metadata/namespace").asText(),
+                    (isSecret ? "secrets/" : "configmaps/")
+                            + reference.get("name").asText());
             Map<String, String> data = new HashMap<>();
             for (Map.Entry<String, JsonNode> entry : object.path("data").properties()) {
                 String text = entry.getValue().asText();

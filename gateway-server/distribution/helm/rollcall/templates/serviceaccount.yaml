@@ -1,0 +1,10 @@
+{{- if include "rollcall.mountsToken" . -}}
+# The gateways use this account only to read the cluster's token issuer and its public keys, which needs no role.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ include "rollcall.name" . }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "rollcall.labels" . | nindent 4 }}
+{{- end }}
