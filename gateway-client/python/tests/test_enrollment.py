@@ -51,7 +51,9 @@ class EnrollmentTest(GatewayCase):
         with ThreadPoolExecutor(3) as workers:
             (directory,) = set(workers.map(self.enroll, [token] * 3, ["node"] * 3))
         self.gateway.administer(f"/{self.name}/join-tokens/{token.split('.')[4]}/revoke", reason="no longer needed")
+        issued = os.readlink(directory / "current")
         with GatewayClient(credentials=enroll(token, directory), timeout=TIMEOUT) as client:
+            self.assertEqual(issued, os.readlink(directory / "current"))
             self.assertEqual((self.name, 0), (client.namespace, client.register("10.0.0.1", 5000).node_id))
 
     def test_each_refusal_has_its_own_message(self):

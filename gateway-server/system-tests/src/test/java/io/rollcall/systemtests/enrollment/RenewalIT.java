@@ -43,7 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs nodes with 30 s credentials in real time, against two gateways on etcd. Node 1 uses the Java client, node 2 only
  * reads the files that {@code rollcall enroll --keep} renews, and node 3 uses the Python client. Node 1 reports a new
- * term every second, and each node's watch must deliver every term. Node 4 stays offline until the end.
+ * term every second, and each node's watch must deliver every term. Node 4 (Java) and node 5 (Python) stay
+ * offline until the end.
  */
 @Tag("long")
 class RenewalIT {
@@ -58,6 +59,9 @@ class RenewalIT {
                 def registered(self, registration):
                     print("event registered", flush=True)
 
+                def connection_lost(self, cause):
+                    print("outage", cause, flush=True)
+
             with GatewayClient(credentials=enroll(sys.argv[1], sys.argv[2])) as client:
                 client.register("10.0.0.3", 5000, listener=Listener())
                 for change in client.watch():
@@ -66,6 +70,8 @@ class RenewalIT {
                     elif change.kind == "leader":
                         print("event term", change.view.term, flush=True)
             """;
+
+    private static final String PYTHON_ENROLLMENT = "import sys, rollcall; rollcall.enroll(*sys.argv[1:])";
 
     @TempDir
     private Path dir;
@@ -98,6 +104,10 @@ class RenewalIT {
         Path interpreter = PythonClient.install(dir);
         startGateways();
         EnrollmentState offline = enrollment("offline").enroll(token(4));
+        String offlineToken = token(5);
+        assertThat(startPython(interpreter, PYTHON_ENROLLMENT, offlineToken, "offline-python")
+                        .exitCode())
+                .isZero();
         RecordingNode java = open(new RecordingNode(
                 GatewayClient.builder().enroll(token(1), dir.resolve("java")).build()));
         ChildProcess keep = open(ChildProcess.java(
@@ -108,14 +118,7 @@ class RenewalIT {
                 Map.of("ROLLCALL_JOIN_TOKEN", token(2))));
         await().until(() -> enrollment("keep").state().isPresent());
         RecordingNode reader = open(new RecordingNode(clientThatNeverRenews("keep")));
-        ChildProcess python = open(ChildProcess.command(
-                List.of(
-                        interpreter.toString(),
-                        "-c",
-                        PYTHON_NODE,
-                        token(3),
-                        dir.resolve("python").toString()),
-                Map.of()));
+        ChildProcess python = startPython(interpreter, PYTHON_NODE, token(3), "python");
         python.awaitLine("event snapshot");
         await().until(() -> java.events.contains("snapshot") && reader.events.contains("snapshot"));
         String firstCa = issuerOf("java");
@@ -125,6 +128,7 @@ class RenewalIT {
         runUntilRenewed(java, 7);
         assertThat(java.outages).isEmpty();
         assertThat(reader.outages).isEmpty();
+        assertThat(python.lines()).as("no outage and no warning").allMatch(line -> line.startsWith("event "));
         await().untilAsserted(() -> assertThat(
                         nodePorts.get(0).connections() + nodePorts.get(1).connections())
                 .as("one connection for each node")
@@ -153,6 +157,9 @@ class RenewalIT {
                 .build());
         assertThat(returned.register(NodeDescription.of("10.0.0.4", 5000)).members())
                 .hasSize(RUNNING.size());
+        assertThat(enrollment("offline-python").state().orElseThrow().expiresAt())
+                .isBefore(Instant.now().minusSeconds(60));
+        startPython(interpreter, PYTHON_NODE, offlineToken, "offline-python").awaitLine("event snapshot");
 
         keep.terminate();
         assertThat(keep.lines().get(0)).contains(" enrolled node/2 ");
@@ -193,6 +200,17 @@ class RenewalIT {
                     .redirect(HostPort.parse(gateways.get(i).enrollAddress(), 1).port());
         }
         namespace = standby.newNamespace(new NamespaceSettings(Duration.ofSeconds(30), false, null));
+    }
+
+    private ChildProcess startPython(Path interpreter, String program, String token, String name) throws Exception {
+        return open(ChildProcess.command(
+                List.of(
+                        interpreter.toString(),
+                        "-c",
+                        program,
+                        token,
+                        dir.resolve(name).toString()),
+                Map.of()));
     }
 
     private String token(int nodeId) throws Exception {
