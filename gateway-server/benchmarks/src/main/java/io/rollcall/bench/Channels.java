@@ -17,13 +17,16 @@ final class Channels {
     private Channels() {}
 
     static ManagedChannel open(Path certs, String namespace, int node, int port) throws IOException {
+        return open(credentials(certs, namespace, node), certs, port);
+    }
+
+    /** Opens a channel with the certificate, key and token in the directory {@code credentials}. */
+    static ManagedChannel open(Path credentials, Path certs, int port) throws IOException {
         Metadata headers = new Metadata();
         headers.put(
                 AUTHORIZATION,
-                "Bearer "
-                        + Files.readString(credentials(certs, namespace, node).resolve("token.jwt"))
-                                .strip());
-        return builder(credentials(certs, namespace, node), certs, port)
+                "Bearer " + Files.readString(credentials.resolve("token.jwt")).strip());
+        return builder(credentials, certs, port)
                 .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .build();
     }

@@ -40,7 +40,7 @@ final class ServerProcess implements Closeable {
     private final List<Integer> ports;
     private final Duration startupTime;
 
-    /** Waits until a server is ready, and returns its port, followed by the console's port if it has one. */
+    /** Waits until a server is ready, and returns its port, followed by its other ports. */
     private interface Readiness {
         List<Integer> await(Process process) throws IOException;
     }
@@ -156,6 +156,10 @@ final class ServerProcess implements Closeable {
 
     int consolePort() {
         return ports.get(1);
+    }
+
+    int enrollPort() {
+        return ports.get(ports.size() - 1);
     }
 
     /** Returns how long to warm this server up: the given time for a JVM, and two seconds for a native program. */

@@ -57,6 +57,8 @@ class ClusterEnrollmentIT {
     private final String prefix = "--etcd-prefix=/" + UUID.randomUUID() + "/";
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
+    private String lease = "--cluster-lease-ttl=60s";
+
     @TempDir
     private Path dir;
 
@@ -72,11 +74,11 @@ class ClusterEnrollmentIT {
     }
 
     private EnrollingGateway first() throws IOException {
-        return EnrollingGateway.start(gateway("a", SharedEtcd.get().endpoints()).options("--cluster-lease-ttl=60s"));
+        return EnrollingGateway.start(gateway("a", SharedEtcd.get().endpoints()).options(lease));
     }
 
     private GatewayBuilder further(String name, EnrollingGateway first, String etcd) {
-        return gateway(name, etcd).certs(first.gateway().certs()).options("--cluster-lease-ttl=60s");
+        return gateway(name, etcd).certs(first.gateway().certs()).options(lease);
     }
 
     @Test
@@ -162,6 +164,7 @@ class ClusterEnrollmentIT {
     @Tag("long")
     void e2_ofFiftyKeysThatRaceThroughTwoGateways_oneWins_evenIfBothAreKilledAfterTheCommit() throws Exception {
         AtomicBoolean isSlow = new AtomicBoolean();
+        lease = "--cluster-lease-ttl=10s"; // A restarted gateway waits until its former lease has expired.
         try (EnrollingGateway admin = first();
                 Relay etcd = new Relay(
                         SharedEtcd.get().addresses().get(0).port(), () -> Thread.sleep(isSlow.get() ? 150 : 0))) {
