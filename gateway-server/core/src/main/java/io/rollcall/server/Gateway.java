@@ -48,6 +48,7 @@ import io.rollcall.server.limits.QuotaOverrides;
 import io.rollcall.server.liveness.DuplicateNodeDetector;
 import io.rollcall.server.liveness.LeaseSweeper;
 import io.rollcall.server.liveness.Leases;
+import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.alarm.OpenFilesAlarm;
 import io.rollcall.server.ops.health.Readiness;
@@ -72,6 +73,7 @@ import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.sqlite.SqliteLibrary;
 import io.rollcall.server.transport.CertificateReloader;
@@ -111,6 +113,7 @@ public final class Gateway implements AutoCloseable {
     private final Audit audit;
     private final SharedExecutors threads;
     private final Cluster cluster;
+    private final DamagedRecords records;
     private final QuotaOverrides quotaOverrides;
     private final NamespaceQuotas quotas;
     private final CertificateBlocklist blocklist;
@@ -238,14 +241,15 @@ public final class Gateway implements AutoCloseable {
         ReloadReports reports = new ReloadReports(alarms, audit.reloads());
 
         // Who may call, and how much
-        quotaOverrides = new QuotaOverrides(cluster.consoleStore());
+        records = new DamagedRecords(cluster.consoleStore());
+        quotaOverrides = new QuotaOverrides(records);
         quotas = new NamespaceQuotas(config.quotas(), quotaOverrides);
         quotaOverrides.onChange(namespace -> {
             quotas.refresh();
             consoleChanges.reported(Optional.of(namespace));
         });
         quotas.refresh(); // Another gateway may have changed an override before the listener was added.
-        blocklist = new CertificateBlocklist(cluster.consoleStore());
+        blocklist = new CertificateBlocklist(records);
         TrustPolicies policies = new TrustPolicies(blocklist::contains);
         blocklist.onChange(namespace -> {
             policies.advanceGeneration(namespace);
@@ -254,7 +258,7 @@ public final class Gateway implements AutoCloseable {
         // Managed namespaces are loaded first, because they take precedence over those in the configuration file.
         enrollment = lifecycle.register(new Enrollment(
                 config,
-                cluster.consoleStore(),
+                records,
                 store.freshness(),
                 policies,
                 quotas,
@@ -297,13 +301,14 @@ public final class Gateway implements AutoCloseable {
         listeners.addAll(dependencies.extraListeners());
         registry = lifecycle.register(
                 Registry.open(store, cluster.auditSink(), policies.served(), listeners, clock, ticker));
-        deletions = new Deletions(cluster.consoleStore(), registry, audit, alarms, consoleChanges::reported, clock);
+        deletions = new Deletions(records, registry, audit, alarms, consoleChanges::reported, clock);
         nameUses = new NameUses(
                 config,
                 registry,
                 cluster::status,
                 () -> Stream.concat(blocklist.namespaces(), quotaOverrides.namespaces()));
-        deleter = new NamespaceDeleter(deletions, enrollment.state().namespaces(), nameUses, clock);
+        deleter = new NamespaceDeleter(deletions, enrollment.state().namespaces(), nameUses, records, clock);
+        records.problems().forEach(registry::markRecordsDamaged);
         enrollment.deferNewNamespacesWhile(nameUses::mayHaveMissedADeletion);
         cluster.join(registry, policies);
         sweeper = new LeaseSweeper(registry, leases, config.settings().leases(), ticker, clock);
@@ -419,14 +424,19 @@ public final class Gateway implements AutoCloseable {
     }
 
     private void startDeletions() {
+        registry.onDeleted(records::forget);
         registry.onDeleted(xds::forget);
         registry.onDeleted(lastHour::forget);
         registry.onDeleted(leases.remoteAges()::forget);
         registry.onDeleted(nodePort.admission()::forget);
         // The roles are removed first, so that the namespace's administrators cannot add another block.
-        List<NamespaceRecords> records = List.of(console::removeRoles, blocklist::removeAll, quotaOverrides::removeAll);
+        List<NamespaceRecords> kinds = List.of(
+                console::removeRoles,
+                blocklist::removeAll,
+                quotaOverrides::removeAll,
+                (namespace, conditions) -> records.discardAll(new NamespaceName(namespace)));
         lifecycle
-                .register(new DeletionWorker(deletions, registry, enrollment, cluster::status, records, clock))
+                .register(new DeletionWorker(deletions, registry, enrollment, cluster::status, kinds, clock))
                 .start();
         DamageAlarms damage = new DamageAlarms(registry, alarms);
         damage.check();

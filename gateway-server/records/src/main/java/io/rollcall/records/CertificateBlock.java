@@ -2,6 +2,7 @@ package io.rollcall.records;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
+import java.util.Objects;
 
 /**
  * The stored record of a blocked certificate.
@@ -13,4 +14,10 @@ public record CertificateBlock(
         MemberCertificate certificate,
         String by,
         Instant at,
-        @JsonProperty("because") String reason) {}
+        @JsonProperty("because") String reason) {
+    /** Refuses a damaged record here, before it can break the listing of another namespace. */
+    public CertificateBlock {
+        Objects.requireNonNull(certificate);
+        Objects.requireNonNull(at);
+    }
+}

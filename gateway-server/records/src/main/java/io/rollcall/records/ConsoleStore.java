@@ -54,7 +54,21 @@ public interface ConsoleStore {
         JOIN_TOKEN,
         ENROLLED_IDENTITY,
         ENROLLED_KEY,
-        NAMESPACE_DELETION
+        NAMESPACE_DELETION;
+
+        /** Returns whether each record belongs to one namespace, whose name is the first segment of the key. */
+        public boolean belongsToNamespace() {
+            return switch (this) {
+                case CERTIFICATE_BLOCK,
+                        QUOTA_CHANGE,
+                        MANAGED_NAMESPACE,
+                        JOIN_TOKEN,
+                        ENROLLED_IDENTITY,
+                        ENROLLED_KEY,
+                        NAMESPACE_DELETION -> true;
+                case ACCOUNT, API_TOKEN, API_TOKEN_NAME, IMPORTED_TOKEN, SESSION, COOKIE_KEY -> false;
+            };
+        }
     }
 
     /**
@@ -126,4 +140,13 @@ public interface ConsoleStore {
      *     have been applied anyway, and the listeners then receive them.
      */
     boolean commit(List<Change> changes) throws IOException;
+
+    /**
+     * Reports a record from {@link #all} that cannot be parsed.
+     *
+     * @return whether the gateway may start without the record
+     */
+    default boolean quarantine(Kind kind, String key, String json) {
+        return false;
+    }
 }

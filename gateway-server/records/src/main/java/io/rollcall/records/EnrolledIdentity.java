@@ -3,6 +3,7 @@ package io.rollcall.records;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,14 @@ public record EnrolledIdentity(
 
     /** @param tokenIssuedAt the {@code iat} claim of the service account token with which the pod enrolled its key */
     public record Pod(String name, String uid, Instant tokenIssuedAt) {}
+
+    /** Refuses a damaged record here, before it can break the listing of another namespace. */
+    public EnrolledIdentity {
+        Objects.requireNonNull(namespace);
+        Objects.requireNonNull(name);
+        Objects.requireNonNull(key);
+        Objects.requireNonNull(renewedAt);
+    }
 
     public enum State {
         ENROLLED,

@@ -2,6 +2,7 @@ package io.rollcall.records;
 
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,13 @@ public record JoinTokenRecord(
         int uses,
         @Nullable IdentityName lastEnrolled,
         @Nullable Revocation revocation) {
+
+    /** Refuses a damaged record here, before it can break the listing of another namespace. */
+    public JoinTokenRecord {
+        Objects.requireNonNull(namespace);
+        Objects.requireNonNull(options);
+        Objects.requireNonNull(createdAt);
+    }
 
     public enum State {
         USABLE,

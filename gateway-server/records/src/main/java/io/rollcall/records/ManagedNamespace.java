@@ -2,6 +2,7 @@ package io.rollcall.records;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A namespace that is defined in the store instead of the configuration file, and whose credentials the gateway
@@ -27,6 +28,9 @@ public record ManagedNamespace(
         Instant longerCredentialsUntil) {
 
     public ManagedNamespace {
+        Objects.requireNonNull(name);
+        Objects.requireNonNull(id);
+        Objects.requireNonNull(settings);
         if (authorities.isEmpty()) {
             throw new IllegalArgumentException("a managed namespace needs a CA");
         }

@@ -2,6 +2,7 @@ package io.rollcall.records;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
+import java.util.Objects;
 
 /**
  * The stored record of a value that overrides a configured quota.
@@ -17,4 +18,10 @@ public record QuotaChange(
         String value,
         String by,
         Instant at,
-        @JsonProperty("because") String reason) {}
+        @JsonProperty("because") String reason) {
+    /** Refuses a damaged record here, before it can break the listing of another namespace. */
+    public QuotaChange {
+        Objects.requireNonNull(namespace);
+        Objects.requireNonNull(value);
+    }
+}

@@ -101,6 +101,9 @@ public final class StoredRecords<T> {
                     byKey.put(
                             stored.getKey(), new Cached<>(JSON.readValue(stored.getValue(), type), stored.getValue()));
                 } catch (JsonProcessingException e) {
+                    if (store.quarantine(kind, stored.getKey(), stored.getValue())) {
+                        continue;
+                    }
                     throw new IOException(
                             "the console's stored " + kind + " record '" + stored.getKey()
                                     + "' is damaged; restore a backup, or move console.db elsewhere and create an empty"

@@ -111,7 +111,7 @@ public final class Deletions {
     private boolean hasReached(NamespaceName name, Completion completion) {
         return !completion.registry().equals(registry.id())
                 || registry.revision(name) >= completion.revision()
-                || registry.damaged().containsKey(name);
+                || !registry.isReadable(name);
     }
 
     /** Returns the time until which the audit events under a name belong to a deleted namespace (I1), if any do. */

@@ -8,9 +8,11 @@ import io.rollcall.server.enroll.state.Administrator;
 import io.rollcall.server.enroll.state.ChangeRefusedException;
 import io.rollcall.server.enroll.state.ManagedNamespaces;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.store.DamagedRecords;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,6 +28,7 @@ public final class NamespaceDeleter {
     private final Deletions deletions;
     private final ManagedNamespaces managed;
     private final NameUses uses;
+    private final DamagedRecords damaged;
     private final Clock clock;
 
     /** The reason why a namespace that has data is not served. */
@@ -38,10 +41,12 @@ public final class NamespaceDeleter {
     /** @param nodes the number of stored nodes, or 0 if they cannot be read */
     public record Unserved(NamespaceName name, Cause cause, int nodes) {}
 
-    public NamespaceDeleter(Deletions deletions, ManagedNamespaces managed, NameUses uses, Clock clock) {
+    public NamespaceDeleter(
+            Deletions deletions, ManagedNamespaces managed, NameUses uses, DamagedRecords damaged, Clock clock) {
         this.deletions = deletions;
         this.managed = managed;
         this.uses = uses;
+        this.damaged = damaged;
         this.clock = clock;
     }
 
@@ -71,10 +76,15 @@ public final class NamespaceDeleter {
      * @throws ChangeRefusedException if a configuration file defines the namespace, or there is nothing to delete
      */
     public boolean delete(Administrator by, NamespaceName name) throws IOException, ChangeRefusedException {
+        if (uses.configuredAt(name).isEmpty()) {
+            // These records are replaced first. A damaged revocation is discarded only once the deletion is stored.
+            damaged.discard(name, EnumSet.of(Kind.MANAGED_NAMESPACE, Kind.NAMESPACE_DELETION));
+        }
         NamespaceDeletion previous = deletions.refresh(name).orElse(null);
         if (previous == null || previous.isComplete()) {
             start(by, name, previous);
         }
+        damaged.discardAll(name);
         return awaitEnd(name);
     }
 

@@ -93,6 +93,10 @@ public final class Enroller {
         if (freshness.isBehind()) {
             throw Reason.UNAVAILABLE.because("this gateway may have missed a revocation; use another gateway");
         }
+        if (state.damaged().affects(request.namespace())) {
+            throw Reason.UNAVAILABLE.because(
+                    "the namespace's stored data is damaged; contact the gateway's administrator");
+        }
         Proven proven;
         if (request.proof() instanceof RenewalProof renewal) {
             proven = renew(request.namespace(), renewal.identity(), attempt);

@@ -1,7 +1,6 @@
 package io.rollcall.server.enroll;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.records.ConsoleStore;
 import io.rollcall.records.KubernetesRule;
 import io.rollcall.records.ManagedNamespace;
 import io.rollcall.server.audit.Audit;
@@ -29,6 +28,7 @@ import io.rollcall.server.ops.system.Problems;
 import io.rollcall.server.ops.watchdog.SharedExecutors;
 import io.rollcall.server.ops.watchdog.SharedTimer;
 import io.rollcall.server.registry.Freshness;
+import io.rollcall.server.store.DamagedRecords;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -74,7 +74,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
      */
     public Enrollment(
             GatewayConfig initial,
-            ConsoleStore store,
+            DamagedRecords store,
             Freshness freshness,
             TrustPolicies policies,
             NamespaceQuotas quotas,
@@ -104,7 +104,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         JoinTokens tokens = new JoinTokens(store, changed, random, clock);
         Identities identities = new Identities(
                 store, tokens, changed, name -> policies.advanceGeneration(new NamespaceName(name)), clock);
-        state = new EnrollmentState(namespaces, tokens, identities, new RenewalLog(identities));
+        state = new EnrollmentState(namespaces, tokens, identities, new RenewalLog(identities), store);
         managedPolicies = new ManagedPolicies(state, policies, quotas, () -> config, reports.alarms(), clock);
         managedPolicies.update();
 

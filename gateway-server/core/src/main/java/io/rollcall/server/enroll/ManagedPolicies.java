@@ -20,6 +20,7 @@ import io.rollcall.server.enroll.state.EnrollmentState;
 import io.rollcall.server.limits.NamespaceQuotas;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
+import io.rollcall.server.ops.alarm.Alarm.Subject;
 import io.rollcall.server.ops.alarm.Alarms;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -98,8 +99,7 @@ final class ManagedPolicies {
             }
             Applied wanted = new Applied(namespace, namespace.trusted(clock.instant()), current.settings());
             if (!wanted.equals(applied.get(namespace.name()))) {
-                apply(wanted, current);
-                isChanged = true;
+                isChanged |= apply(wanted, current);
             }
         }
         if (isChanged) {
@@ -113,12 +113,25 @@ final class ManagedPolicies {
         log.atInfo().addKeyValue("namespace", name).log("{} is no longer served", name);
     }
 
-    private void apply(Applied wanted, GatewayConfig current) {
+    /** Returns false if the namespace's CAs are damaged, which must not affect other namespaces. */
+    private boolean apply(Applied wanted, GatewayConfig current) {
         NamespaceName name = new NamespaceName(wanted.namespace().name());
-        TrustPolicy policy = policy(name, wanted, current.identity());
+        TrustPolicy policy;
+        try {
+            policy = policy(name, wanted, current.identity());
+        } catch (RuntimeException e) {
+            alarms.raise(
+                    Subject.of(AlarmType.NAMESPACE_DAMAGED, name),
+                    "the namespace's stored CAs are damaged (" + e.getMessage() + ")",
+                    "the namespace is not served; other namespaces are not affected",
+                    "restore a backup with 'rollcall-gateway restore --replace', or run 'rollcall namespace delete "
+                            + name + "'");
+            return false;
+        }
         quotas.replace(Map.of(name, current.defaultQuotas()));
         policies.put(policy);
         applied.put(name.value(), wanted);
+        return true;
     }
 
     private TrustPolicy policy(NamespaceName name, Applied wanted, IdentityConfig identity) {

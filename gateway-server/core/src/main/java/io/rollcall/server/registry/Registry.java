@@ -51,6 +51,9 @@ public final class Registry implements AutoCloseable {
     /** The problem of each namespace whose stored data cannot be read. Updates are guarded by {@code this}. */
     private final Map<NamespaceName, String> damaged = new ConcurrentHashMap<>();
 
+    /** Like {@link #damaged}, but for the records outside the registry. Updates are guarded by {@code this}. */
+    private final Map<NamespaceName, String> withDamagedRecords = new ConcurrentHashMap<>();
+
     private final List<Consumer<NamespaceName>> deletionListeners = new CopyOnWriteArrayList<>();
 
     /** The namespaces that this gateway currently serves. Updates replace the whole map (copy-on-write). */
@@ -315,6 +318,12 @@ public final class Registry implements AutoCloseable {
         updateSuspension(name);
     }
 
+    /** Stops serving a namespace until it is deleted, because one of its records, such as a revocation, is damaged. */
+    public synchronized void markRecordsDamaged(NamespaceName name, String problem) {
+        withDamagedRecords.put(name, problem);
+        updateSuspension(name);
+    }
+
     private synchronized void markIntact(NamespaceName name) {
         if (damaged.remove(name) != null) {
             updateSuspension(name);
@@ -322,7 +331,7 @@ public final class Registry implements AutoCloseable {
     }
 
     private void updateSuspension(NamespaceName name) {
-        boolean isSuspended = deleting.contains(name) || damaged.containsKey(name);
+        boolean isSuspended = deleting.contains(name) || damaged().containsKey(name);
         getOrCreate(name).setSuspended(isSuspended);
         if (isSuspended) {
             stopServing(name);
@@ -356,6 +365,7 @@ public final class Registry implements AutoCloseable {
     public synchronized void endDeletion(NamespaceName name) {
         deletionListeners.forEach(listener -> listener.accept(name));
         deleting.remove(name);
+        withDamagedRecords.remove(name);
         updateSuspension(name);
     }
 
@@ -369,7 +379,14 @@ public final class Registry implements AutoCloseable {
 
     /** Returns the namespaces that are not served because their data cannot be read (D3), each with the problem. */
     public Map<NamespaceName, String> damaged() {
-        return Map.copyOf(damaged);
+        Map<NamespaceName, String> all = new HashMap<>(withDamagedRecords);
+        all.putAll(damaged);
+        return all;
+    }
+
+    /** Returns whether the namespace's registry data was readable, so that its {@link #revision} is known. */
+    public boolean isReadable(NamespaceName name) {
+        return !damaged.containsKey(name);
     }
 
     /** Returns the states of the namespaces that have data, whether or not they are served. */
@@ -417,7 +434,7 @@ public final class Registry implements AutoCloseable {
     public NamespaceRegistry of(NamespaceName name) {
         NamespaceRegistry namespace = served.get(name);
         if (namespace == null) {
-            throw damaged.containsKey(name)
+            throw damaged().containsKey(name)
                     ? Refusal.STORE_UNAVAILABLE.because(
                             "the namespace's stored data is damaged; contact the gateway's administrator")
                     : notServed();

@@ -2,6 +2,7 @@ package io.rollcall.server.enroll.state;
 
 import io.rollcall.records.IdentityName;
 import io.rollcall.records.ManagedNamespace.Ref;
+import java.util.Objects;
 
 /**
  * Records that a join token has enrolled a key. The record lets the same key repeat its request (E2), and keeps a
@@ -9,4 +10,8 @@ import io.rollcall.records.ManagedNamespace.Ref;
  *
  * @param key the key's fingerprint
  */
-public record EnrolledKey(Ref namespace, String key, IdentityName identity, String joinToken) {}
+public record EnrolledKey(Ref namespace, String key, IdentityName identity, String joinToken) {
+    public EnrolledKey {
+        Objects.requireNonNull(namespace);
+    }
+}

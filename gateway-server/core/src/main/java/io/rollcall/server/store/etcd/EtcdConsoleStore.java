@@ -91,7 +91,7 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
         }
 
         private String json(KeyValue value) throws IOException {
-            return ChecksummedValue.read(ROW, kind + "/" + name(value), 0, value.getValue());
+            return decode(Kind.valueOf(kind), name(value), value);
         }
 
         @Override
@@ -176,10 +176,19 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
         List<KeyValue> found = etcd.range(Requests.get(key(kind, key))).getKvsList();
         return found.isEmpty()
                 ? new Stored(null, 0)
-                : new Stored(
-                        ChecksummedValue.read(
-                                ROW, kind.name() + "/" + key, 0, found.get(0).getValue()),
-                        found.get(0).getModRevision());
+                : new Stored(decode(kind, key, found.get(0)), found.get(0).getModRevision());
+    }
+
+    /** Returns a text that is not JSON for a namespace's damaged record, so that it can be quarantined and deleted. */
+    private static String decode(Kind kind, String key, KeyValue value) throws IOException {
+        try {
+            return ChecksummedValue.read(ROW, kind.name() + "/" + key, 0, value.getValue());
+        } catch (IOException e) {
+            if (kind.belongsToNamespace()) {
+                return "damaged at revision " + value.getModRevision();
+            }
+            throw e;
+        }
     }
 
     /** Compares the records' values, and then writes in a transaction that requires their revisions to be unchanged. */

@@ -14,6 +14,7 @@ import io.rollcall.records.NodeIdRange;
 import io.rollcall.server.enroll.keys.Authorities;
 import io.rollcall.server.enroll.keys.MasterKey;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.sqlite.SqliteConsoleStore;
 import io.rollcall.server.store.sqlite.SqliteLibrary;
 import java.io.IOException;
@@ -60,7 +61,8 @@ class EnrollmentStateTest {
                         clock),
                 tokens,
                 identities,
-                new RenewalLog(identities));
+                new RenewalLog(identities),
+                new DamagedRecords(store));
     }
 
     @AfterEach

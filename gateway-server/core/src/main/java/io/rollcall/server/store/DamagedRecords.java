@@ -1,0 +1,88 @@
+package io.rollcall.server.store;
+
+import com.google.common.collect.Maps;
+import io.rollcall.records.ConsoleStore;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.text.Printable;
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wraps the store of records so that the gateway starts even if a record of one namespace is damaged. That namespace is
+ * not served, because the record may have been a revocation (D3). Damage to any other record still stops the start.
+ * Thread-safe.
+ */
+public final class DamagedRecords implements ConsoleStore {
+    private final ConsoleStore store;
+    private final Map<NamespaceName, List<Change>> removals = new ConcurrentHashMap<>();
+
+    public DamagedRecords(ConsoleStore store) {
+        this.store = store;
+    }
+
+    @Override
+    public boolean quarantine(Kind kind, String key, String json) {
+        Optional<NamespaceName> namespace =
+                NamespaceName.parse(key.split("/", 2)[0]).filter(name -> kind.belongsToNamespace());
+        namespace.ifPresent(name -> removals.computeIfAbsent(name, same -> new CopyOnWriteArrayList<>())
+                .add(new Change(kind, key, json, null)));
+        return namespace.isPresent();
+    }
+
+    /** Returns the namespaces that have a damaged record, each with a description of the first one. */
+    public Map<NamespaceName, String> problems() {
+        return Map.copyOf(Maps.transformValues(
+                removals,
+                found -> "the " + found.get(0).kind() + " record '"
+                        + Printable.line(found.get(0).key()) + "' cannot be read"));
+    }
+
+    public boolean affects(String namespace) {
+        return NamespaceName.parse(namespace).filter(removals::containsKey).isPresent();
+    }
+
+    public boolean isEmpty() {
+        return removals.isEmpty();
+    }
+
+    /** Deletes a namespace's damaged records of the given kinds, unless they have changed. It stays affected. */
+    public void discard(NamespaceName namespace, Set<Kind> kinds) throws IOException {
+        for (Change removal : removals.getOrDefault(namespace, List.of())) {
+            if (kinds.contains(removal.kind())) {
+                var unused = store.commit(List.of(removal));
+            }
+        }
+    }
+
+    /** Deletes all damaged records of a namespace. A record that has been written again is kept. */
+    public void discardAll(NamespaceName namespace) throws IOException {
+        discard(namespace, EnumSet.allOf(Kind.class));
+    }
+
+    /** Ends the quarantine of a namespace that has been deleted. */
+    public void forget(NamespaceName namespace) {
+        removals.remove(namespace);
+    }
+
+    @Override
+    public Map<String, String> all(Kind kind, Listener listener) throws IOException {
+        return store.all(kind, listener);
+    }
+
+    @Override
+    public @Nullable String get(Kind kind, String key) throws IOException {
+        return store.get(kind, key);
+    }
+
+    @Override
+    public boolean commit(List<Change> changes) throws IOException {
+        return store.commit(changes);
+    }
+}

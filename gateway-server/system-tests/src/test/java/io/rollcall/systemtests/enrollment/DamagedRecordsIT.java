@@ -1,0 +1,113 @@
+package io.rollcall.systemtests.enrollment;
+
+import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.IdentityName;
+import io.rollcall.records.ManagedNamespace.Ref;
+import io.rollcall.records.NamespaceSettings;
+import io.rollcall.server.testing.SharedEtcd;
+import io.rollcall.systemtests.harness.EnrollingGateway;
+import io.rollcall.systemtests.harness.EnrollmentClient;
+import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.StatsCalls;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Starts a gateway after records of some namespaces were damaged in its store (D3). */
+class DamagedRecordsIT {
+    @TempDir
+    private Path dir;
+
+    /** Damages one record. */
+    private interface Damage {
+        void apply(Kind kind, String key) throws Exception;
+    }
+
+    @Test
+    void d3_onSqlite_aDamagedRecord_stopsOnlyItsNamespace_whichCanBeDeleted() throws Exception {
+        damageAndDelete(GatewayBuilder.in(dir).options("--store", "sqlite"), (kind, key) -> {
+            // A changed field name still is valid JSON.
+            String value =
+                    kind == Kind.MANAGED_NAMESPACE ? "'not JSON'" : "replace(json, '\"namespace\"', '\"namespacf\"')";
+            try (Connection database = DriverManager.getConnection("jdbc:sqlite:" + dir.resolve("data/console.db"));
+                    Statement statement = database.createStatement()) {
+                assertThat(statement.executeUpdate("UPDATE record SET json = " + value + " WHERE kind = '" + kind
+                                + "' AND key = '" + key + "'"))
+                        .isOne();
+            }
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void d3_onEtcd_aDamagedRecord_stopsOnlyItsNamespace_whichCanBeDeleted() throws Exception {
+        String prefix = "/" + UUID.randomUUID() + "/";
+        GatewayBuilder builder = GatewayBuilder.in(dir).onEtcd().options("--etcd-prefix=" + prefix);
+        damageAndDelete(
+                builder, (kind, key) -> SharedEtcd.get().ctl("put", prefix + "c/" + kind + "/" + key, "no checksum"));
+    }
+
+    private void damageAndDelete(GatewayBuilder builder, Damage damage) throws Exception {
+        Map<String, EnrollmentClient> nodes = new TreeMap<>();
+        Map<String, Ref> refs = new TreeMap<>();
+        Reply revoked;
+        DeletionAdmin admin;
+        try (EnrollingGateway gateway = EnrollingGateway.start(builder)) {
+            admin = DeletionAdmin.signIn(gateway.gateway());
+            for (String name : List.of("bad-definition", "bad-revocation", "intact")) {
+                gateway.admin().createNamespace(ADMIN, name, NamespaceSettings.DEFAULT);
+                refs.put(name, gateway.admin().namespace(name).orElseThrow().ref());
+                nodes.put(name, new EnrollmentClient(name));
+                assertThat(nodes.get(name)
+                                .enroll(gateway.gateway(), gateway.token(name, 1))
+                                .identity())
+                        .isEqualTo("node/1");
+            }
+            revoked = new EnrollmentClient("bad-revocation")
+                    .enroll(gateway.gateway(), gateway.token("bad-revocation", 1));
+            var unused = gateway.admin().revoke(ADMIN, "bad-revocation", IdentityName.node(2), "stolen");
+        }
+        damage.apply(Kind.MANAGED_NAMESPACE, "bad-definition");
+        damage.apply(Kind.ENROLLED_IDENTITY, refs.get("bad-revocation").key("node/2"));
+
+        try (EnrollingGateway gateway = EnrollingGateway.start(builder);
+                MemberChannel intact =
+                        nodes.get("intact").renew(gateway.gateway(), "node/1").connect(gateway.gateway());
+                MemberChannel stolen = revoked.connect(gateway.gateway())) {
+            admin = admin.at(gateway.gateway());
+            assertThat(StatsCalls.refusal(intact.channel())).isEmpty();
+            assertThat(StatsCalls.refusal(stolen.channel())).isNotEmpty();
+            assertThat(admin.unserved()).containsExactly("bad-definition damaged", "bad-revocation damaged");
+            for (String name : List.of("bad-definition", "bad-revocation")) {
+                gateway.gateway().awaitLogged(name + ": the namespace's stored data is damaged");
+                assertThat(nodes.get(name).renew(gateway.gateway(), "node/1").message())
+                        .contains("damaged");
+
+                assertThat(admin.tryDelete(name).status()).isLessThan(300);
+                gateway.admin().createNamespace(ADMIN, name, NamespaceSettings.DEFAULT);
+
+                assertThat(new EnrollmentClient(name)
+                                .enroll(gateway.gateway(), gateway.token(name, 1))
+                                .identity())
+                        .isEqualTo("node/1");
+            }
+        }
+        try (InProcessGateway gateway = builder.start()) {
+            assertThat(admin.at(gateway).unserved()).isEmpty();
+        }
+    }
+}
