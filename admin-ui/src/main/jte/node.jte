@@ -19,6 +19,7 @@
     @template.part.problem(problem = model.problem().get(), now = model.now())
 </section>
 @endif
+@if(model.isManaged())@template.enrollment.node(model = model)@endif
 @if(report.isPresent())
 !{var details = report.get();}
 !{var node = details.node();}
@@ -80,7 +81,7 @@
             <dt>Token</dt><dd class="muted">none accepted on this connection yet</dd>
             @endif
         </dl>
-        @template.part.action(href = model.blockUrl(certificate), name = "Block certificate…", isAllowed = model.mayBlock(), namespace = model.namespace(), role = "administrator")
+        @if(!model.isManaged())@template.part.action(href = model.blockUrl(certificate), name = "Block certificate…", isAllowed = model.mayAdminister(), namespace = model.namespace(), role = "administrator")@endif
         @endif
     </section>
 </div>

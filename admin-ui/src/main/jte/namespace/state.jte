@@ -5,8 +5,11 @@
 !{var summary = model.summary();}
 <div class="page">
 <div class="heading">
-    <h1>${summary.name()}</h1>
-    @template.part.action(href = "/namespaces/" + summary.name() + "/reset", name = "Reset bootstrap…", isAllowed = model.mayReset(), namespace = summary.name())
+    <h1 class="title">${summary.name()}@if(model.isManaged()) <span class="tag">managed</span>@endif</h1>
+    <div class="actions">
+        @if(model.isManaged())<a class="button" id="enrollment" href="/namespaces/${summary.name()}/enrollment">Enrollment</a>@endif
+        @template.part.action(href = "/namespaces/" + summary.name() + "/reset", name = "Reset bootstrap…", isAllowed = model.mayReset(), namespace = summary.name())
+    </div>
 </div>
 <section class="tiles" aria-label="State">
     <div class="card tile" data-testid="leader" data-leader="${summary.leader().map(current -> Integer.toString(current.nodeId())).orElse("")}">

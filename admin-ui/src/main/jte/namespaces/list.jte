@@ -5,7 +5,7 @@
 !{var query = model.query();}
 <section class="card" aria-label="Matching namespaces">
     @if(model.rows().isEmpty())
-        <p class="muted" data-testid="nothing">@if(model.total() == 0)No namespaces are configured. Add them to the gateway's configuration.@else No namespaces match this filter. <a href="/namespaces">Show all ${Formats.number(model.total())}</a>@endif</p>
+        <p class="muted" data-testid="nothing">@if(model.total() == 0)There are no namespaces. An administrator can create one, or add one to the gateway's configuration.@else No namespaces match this filter. <a href="/namespaces">Show all ${Formats.number(model.total())}</a>@endif</p>
     @else
     <table class="table stack namespaces">
         <thead><tr>
@@ -19,7 +19,7 @@
         <tbody>
         @for(var namespace : model.rows())
             <tr data-namespace="${namespace.name()}" data-revision="${namespace.revision()}">
-                <th scope="row"><a id="ns-${namespace.name()}" href="/namespaces/${namespace.name()}">${namespace.name()}</a></th>
+                <th scope="row"><a id="ns-${namespace.name()}" href="/namespaces/${namespace.name()}">${namespace.name()}</a>@if(model.managed().contains(namespace.name())) <a class="tag" id="enrollment-${namespace.name()}" href="/namespaces/${namespace.name()}/enrollment">managed<span class="sr">: enrollment of ${namespace.name()}</span></a>@endif</th>
                 <td data-label="Issues" class="${namespace.issues().isEmpty() ? "no-issues" : "wrap"}">@if(namespace.issues().isEmpty())<span class="muted">none</span>@endif@for(var issue : namespace.issues())<p>@template.part.severity(severity = issue.severity()) ${issue.summary()}</p>@endfor</td>
                 <td data-label="Leader" data-testid="leader">@if(namespace.leader().isPresent())!{var leader = namespace.leader().get();}<span class="leader"><span aria-hidden="true">★</span> ${"node " + leader.nodeId()}</span> <span class="muted mono address">${leader.address()}</span>@else<span class="muted">none</span>@endif</td>
                 <td data-label="Term" class="right num minor">@if(namespace.term() == 0)<span class="muted">none</span>@else${Formats.number(namespace.term())}@endif</td>

@@ -16,6 +16,8 @@ import io.rollcall.adminui.actions.ActionPages;
 import io.rollcall.adminui.actions.BlockPages;
 import io.rollcall.adminui.actions.DeleteNamespacePage;
 import io.rollcall.adminui.actions.DismissGatewayPage;
+import io.rollcall.adminui.actions.EnrollmentPages;
+import io.rollcall.adminui.actions.NamespaceSettingsPage;
 import io.rollcall.adminui.actions.QuotaPages;
 import io.rollcall.adminui.api.AccountApi;
 import io.rollcall.adminui.api.ConsoleJson;
@@ -33,6 +35,7 @@ import io.rollcall.adminui.api.OperationApi;
 import io.rollcall.adminui.api.QuotaApi;
 import io.rollcall.adminui.api.SecurityApi;
 import io.rollcall.adminui.connect.ConnectPage;
+import io.rollcall.adminui.enrollment.EnrollmentPage;
 import io.rollcall.adminui.events.EventsPage;
 import io.rollcall.adminui.gateways.GatewaysPage;
 import io.rollcall.adminui.live.ChangeBroadcaster;
@@ -288,7 +291,10 @@ public final class AdminConsole implements AutoCloseable {
             new NamespacesPage(pages).register(config.routes);
             new SearchPage().register(config.routes);
             new NamespacePage(pages, clock).register(config.routes);
-            new NodePage(pages, clock).register(config.routes);
+            new NodePage(pages, settings.isClustered(), clock).register(config.routes);
+            new EnrollmentPage(pages, settings.isClustered(), clock).register(config.routes);
+            new EnrollmentPages(action, clock).register(config.routes);
+            new NamespaceSettingsPage(pages, actions).register(config.routes);
             new QuotasPage(pages).register(config.routes);
             new ActionPages(action).register(config.routes);
             new DeleteNamespacePage(action).register(config.routes);
@@ -296,7 +302,7 @@ public final class AdminConsole implements AutoCloseable {
             new QuotaPages(action).register(config.routes);
             new EventsPage(pages, clock).register(config.routes);
             new SecurityPage(pages, clock).register(config.routes);
-            new ConnectPage(pages, clock).register(config.routes);
+            new ConnectPage(pages, actions, clock).register(config.routes);
             if (settings.isClustered()) {
                 new GatewaysPage(pages, clock).register(config.routes);
                 new DismissGatewayPage(action).register(config.routes);

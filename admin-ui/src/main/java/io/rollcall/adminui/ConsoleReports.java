@@ -335,6 +335,9 @@ public interface ConsoleReports {
             String remedy,
             OptionalInt node,
             EventOrigin origin) {
+        /** The {@code method} of the events about enrollments and renewals. */
+        public static final String ENROLL = "Enroll";
+
         public GatewayEvent {
             descriptions = List.copyOf(descriptions);
         }
@@ -375,12 +378,23 @@ public interface ConsoleReports {
          * forged.
          */
         public boolean isCallerUnverified() {
-            boolean isFailedHandshake = reason.startsWith("CERTIFICATE_") && !reason.equals("CERTIFICATE_REQUIRED");
+            boolean isFailedHandshake = (reason.startsWith("CERTIFICATE_") && !reason.equals("CERTIFICATE_REQUIRED"))
+                    || reason.equals("KEY_NOT_ENROLLED");
             return kind == EventKind.REFUSAL && (namespace.isEmpty() || isFailedHandshake) && !caller.isEmpty();
         }
 
         public boolean isCertificateRefusal() {
-            return cause.startsWith("CERTIFICATE_") || cause.equals("NAMESPACE_UNKNOWN");
+            return cause.startsWith("CERTIFICATE_")
+                    || cause.equals("NAMESPACE_UNKNOWN")
+                    || cause.equals("KEY_NOT_ENROLLED");
+        }
+
+        /**
+         * Returns whether the gateway refused to enroll a key or to renew its credentials. A {@code FAILED} write does
+         * not count, because the gateway or the client repeats it.
+         */
+        public boolean isEnrollmentRefusal() {
+            return kind == EventKind.REFUSAL && method.equals(ENROLL) && !reason.equals("FAILED");
         }
 
         public boolean isTokenRefusal() {

@@ -1,5 +1,8 @@
 package io.rollcall.adminui;
 
+import io.rollcall.adminui.ConsoleBackend.GatewayView;
+import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
+import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.net.HostPort;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +40,7 @@ public final class FakeBackend implements ConsoleBackend {
 
     private volatile List<Issue> attention = List.of();
     private final FakeOverview overview = new FakeOverview(this);
+    private final FakeEnrollment enrollment = new FakeEnrollment();
     public volatile Duration stateAge = Duration.ZERO;
     public volatile boolean isBehind;
     public volatile Instant startedAt = Instant.now().minusSeconds(3_725);
@@ -109,8 +113,8 @@ public final class FakeBackend implements ConsoleBackend {
     }
 
     @Override
-    public ConsoleEnrollment enrollment() {
-        return new DisabledEnrollment();
+    public FakeEnrollment enrollment() {
+        return enrollment;
     }
 
     @Override

@@ -123,6 +123,11 @@ public final class SampleEvents {
      */
     public static GatewayEvent refusal(
             long line, String namespace, int secondsAgo, String claim, String reason, String message) {
+        return refusal(line, namespace, secondsAgo, claim, namespace.isEmpty() ? "" : "RegisterNode", reason, message);
+    }
+
+    static GatewayEvent refusal(
+            long line, String namespace, int secondsAgo, String claim, String method, String reason, String message) {
         String description =
                 namespace.isEmpty() ? "a certificate was refused" : claim.replace('/', ' ') + " was refused";
         return new GatewayEvent(
@@ -136,7 +141,7 @@ public final class SampleEvents {
                 spiffeId(namespace.isEmpty() ? "vision-train" : namespace, claim),
                 "203.0.113.7:51820",
                 "77aa01",
-                namespace.isEmpty() ? "" : "RegisterNode",
+                method,
                 reason,
                 reason,
                 message,

@@ -10,7 +10,10 @@ import io.rollcall.adminui.ConsoleBackend.Severity;
 import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.EventOrigin;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
+import io.rollcall.records.KubernetesRule;
 import io.rollcall.records.MemberCertificate;
+import io.rollcall.records.NamespaceSettings;
+import io.rollcall.records.NodeIdRange;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
@@ -68,6 +71,10 @@ class TenantIsolationTest extends ConsoleTest {
         Actor marked = new Actor(MARKER, "", List.of());
         fixture.backend.admission().block(marked, new MemberCertificate(OTHER + "/node/777", "777"), MARKER);
         fixture.backend.admission().changeQuota(marked, OTHER, "quota-nodes", "777", MARKER, Optional.empty());
+        FakeEnrollment enrollment = fixture.backend.enrollment();
+        enrollment.manage("alpha", NamespaceSettings.DEFAULT);
+        enrollment.enroll(enrollment.addToken("alpha", "1", 2, Duration.ofMinutes(5)), "node/1", Duration.ofMinutes(5));
+        manageWithMarkers(OTHER, NODE);
         // Tenant alpha may see the event below, which belongs to alpha's namespace. However, alpha must not see the IP
         // address of the console user who caused the event, so the test puts the marker string in that address.
         fixture.backend
@@ -95,6 +102,15 @@ class TenantIsolationTest extends ConsoleTest {
         tenantAdmin = fixture.signedIn("anna", "administrator", "alpha");
     }
 
+    /** Makes a namespace managed, with a Kubernetes rule, a join token and a node. The last two have the given id. */
+    private void manageWithMarkers(String namespace, int id) {
+        FakeEnrollment enrollment = fixture.backend.enrollment();
+        KubernetesRule rule = new KubernetesRule(MARKER, MARKER, MARKER, new NodeIdRange(2, 3), "", "", "");
+        enrollment.manage(namespace, new NamespaceSettings(Duration.ofHours(1), false, rule));
+        enrollment.enroll(
+                enrollment.addToken(namespace, Integer.toString(id), 2, Duration.ZERO), "node/" + id, Duration.ZERO);
+    }
+
     @Test
     void i1_noRoute_leaksDataOfAnotherTenant() throws Exception {
         for (String route : fixture.console.paths()) {
@@ -104,12 +120,16 @@ class TenantIsolationTest extends ConsoleTest {
             for (String namespace : List.of(OTHER, "alpha")) {
                 String path = route.replaceAll("\\{name}", namespace)
                         .replaceAll("\\{event}", namespace + "-4")
+                        .replace("{kind}", "node")
                         .replaceAll("\\{\\w+}", Integer.toString(NODE));
                 for (String[] headers : new String[][] {{"Accept", "text/html"}, {"HX-Request", "true"}}) {
                     // Fill the page cache as the global administrator first. The tenant must not be served that cached
                     // page.
                     fetch(globalAdmin, path, headers);
-                    String content = fetch(tenantAdmin, path, headers).replace(path, "");
+                    // An error may repeat what the tenant has requested.
+                    String content = fetch(tenantAdmin, path, headers)
+                            .replace(path, "")
+                            .replace("node/" + NODE + " is not enrolled in alpha.", "");
                     assertThat(content).as(path).doesNotContain(MARKER, Integer.toString(NODE));
                 }
             }
@@ -138,12 +158,54 @@ class TenantIsolationTest extends ConsoleTest {
     void i1_anotherTenantsNamespace_appearsNotToExist() {
         for (String path : List.of(
                 "/namespaces/%s",
-                "/api/v1/namespaces/%s", "/api/v1/namespaces/%s/nodes", "/api/v1/namespaces/%s/events")) {
+                "/namespaces/%s/enrollment",
+                "/connect?namespace=%s",
+                "/connect?namespace=%s&token=" + NODE,
+                "/api/v1/namespaces/%s",
+                "/api/v1/namespaces/%s/nodes",
+                "/api/v1/namespaces/%s/events")) {
             var hidden = tenantAdmin.get(path.formatted(OTHER));
             var missing = tenantAdmin.get(path.formatted("nobody"));
             assertThat(hidden.statusCode()).as(path).isEqualTo(404);
             assertThat(hidden.body().replace(OTHER, "nobody")).as(path).isEqualTo(missing.body());
         }
+    }
+
+    @Test
+    void i1_aFormForAnotherTenantsNamespace_isRefusedAsIfItDidNotExist() {
+        String csrf = tenantAdmin.csrf();
+        for (String path : List.of(
+                "/connect",
+                "/create-namespace",
+                "/namespaces/%s/configure",
+                "/namespaces/%s/rotate-ca",
+                "/namespaces/%s/join-tokens/" + NODE + "/revoke",
+                "/namespaces/%s/identities/node/" + NODE + "/revoke",
+                "/namespaces/%s/identities/node/" + NODE + "/forget")) {
+            List<String> responses = Stream.of(OTHER, "nobody")
+                    .map(name -> withoutTimes(tenantAdmin.post(
+                            path.replace("%s", name),
+                            Map.of(
+                                    "csrf",
+                                    csrf,
+                                    "name",
+                                    name,
+                                    "namespace",
+                                    name,
+                                    "reason",
+                                    "test",
+                                    "uses",
+                                    "1",
+                                    "lifetime",
+                                    "1h"))))
+                    .toList();
+
+            assertThat(responses.get(0))
+                    .as(path)
+                    .startsWith(path.equals("/create-namespace") ? "403" : "404")
+                    .isEqualTo(responses.get(1));
+        }
+        assertThat(fixture.backend.enrollment().changes).isEmpty();
     }
 
     @Test
@@ -175,6 +237,7 @@ class TenantIsolationTest extends ConsoleTest {
                 .filter(route -> !SKIPPED_ROUTES.contains(route) && !route.matches(".*\\*.*|/api/.*/events"))
                 .flatMap(route -> Stream.of("alpha", "third").map(name -> route.replace("{name}", name)
                         .replace("{event}", name + "-4")
+                        .replace("{kind}", "node")
                         .replaceAll("\\{\\w+}", "1")))
                 .distinct()
                 .toList();
@@ -191,6 +254,7 @@ class TenantIsolationTest extends ConsoleTest {
 
     private void addThirdTenant() {
         fixture.backend.putNamespace("third", 5, List.of(FakeBackend.leader(1), FakeBackend.node(2)), ISSUE);
+        manageWithMarkers("third", 1);
         FakeReports reports = fixture.backend.reports();
         reports.recordedEvents.add(SampleEvents.refusal(4, "third", 9_000, "node/1", "TOKEN_EXPIRED", ""));
         reports.ownedByFirstGateway = List.of("alpha", "third");
@@ -200,6 +264,7 @@ class TenantIsolationTest extends ConsoleTest {
 
     private void removeThirdTenant() {
         fixture.backend.removeNamespace("third");
+        fixture.backend.enrollment().remove("third");
         FakeReports reports = fixture.backend.reports();
         reports.recordedEvents.removeIf(event -> event.namespace().equals("third"));
         reports.ownedByFirstGateway = List.of("alpha");

@@ -59,7 +59,10 @@ public final class ActionPages {
         if (node.leader()) {
             consequences.add("This node is the leader. No leader is listed until the cluster reports a new one.");
         }
-        consequences.add("The node can register again if it is restarted. To prevent that, block its certificate.");
+        boolean isManaged =
+                Viewer.of(ctx).backend().enrollment().namespace(namespace).isPresent();
+        consequences.add("The node can register again if it is restarted. To prevent that, "
+                + (isManaged ? "revoke it instead." : "block its certificate."));
         return new ActionForm(
                         "Remove node " + node.id() + " of " + namespace + "?",
                         consequences,

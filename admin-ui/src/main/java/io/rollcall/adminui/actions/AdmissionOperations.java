@@ -23,7 +23,21 @@ public final class AdmissionOperations {
                 action("block-certificate", certificate),
                 Role.ADMINISTRATOR,
                 certificate.namespace(),
-                (gateway, actor, reason) -> gateway.admission().block(actor, certificate, reason));
+                (gateway, actor, reason) -> {
+                    requireFileBased(gateway, certificate);
+                    gateway.admission().block(actor, certificate, reason);
+                });
+    }
+
+    private static void requireFileBased(ConsoleBackend gateway, MemberCertificate certificate)
+            throws ActionRefusedException {
+        String namespace = certificate.namespace();
+        if (gateway.enrollment().namespace(namespace).isPresent()) {
+            throw new ActionRefusedException("Nothing was changed: " + namespace + " is a managed namespace, where the"
+                    + " next renewal would replace a blocked certificate. Revoke the identity instead, on the"
+                    + " namespace's Enrollment page or with 'rollcall node revoke " + namespace + " "
+                    + certificate.member().substring(namespace.length() + 1) + "'.");
+        }
     }
 
     /** Returns a certificate's block. Responds with 404 if there is none that the viewer may see. */

@@ -61,7 +61,8 @@ public final class BlockPages {
                                 "The block does not cover renewed certificates. If the private key was stolen, make sure"
                                         + " that the CA issues no more certificates for that key.",
                                 "A blocked node stays listed until its lease expires, unless you also remove it.",
-                                "You can unblock the certificate on the Security page."),
+                                "You can unblock the certificate on the Security page.",
+                                "In a managed namespace, revoke the identity on the namespace's Enrollment page instead."),
                         "Block certificate",
                         "/security")
                 .withFields(

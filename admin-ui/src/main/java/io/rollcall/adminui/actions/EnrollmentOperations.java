@@ -1,5 +1,8 @@
 package io.rollcall.adminui.actions;
 
+import io.javalin.http.BadRequestResponse;
+import io.javalin.http.Context;
+import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleEnrollment.CreatedToken;
@@ -7,6 +10,8 @@ import io.rollcall.adminui.page.Formats;
 import io.rollcall.adminui.page.Operation;
 import io.rollcall.adminui.page.Operation.Done;
 import io.rollcall.adminui.viewer.Role;
+import io.rollcall.adminui.viewer.Viewer;
+import io.rollcall.records.EnrolledIdentity;
 import io.rollcall.records.IdentityName;
 import io.rollcall.records.JoinTokenOptions;
 import io.rollcall.records.JoinTokenRecord;
@@ -84,6 +89,34 @@ public final class EnrollmentOperations {
                 Role.ADMINISTRATOR,
                 namespace,
                 (gateway, actor, reason) -> gateway.enrollment().forget(actor, namespace, name));
+    }
+
+    /** Returns a stored join token. Responds with 404 if there is none that the viewer may see. */
+    public static JoinTokenRecord joinToken(Viewer viewer, String namespace, String id) {
+        return viewer
+                .backend()
+                .enrollment()
+                .joinTokens(viewer.managedNamespace(namespace).name())
+                .stream()
+                .filter(token -> token.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new NotFoundResponse("The namespace has no join token with this id."));
+    }
+
+    /** Returns the identity in the request's path. Responds with 404 if there is none that the viewer may see. */
+    public static EnrolledIdentity requestedIdentity(Context ctx) {
+        Viewer viewer = Viewer.of(ctx);
+        String namespace = viewer.managedNamespace(ctx.pathParam("name")).name();
+        IdentityName name;
+        try {
+            name = IdentityName.parse(ctx.pathParam("kind") + "/" + ctx.pathParam("id"));
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestResponse(String.valueOf(e.getMessage()));
+        }
+        return viewer.backend()
+                .enrollment()
+                .identity(namespace, name)
+                .orElseThrow(() -> new NotFoundResponse(name + " is not enrolled in " + namespace + "."));
     }
 
     private static String node(@Nullable IdentityName identity) {

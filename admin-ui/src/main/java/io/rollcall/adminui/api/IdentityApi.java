@@ -1,10 +1,8 @@
 package io.rollcall.adminui.api;
 
 import io.javalin.config.RoutesConfig;
-import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
-import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleEnrollment;
 import io.rollcall.adminui.actions.EnrollmentOperations;
@@ -70,17 +68,7 @@ public final class IdentityApi {
     }
 
     private static IdentityName requested(Context ctx) {
-        String namespace = ManagedNamespaceApi.requested(ctx).name();
-        IdentityName name;
-        try {
-            name = IdentityName.parse(ctx.pathParam("kind") + "/" + ctx.pathParam("id"));
-        } catch (IllegalArgumentException e) {
-            throw new BadRequestResponse(String.valueOf(e.getMessage()));
-        }
-        if (Viewer.of(ctx).backend().enrollment().identity(namespace, name).isEmpty()) {
-            throw new NotFoundResponse(name + " is not enrolled in " + namespace + ".");
-        }
-        return name;
+        return EnrollmentOperations.requestedIdentity(ctx).name();
     }
 
     record Identities(List<Identity> identities) {}

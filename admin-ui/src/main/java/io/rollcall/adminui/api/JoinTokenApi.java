@@ -5,7 +5,6 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
-import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleEnrollment.CreatedToken;
 import io.rollcall.adminui.actions.EnrollmentOperations;
@@ -77,10 +76,8 @@ public final class JoinTokenApi {
 
     private void revoke(Context ctx) throws ActionRefusedException {
         String reason = JsonBody.of(ctx, JsonBody.REASON).reason();
-        JoinTokenRecord token = tokens(ctx).stream()
-                .filter(candidate -> candidate.id().equals(ctx.pathParam("id")))
-                .findFirst()
-                .orElseThrow(() -> new NotFoundResponse("The namespace has no join token with this id."));
+        JoinTokenRecord token =
+                EnrollmentOperations.joinToken(Viewer.of(ctx), ctx.pathParam("name"), ctx.pathParam("id"));
         actions.perform(ctx, EnrollmentOperations.revokeJoinToken(token), reason);
         ctx.status(HttpStatus.NO_CONTENT);
     }

@@ -1,7 +1,6 @@
 package io.rollcall.adminui.api;
 
 import io.javalin.config.RoutesConfig;
-import io.javalin.http.ConflictResponse;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
@@ -39,23 +38,14 @@ public final class ManagedNamespaceApi {
 
     /** Returns the managed namespace in the request's path. Responds with 404 or, if files define it, with 409. */
     static ManagedNamespace requested(Context ctx) {
-        return managed(Viewer.of(ctx), ctx.pathParam("name"));
-    }
-
-    private static ManagedNamespace managed(Viewer viewer, String name) {
-        return viewer.backend()
-                .enrollment()
-                .namespace(name)
-                .orElseThrow(() -> new ConflictResponse(viewer.summary(name).name()
-                        + " is not a managed namespace. The gateway's configuration file defines it,"
-                        + " and its own CA issues its credentials."));
+        return Viewer.of(ctx).managedNamespace(ctx.pathParam("name"));
     }
 
     private void create(Context ctx) throws ActionRefusedException {
         JsonBody body = JsonBody.of(ctx, "name", LIFETIME, DISCOVERY, KUBERNETES);
         String name = body.parsed("name", Access::requireValidName).orElseThrow(() -> body.missing("name"));
         actions.perform(ctx, EnrollmentOperations.createNamespace(name, settings(body, NamespaceSettings.DEFAULT)), "");
-        respond(ctx.status(HttpStatus.CREATED), managed(Viewer.of(ctx), name));
+        respond(ctx.status(HttpStatus.CREATED), Viewer.of(ctx).managedNamespace(name));
     }
 
     private void configure(Context ctx) throws ActionRefusedException {

@@ -17,6 +17,9 @@ import java.util.Optional;
  * @param problem the reason why this step fails, if it does
  */
 public record JoinStep(String name, State state, String detail, Optional<NodeProblem> problem) {
+    static final String REGISTERED = "Registered";
+    static final String HEARTBEATS = "Heartbeats";
+
     public enum State {
         WAITING,
         DONE,
@@ -47,26 +50,37 @@ public record JoinStep(String name, State state, String detail, Optional<NodePro
                 step(Stage.TOKEN, "Token", isRegistered || token.isPresent(), token.map(TokenView::id), problem),
                 step(
                         Stage.REGISTRATION,
-                        "Registered",
+                        REGISTERED,
                         isRegistered,
                         report.registeredAt().map(Formats::timestamp),
                         problem),
                 step(
                         Stage.HEARTBEAT,
-                        "Heartbeats",
+                        HEARTBEATS,
                         report.lastHeartbeatAt().isPresent(),
                         report.lastHeartbeatAt().map(latest -> "Last received " + Formats.timestamp(latest)),
                         problem));
     }
 
+    static JoinStep waiting(String name) {
+        return new JoinStep(name, State.WAITING, "", Optional.empty());
+    }
+
+    static JoinStep done(String name, String detail) {
+        return new JoinStep(name, State.DONE, detail, Optional.empty());
+    }
+
+    static JoinStep failed(String name, NodeProblem problem) {
+        return new JoinStep(name, State.FAILED, "", Optional.of(problem));
+    }
+
     private static JoinStep step(
             Stage stage, String name, boolean isObserved, Optional<String> detail, Optional<NodeProblem> problem) {
         if (problem.isPresent() && problem.get().stage() == stage) {
-            return new JoinStep(name, State.FAILED, "", problem);
+            return failed(name, problem.get());
         }
         boolean isDone =
                 problem.map(found -> stage.compareTo(found.stage()) < 0).orElse(isObserved);
-        return new JoinStep(
-                name, isDone ? State.DONE : State.WAITING, isDone ? detail.orElse("") : "", Optional.empty());
+        return isDone ? done(name, detail.orElse("")) : waiting(name);
     }
 }

@@ -54,4 +54,29 @@ public enum Language {
      * @param credentials the directory that contains the node's credentials
      */
     abstract String sampleCode(String gateway, String credentials);
+
+    /** Returns the sample code for an enrolled directory, which contains the addresses of the gateways. */
+    public String enrolledSampleCode(String directory) {
+        String template =
+                switch (this) {
+                    case SHELL -> """
+                    rollcall join --credentials %s \\
+                      --ip 127.0.0.1 --port 5000 --capability raft
+                    """;
+                    case JAVA -> """
+                    GatewayClient client = GatewayClient.builder()
+                            .credentials(NodeCredentials.fromDirectory(Path.of("%s")))
+                            .build();
+                    NodeSession session = client.register(
+                            NodeDescription.of("127.0.0.1", 5000).capabilities("raft"));
+                    """;
+                    case PYTHON -> """
+                    from rollcall import GatewayClient
+
+                    client = GatewayClient(credentials="%s")
+                    session = client.register("127.0.0.1", 5000, ["raft"])
+                    """;
+                };
+        return template.formatted(directory);
+    }
 }

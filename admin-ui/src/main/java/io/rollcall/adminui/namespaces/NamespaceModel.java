@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param map the data for the fleet map, a grid with one cell per node. The map has no cells if the namespace is small,
  *     because the page then draws the nodes in a circle instead (see {@link #ring}).
  * @param hour the charts of the last hour, or empty if the namespace has no history
+ * @param isManaged whether the gateway issues the namespace's credentials
  * @param mayReset whether the signed-in user may reset the namespace's bootstrap state
  * @param now the time of rendering
  */
@@ -33,6 +34,7 @@ public record NamespaceModel(
         EventPage changes,
         FleetMap map,
         Optional<HourCharts> hour,
+        boolean isManaged,
         boolean mayReset,
         GatewayView gateway,
         Instant now) {

@@ -60,6 +60,7 @@ public final class NamespacePage {
                 overview.history(name)
                         .map(hour ->
                                 HourCharts.of(hour, overview.gatewayHistory().interval(), detail, gateway, now)),
+                backend.enrollment().namespace(name).isPresent(),
                 viewer.access().allows(Role.OPERATOR, name),
                 gateway,
                 now);

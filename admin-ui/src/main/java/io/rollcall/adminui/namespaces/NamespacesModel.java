@@ -1,7 +1,10 @@
 package io.rollcall.adminui.namespaces;
 
 import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
+import io.rollcall.adminui.ConsoleEnrollment;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The model of the namespace list.
@@ -10,16 +13,22 @@ import java.util.List;
  * @param total the total number of namespaces
  * @param found the number of matching namespaces
  * @param rows the namespaces on the current page
+ * @param managed the names of the managed namespaces among the rows
  */
-public record NamespacesModel(NamespaceQuery query, int total, int found, List<NamespaceSummary> rows) {
+public record NamespacesModel(
+        NamespaceQuery query, int total, int found, List<NamespaceSummary> rows, Set<String> managed) {
     static final int PAGE_SIZE = 50;
 
-    static NamespacesModel of(NamespaceQuery query, List<NamespaceSummary> namespaces) {
+    static NamespacesModel of(NamespaceQuery query, List<NamespaceSummary> namespaces, ConsoleEnrollment enrollment) {
         List<NamespaceSummary> selected = query.select(namespaces);
         int page = Math.min(query.page(), pages(selected.size()));
         List<NamespaceSummary> rows =
                 selected.stream().skip((page - 1L) * PAGE_SIZE).limit(PAGE_SIZE).toList();
-        return new NamespacesModel(query.onPage(page), namespaces.size(), selected.size(), rows);
+        Set<String> managed = rows.stream()
+                .map(NamespaceSummary::name)
+                .filter(name -> enrollment.namespace(name).isPresent())
+                .collect(Collectors.toSet());
+        return new NamespacesModel(query.onPage(page), namespaces.size(), selected.size(), rows, managed);
     }
 
     private static int pages(int rows) {

@@ -30,10 +30,10 @@ public final class NamespacesPage {
 
     private static View view(Viewer viewer, NamespaceQuery query) {
         ConsoleBackend backend = viewer.backend();
-        UnservedModel unserved = new UnservedModel(
-                backend.deletion().unserved(), viewer.access().allows(Role.ADMINISTRATOR, ConsoleBackend.GATEWAY));
+        boolean mayManage = viewer.access().allows(Role.ADMINISTRATOR, ConsoleBackend.GATEWAY);
+        UnservedModel unserved = new UnservedModel(backend.deletion().unserved(), mayManage);
         List<NamespaceSummary> all = backend.namespaces();
-        NamespacesModel model = NamespacesModel.of(query, all);
+        NamespacesModel model = NamespacesModel.of(query, all, backend.enrollment());
         return new View(
                 "Namespaces",
                 "namespaces",
@@ -43,7 +43,7 @@ public final class NamespacesPage {
                 List.of(
                         // The filter form is separate from the list and the form's HTML never changes, so a refresh
                         // does not replace the form or discard what the user has typed.
-                        new Part("namespaces-filter", "namespaces/filter.jte", query),
+                        new Part("namespaces-filter", "namespaces/filter.jte", new NamespacesHeading(query, mayManage)),
                         new Part("namespaces-list", "namespaces/list.jte", model),
                         new Part("namespaces-unserved", "namespaces/unserved.jte", unserved)));
     }

@@ -10,6 +10,7 @@ import io.rollcall.adminui.ConsoleReports.JoinReport;
 import io.rollcall.adminui.EventQuery;
 import io.rollcall.adminui.nodes.NodeProblem.Stage;
 import io.rollcall.records.CertificateBlock;
+import io.rollcall.records.IdentityName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,6 +36,7 @@ public final class NodeDiagnosis {
     private final List<GatewayEvent> untrusted;
 
     private final List<CertificateBlock> blocks;
+    private final EnrollmentDiagnosis enrollment;
     private final Instant now;
 
     public NodeDiagnosis(ConsoleBackend backend, String namespace, int node, Instant now) {
@@ -49,6 +51,8 @@ public final class NodeDiagnosis {
                         .ofKind(EventKind.REFUSAL))
                 .events();
         this.blocks = backend.admission().blocks();
+        this.enrollment =
+                new EnrollmentDiagnosis(backend.enrollment().identity(namespace, IdentityName.node(node)), now);
         this.now = now;
     }
 
@@ -58,7 +62,10 @@ public final class NodeDiagnosis {
 
     /** Returns the cause that must be fixed first, or empty if the gateway has observed no problem. */
     public Optional<NodeProblem> problem() {
-        return blockedCertificate()
+        return enrollment
+                .lostAccess()
+                .or(this::blockedCertificate)
+                .or(() -> enrollment.refusedRequest(unresolved()).filter(refusal -> !isActive()))
                 .or(this::refusedCredentials)
                 .or(this::likelyCause)
                 .or(this::untrustedCertificate)
@@ -93,7 +100,9 @@ public final class NodeDiagnosis {
                 .filter(GatewayEvent::mayLockOut)
                 .findFirst()
                 .filter(refusal -> !refusal.cause().equals("CERTIFICATE_BLOCKED") && !isReplaced(refusal))
-                .map(refusal -> NodeProblem.of(refusal.isTokenRefusal() ? Stage.TOKEN : Stage.CERTIFICATE, refusal));
+                .map(refusal -> enrollment.explain(
+                        refusal.cause(),
+                        NodeProblem.of(refusal.isTokenRefusal() ? Stage.TOKEN : Stage.CERTIFICATE, refusal)));
     }
 
     /** Returns whether the gateway has accepted a replacement for the refused certificate or token. */
@@ -112,11 +121,13 @@ public final class NodeDiagnosis {
         return report.node()
                 .flatMap(NodeView::likelyCause)
                 .filter(cause -> !cause.code().equals("CERTIFICATE_BLOCKED")) // The block may have been lifted.
-                .map(cause -> new NodeProblem(
-                        cause.code().startsWith("CERTIFICATE_") ? Stage.CERTIFICATE : Stage.TOKEN,
-                        "the node has stopped sending heartbeats; likely cause: " + cause.label(),
-                        cause.remedy(),
-                        Optional.empty()));
+                .map(cause -> enrollment.explain(
+                        cause.code(),
+                        new NodeProblem(
+                                cause.code().startsWith("CERTIFICATE_") ? Stage.CERTIFICATE : Stage.TOKEN,
+                                "the node has stopped sending heartbeats; likely cause: " + cause.label(),
+                                cause.remedy(),
+                                Optional.empty())));
     }
 
     private Optional<NodeProblem> untrustedCertificate() {
@@ -169,7 +180,7 @@ public final class NodeDiagnosis {
     private Stream<GatewayEvent> unresolved() {
         return events.stream()
                 .takeWhile(event -> !(event.kind() == EventKind.CHANGE && isFromNode(event)))
-                .filter(event -> !wasActiveAfter(event.time()));
+                .filter(event -> !wasActiveAfter(event.time()) && !enrollment.isObsolete(event));
     }
 
     private boolean isFromNode(GatewayEvent event) {

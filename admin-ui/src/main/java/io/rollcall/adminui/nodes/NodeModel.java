@@ -7,6 +7,7 @@ import io.rollcall.adminui.ConsoleBackend.NodeView;
 import io.rollcall.adminui.ConsoleReports.CertificateView;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.ConsoleReports.NodeReport;
+import io.rollcall.adminui.enrollment.IdentityRow;
 import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.CertificateLinks;
 import io.rollcall.adminui.page.Formats;
@@ -24,6 +25,8 @@ import java.util.TreeMap;
  * The model of a node's page.
  *
  * @param report the node's details, or empty if the node appears in events but is not in the registry
+ * @param isManaged whether the gateway issues the namespace's credentials
+ * @param enrollment the node's identity, or empty if it is not enrolled
  * @param problem the reason why the node is not working, if any
  * @param refusal the most recent event in which the gateway refused the node
  * @param events the node's events, newest first
@@ -35,6 +38,8 @@ public record NodeModel(
         String namespace,
         int id,
         Optional<NodeReport> report,
+        boolean isManaged,
+        Optional<IdentityRow> enrollment,
         Optional<NodeProblem> problem,
         Optional<GatewayEvent> refusal,
         List<GatewayEvent> events,
@@ -52,7 +57,7 @@ public record NodeModel(
         return access.allows(Role.OPERATOR, namespace);
     }
 
-    public boolean mayBlock() {
+    public boolean mayAdminister() {
         return access.allows(Role.ADMINISTRATOR, namespace);
     }
 

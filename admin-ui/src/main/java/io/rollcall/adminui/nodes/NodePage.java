@@ -8,9 +8,12 @@ import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.ConsoleReports.NodeReport;
 import io.rollcall.adminui.EventQuery;
+import io.rollcall.adminui.enrollment.IdentityRow;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.View;
 import io.rollcall.adminui.viewer.Viewer;
+import io.rollcall.records.IdentityName;
+import io.rollcall.records.ManagedNamespace;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
@@ -23,10 +26,12 @@ public final class NodePage {
     private static final int MAX_EVENTS = 12;
 
     private final Pages pages;
+    private final boolean isClustered;
     private final Clock clock;
 
-    public NodePage(Pages pages, Clock clock) {
+    public NodePage(Pages pages, boolean isClustered, Clock clock) {
         this.pages = pages;
+        this.isClustered = isClustered;
         this.clock = clock;
     }
 
@@ -40,11 +45,11 @@ public final class NodePage {
 
     /** Returns the node id from the request path. */
     public static int id(Context ctx) {
-        try {
-            return Integer.parseInt(ctx.pathParam("id"));
-        } catch (NumberFormatException e) {
+        String id = ctx.pathParam("id");
+        if (!id.matches("[0-9]{1,10}") || Long.parseLong(id) > Integer.MAX_VALUE) {
             throw noSuchNode();
         }
+        return Integer.parseInt(id);
     }
 
     public static NotFoundResponse noSuchNode() {
@@ -57,13 +62,19 @@ public final class NodePage {
                 EventQuery.newest(MAX_EVENTS).inNamespace(namespace).aboutNode(id);
         List<GatewayEvent> events = backend.reports().events(nodeEvents).events();
         Optional<NodeReport> report = backend.reports().node(namespace, id);
-        if (report.isEmpty() && events.isEmpty()) {
+        Optional<ManagedNamespace> managed = backend.enrollment().namespace(namespace);
+        Optional<IdentityRow> enrollment = managed.flatMap(found -> backend.enrollment()
+                .identity(namespace, IdentityName.node(id))
+                .map(identity -> IdentityRow.of(identity, found, backend.gateway(), isClustered, clock.instant())));
+        if (report.isEmpty() && events.isEmpty() && enrollment.isEmpty()) {
             throw noSuchNode();
         }
         NodeModel model = new NodeModel(
                 namespace,
                 id,
                 report,
+                managed.isPresent(),
+                enrollment,
                 new NodeDiagnosis(backend, namespace, id, clock.instant()).problem(),
                 backend.reports().events(nodeEvents.ofKind(EventKind.REFUSAL)).events().stream()
                         .findFirst(),

@@ -12,6 +12,7 @@ import java.util.Optional;
 public record NodeProblem(Stage stage, String summary, String remedy, Optional<GatewayEvent> event) {
     /** The stages of joining, in order. */
     public enum Stage {
+        ENROLLMENT,
         CONNECTION,
         CERTIFICATE,
         TOKEN,
@@ -19,7 +20,7 @@ public record NodeProblem(Stage stage, String summary, String remedy, Optional<G
         HEARTBEAT
     }
 
-    static NodeProblem of(Stage stage, GatewayEvent refusal) {
+    public static NodeProblem of(Stage stage, GatewayEvent refusal) {
         return new NodeProblem(stage, refusal.message(), refusal.remedy(), Optional.of(refusal));
     }
 }

@@ -61,7 +61,10 @@ public final class OverviewPage {
                 List.of(
                         new Part("overview-attention", "overview/attention.jte", Alerts.of(gateway, namespaces, now)),
                         new Part("overview-totals", "overview/totals.jte", totals),
-                        new Part("overview-next", "overview/next.jte", new GettingStarted(isEmpty, gateway.address())),
+                        new Part(
+                                "overview-next",
+                                "overview/next.jte",
+                                GettingStarted.of(viewer, namespaces, gateway.address())),
                         // A refresh never replaces the container of the node grid. A refresh replaces only the data in
                         // the "overview-cells" element, which fleet.js then draws into the container.
                         new Part("overview-map", "overview/map.jte", !isEmpty),

@@ -31,7 +31,8 @@ public final class Assets {
             "node.css",
             "events.css",
             "security.css",
-            "connect.css");
+            "connect.css",
+            "enrollment.css");
 
     private static final List<String> SCRIPTS =
             List.of("theme.js", "keys.js", "live.js", "fleet.js", "copy.js", "filter.js");

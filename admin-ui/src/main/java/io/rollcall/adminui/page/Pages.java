@@ -45,6 +45,19 @@ public final class Pages {
      * only the sections that have changed.
      */
     public void renderLive(Context ctx, Supplier<View> view) {
+        renderLive(ctx, view, output -> {});
+    }
+
+    /**
+     * Like {@link #renderLive(Context, Supplier)}, but adds a private section after the view's first section. Refreshes
+     * are cached and shared between users, so a secret or a CSRF token must be in this section. Only the response to
+     * this request contains it, and a refresh leaves it on screen.
+     */
+    public void renderLive(Context ctx, Supplier<View> view, String privateTemplate, Object privateModel) {
+        renderLive(ctx, view, output -> templates.render(privateTemplate, privateModel, output));
+    }
+
+    private void renderLive(Context ctx, Supplier<View> view, Content privateSection) {
         if (RefreshHandler.isRefresh(ctx)) {
             refreshes.respond(ctx, () -> render(Viewer.of(ctx).backend(), view.get()));
         } else {
@@ -56,7 +69,7 @@ public final class Pages {
             parameters.put("banner", rendered.banner().content());
             parameters.put("revision", rendered.revision().content());
             parameters.put("api", rendered.api().content());
-            parameters.put("content", rendered.content());
+            parameters.put("content", rendered.content(privateSection));
             ctx.html(render("layout.jte", parameters));
         }
     }

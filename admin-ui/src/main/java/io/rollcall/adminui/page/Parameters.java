@@ -2,6 +2,8 @@ package io.rollcall.adminui.page;
 
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
+import io.rollcall.text.Durations;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Objects;
@@ -54,6 +56,15 @@ public final class Parameters {
     /** Returns a field of a submitted form without surrounding whitespace, or an empty string if it is absent. */
     public static String formValue(Context ctx, String field) {
         return Objects.requireNonNullElse(ctx.formParam(field), "").strip();
+    }
+
+    /** @throws IllegalArgumentException if the text of a form field is not a duration; the message names the field */
+    public static Duration duration(String field, String text) {
+        try {
+            return Durations.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("invalid " + field + " (" + e.getMessage() + ")", e);
+        }
     }
 
     public boolean flag(String name) {

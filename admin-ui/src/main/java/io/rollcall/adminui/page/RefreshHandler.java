@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.javalin.http.ContentType;
 import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
 import io.javalin.http.Header;
 import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Viewer;
@@ -71,7 +72,7 @@ final class RefreshHandler {
 
     /** Returns whether the request is a refresh of an open page rather than a full page load. */
     static boolean isRefresh(Context ctx) {
-        return "true".equals(ctx.header("HX-Request"));
+        return ctx.method().equals(HandlerType.GET) && "true".equals(ctx.header("HX-Request"));
     }
 
     void respond(Context ctx, Supplier<RenderedView> view) {

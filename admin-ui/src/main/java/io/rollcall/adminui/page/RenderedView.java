@@ -21,8 +21,13 @@ record RenderedView(
         RenderedPart api,
         List<RenderedPart> parts) {
 
-    Content content() {
-        return output -> parts.forEach(part -> part.content().writeTo(output));
+    /** @param privateSection the content that follows the first part and is not refreshed */
+    Content content(Content privateSection) {
+        return output -> {
+            parts.get(0).content().writeTo(output);
+            privateSection.writeTo(output);
+            parts.stream().skip(1).forEach(part -> part.content().writeTo(output));
+        };
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.rollcall.adminui.viewer;
 
+import io.javalin.http.ConflictResponse;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleActions.Actor;
@@ -7,6 +8,7 @@ import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleBackend.NamespaceDetail;
 import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
 import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.ManagedNamespace;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -65,6 +67,15 @@ public record Viewer(
     /** Like {@link #namespace}, but omits the nodes. */
     public NamespaceSummary summary(String namespace) {
         return backend.summary(namespace).orElseThrow(Viewer::noSuchNamespace);
+    }
+
+    /** Like {@link #namespace}, but responds with 409 if the configuration file defines the namespace. */
+    public ManagedNamespace managedNamespace(String namespace) {
+        return backend.enrollment()
+                .namespace(namespace)
+                .orElseThrow(() -> new ConflictResponse(summary(namespace).name()
+                        + " is not a managed namespace. The gateway's configuration file defines it,"
+                        + " and its own CA issues its credentials."));
     }
 
     public static NotFoundResponse noSuchNamespace() {

@@ -398,7 +398,9 @@ paths:
       operationId: blockCertificate
       tags: [security]
       summary: Block a certificate
-      description: Requires an administrator of the holder's namespace.
+      description: >-
+        Requires an administrator of the holder's namespace. In a managed namespace, the next renewal would undo the
+        block, so the request gets status 409. Revoke the identity instead.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/CertificateRequest"}}}

@@ -122,5 +122,9 @@ addEventListener('pageshow', (event) => {
   }
 });
 
+// The response to a form names the URL from which it refreshes. A reload then does not submit the form again.
+const liveUrl = content.querySelector('[data-location]')?.dataset.location;
+if (liveUrl) history.replaceState(history.state, '', liveUrl);
+
 pause.hidden = false;
 connect();

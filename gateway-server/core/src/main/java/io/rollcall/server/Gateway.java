@@ -496,7 +496,14 @@ public final class Gateway implements AutoCloseable {
                 cluster);
         return new RegistryConsole(
                 registry,
-                new GatewaySummary(registry, alarms, this::address, console::externalAddress, clock),
+                new GatewaySummary(
+                        registry,
+                        alarms,
+                        () -> enrollment
+                                .publicAddress()
+                                .text(nodePort.endpoint().port()),
+                        () -> console.externalAddress(enrollment.publicAddress().host()),
+                        clock),
                 views,
                 new NamespaceAttention(sweeper::massFailure, registry.storeHealth(), alarms, reports, views, clock),
                 consoleChanges,

@@ -16,6 +16,11 @@ public record PublicAddress(String host, OptionalInt port) {
         return new PublicAddress(parsed.host(), hasPort ? OptionalInt.of(parsed.port()) : OptionalInt.empty());
     }
 
+    /** Returns the address as {@code host:port}. */
+    public String text(int listeningPort) {
+        return HostPort.text(host, port.orElse(listeningPort));
+    }
+
     public HostPort withDefaultPort(int listeningPort) {
         return new HostPort(host, port.orElse(listeningPort));
     }

@@ -146,11 +146,13 @@ public final class ConsoleServer implements Reloadable, AutoCloseable {
         return "https://" + HostPort.text(config.get(Setting.HOST), port());
     }
 
-    /** Returns the {@code host:port} at which browsers reach the console, which may be that of a proxy. */
-    public String externalAddress() {
-        return config.get(Setting.CONSOLE_URL)
-                .map(URI::getAuthority)
-                .orElse(HostPort.text(config.get(Setting.HOST), port()));
+    /**
+     * Returns the {@code host:port} at which browsers reach the console, which may be that of a proxy.
+     *
+     * @param publicHost the host at which clients reach the gateway
+     */
+    public String externalAddress(String publicHost) {
+        return config.get(Setting.CONSOLE_URL).map(URI::getAuthority).orElse(HostPort.text(publicHost, port()));
     }
 
     /** Returns the file with the first administrator's one-time password, or empty once that has been changed. */

@@ -8,6 +8,7 @@ import io.rollcall.server.auth.token.RemoteJwks.RefreshPolicy;
 import io.rollcall.server.auth.trust.TrustPolicies;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.IdentityConfig;
+import io.rollcall.server.config.PublicAddress;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.enroll.keys.Authorities;
 import io.rollcall.server.enroll.keys.MasterKey;
@@ -38,6 +39,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -150,6 +152,13 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     /** Returns empty if the gateway has no master key. */
     public Optional<Issuing> issuing() {
         return issuing;
+    }
+
+    /** Returns the first of the {@code public-addresses}, or the host on which the gateway listens if there is none. */
+    public PublicAddress publicAddress() {
+        return config.get(Setting.PUBLIC_ADDRESSES).stream()
+                .findFirst()
+                .orElseGet(() -> new PublicAddress(config.get(Setting.HOST), OptionalInt.empty()));
     }
 
     /** Applies a change to a managed namespace now, so that it is in effect when the administrator gets the reply. */

@@ -29,7 +29,7 @@ class CheckoutReferencesTest {
 
         assertThat(forOperators)
                 .extracting(SourceFile::name)
-                .contains("docs/guides/console.md", "admin-ui/src/main/jte/connect.jte");
+                .contains("docs/guides/console.md", "admin-ui/src/main/jte/connect/files.jte");
         assertThat(forOperators.stream().flatMap(file -> file.text()
                         .lines()
                         .filter(CHECKOUT_ONLY.asPredicate())

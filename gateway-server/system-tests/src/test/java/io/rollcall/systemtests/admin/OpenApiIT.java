@@ -35,6 +35,12 @@ class OpenApiIT {
     /** The API routes of the forms whose route is not a POST to the form's own path. */
     private static final Map<String, String> FORM_ROUTES = Map.ofEntries(
             Map.entry("/accounts/{user}/access", "PUT /accounts/{user}/access"),
+            Map.entry("/connect", "POST /namespaces/{name}/join-tokens"),
+            Map.entry("/create-namespace", "POST /namespaces"),
+            Map.entry("/namespaces/{name}/configure", "PATCH /namespaces/{name}"),
+            Map.entry(
+                    "/namespaces/{name}/identities/{kind}/{id}/forget",
+                    "DELETE /namespaces/{name}/identities/{kind}/{id}"),
             Map.entry("/namespaces/{name}/delete", "DELETE /namespaces/{name}"),
             Map.entry("/accounts/{user}/remove", "DELETE /accounts/{user}"),
             Map.entry("/tokens/{token}/remove", "DELETE /tokens/{token}"));

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.records.NamespaceSettings;
 import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.EnrollingGateway;
+import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests tenant isolation (I1) against a real gateway by sending a GET and a POST to every console route. */
 class ConsoleIsolationIT {
     private static final String OTHER_NAMESPACE = "tenant-marked";
+    private static final String MANAGED_NAMESPACE = "managed-marked";
     /**
      * A node id that belongs to the other tenant. The test searches responses for this id, so the id must be long
      * enough not to appear by chance in a hash or timestamp.
@@ -41,6 +45,7 @@ class ConsoleIsolationIT {
     @RegisterExtension
     static final GatewayExtension EXTENSION = new GatewayExtension(builder -> builder.nodes(
                     List.of(NodeRange.of("alpha", 1, 1), NodeRange.of(OTHER_NAMESPACE, OTHER_NODE_ID, OTHER_NODE_ID)))
+            .enrollment()
             .options("--heartbeat-interval", "1h", "--node-timeout", "1d"));
 
     @Test
@@ -48,10 +53,16 @@ class ConsoleIsolationIT {
             throws Exception {
         register(gateway, "alpha", 1, "own");
         register(gateway, OTHER_NAMESPACE, OTHER_NODE_ID, "marked");
+        EnrollingGateway enrolling = new EnrollingGateway(gateway);
+        enrolling.admin().createNamespace(EnrollingGateway.ADMIN, MANAGED_NAMESPACE, NamespaceSettings.DEFAULT);
+        new EnrollmentClient(MANAGED_NAMESPACE)
+                .enroll(gateway, enrolling.token(MANAGED_NAMESPACE, "node/" + OTHER_NODE_ID));
         ConsoleHttp admin = new ConsoleHttp(gateway);
         admin.signIn("admin", gateway.consolePassword());
         assertThat(admin.page("/namespaces/" + OTHER_NAMESPACE))
                 .contains("marked", "data-node-id=\"" + OTHER_NODE_ID + "\"");
+        assertThat(admin.page("/namespaces/" + MANAGED_NAMESPACE + "/enrollment"))
+                .contains("data-identity=\"node/" + OTHER_NODE_ID + "\"");
         Matcher id = await("an event of the other tenant")
                 .until(() -> EVENT_ID.matcher(admin.page("/api/v1/audit?namespace=" + OTHER_NAMESPACE)), Matcher::find);
         String event = id.group(1);
@@ -63,7 +74,7 @@ class ConsoleIsolationIT {
             if (ConsoleRoutes.NON_TENANT_ROUTES.contains(route) || route.contains("*")) {
                 continue;
             }
-            for (String namespace : Set.of(OTHER_NAMESPACE, "alpha")) {
+            for (String namespace : Set.of(OTHER_NAMESPACE, MANAGED_NAMESPACE, "alpha")) {
                 String path = ConsoleRoutes.path(route, namespace, OTHER_NODE_ID, event);
                 for (String[] headers : new String[][] {{"Accept", "text/html"}, {"HX-Request", "true"}}) {
                     assertThat(content(anna, path, headers).replace(path, ""))
@@ -71,10 +82,12 @@ class ConsoleIsolationIT {
                             .doesNotContain("marked", Integer.toString(OTHER_NODE_ID));
                 }
             }
-            String path = ConsoleRoutes.path(route, OTHER_NAMESPACE, OTHER_NODE_ID, event);
-            int status = anna.submit(path, Map.of("reason", "isolation test", "confirmed", "yes", "role", "viewer"))
-                    .statusCode();
-            assertThat(status).as("POST " + path).isGreaterThanOrEqualTo(400);
+            for (String namespace : Set.of(OTHER_NAMESPACE, MANAGED_NAMESPACE)) {
+                String path = ConsoleRoutes.path(route, namespace, OTHER_NODE_ID, event);
+                int status = anna.submit(path, Map.of("reason", "isolation test", "confirmed", "yes", "role", "viewer"))
+                        .statusCode();
+                assertThat(status).as("POST " + path).isGreaterThanOrEqualTo(400);
+            }
         }
         assertThat(admin.page("/api/v1/namespaces/" + OTHER_NAMESPACE)).isEqualTo(before);
     }

@@ -71,6 +71,7 @@ final class ConsoleRoutes {
     static String path(String route, String namespace, int node, String event) {
         return route.replace("{name}", namespace)
                 .replace("{id}", Integer.toString(node))
+                .replace("{kind}", "node")
                 .replace("{event}", event)
                 .replace("{user}", "admin")
                 .replaceAll("\\{\\w+}", "none");

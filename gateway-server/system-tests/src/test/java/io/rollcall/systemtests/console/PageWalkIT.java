@@ -9,10 +9,19 @@ import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.Severity;
 import io.rollcall.adminui.FakeBackend;
+import io.rollcall.adminui.FakeEnrollment;
 import io.rollcall.adminui.SampleEvents;
+import io.rollcall.records.EnrolledIdentity;
+import io.rollcall.records.IdentityName;
+import io.rollcall.records.JoinTokenRecord;
+import io.rollcall.records.KubernetesRule;
 import io.rollcall.records.MemberCertificate;
+import io.rollcall.records.NamespaceSettings;
+import io.rollcall.records.NodeIdRange;
+import io.rollcall.records.Revocation;
 import io.rollcall.systemtests.console.PageChecks.Display;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +62,14 @@ class PageWalkIT extends ChromiumIT {
             "/gateways",
             "/gateways/c3a95e0d47f1b268/dismiss",
             "/connect?namespace=vision-train&node=17",
+            "/create-namespace",
+            "/namespaces/managed/enrollment",
+            "/namespaces/managed/configure",
+            "/namespaces/managed/delete",
+            "/namespaces/managed/rotate-ca",
+            "/namespaces/managed/join-tokens/usable000000/revoke",
+            "/namespaces/managed/identities/node/2/revoke",
+            "/namespaces/managed/identities/node/2/forget",
             "/account",
             "/accounts",
             "/accounts/admin",
@@ -89,6 +106,7 @@ class PageWalkIT extends ChromiumIT {
     void everyPage_isAccessible_andFitsTheWindow() throws Exception {
         addTypicalNamespaces();
         addVisionTrain();
+        addManaged();
         PAGES.forEach(path -> visit("", path));
         page.context().clearCookies();
         visit("", "/signin");
@@ -105,6 +123,14 @@ class PageWalkIT extends ChromiumIT {
     @Tag("long")
     void pagesInOtherStates_areAccessible_andFitTheWindow() throws Exception {
         visit("empty-", "/", "/namespaces");
+        fixture.backend.enrollment().isEnabled = true;
+        visit("empty-with-master-key-", "/", "/connect");
+        fixture.backend.putNamespace("managed", 0, List.of());
+        fixture.backend.enrollment().manage("managed", NamespaceSettings.DEFAULT);
+        visit("empty-", "/namespaces/managed/enrollment", "/connect?namespace=managed");
+        addManaged();
+        visit("", "/namespaces/managed", "/namespaces/managed/nodes/2", "/namespaces/managed/nodes/4");
+        visit("", "/connect?namespace=managed&identity=3", "/connect?namespace=managed&token=expired00000");
         fixture.backend.putNamespace("alpha", 1, nodes(1, 1, 0));
         visit("one-node-", "/", "/namespaces");
 
@@ -195,6 +221,30 @@ class PageWalkIT extends ChromiumIT {
                 .admission()
                 .block(ana, new MemberCertificate(name + "/node/11", "77aa01"), "the disk was stolen");
         fixture.backend.admission().changeQuota(ana, name, "quota-nodes", "8", "pilot project", Optional.empty());
+    }
+
+    /** Adds the namespace "managed" during a CA rotation, with join tokens and identities in every state. */
+    private void addManaged() {
+        String name = "managed";
+        Instant now = Instant.now();
+        Duration day = Duration.ofDays(1);
+        Revocation revocation = new Revocation("ana", now, "the disk was stolen");
+        KubernetesRule rule = new KubernetesRule("prod", "raft", "raft", new NodeIdRange(10, 17), "", "", "");
+        fixture.backend.putNamespace(name, 3, nodes(1, 3, 0));
+        FakeEnrollment enrollment = fixture.backend.enrollment();
+        enrollment.manage(name, new NamespaceSettings(Duration.ofHours(1), false, rule));
+        enrollment.startRotation(name);
+        enrollment.addToken(name, "expired00000", 1, day);
+        enrollment.put(enrollment.addToken(name, "revoked00000", 1, day).revoked(revocation));
+        enrollment.enroll(enrollment.addToken(name, "used00000000", 1, day), "reader/" + "long".repeat(15), day);
+        JoinTokenRecord usable = enrollment.addToken(name, "usable000000", 20, Duration.ofMinutes(5));
+        enrollment.put(enrollment.enroll(usable, "node/1", day).renewed(now, 2));
+        enrollment.enroll(usable, "node/2", Duration.ofMinutes(4));
+        enrollment.enroll(usable, "node/3", day.multipliedBy(35));
+        enrollment.put(enrollment.enroll(usable, "node/4", day).revoked(revocation));
+        EnrolledIdentity.Pod pod = new EnrolledIdentity.Pod("raft-0", "uid", now);
+        enrollment.put(
+                new EnrolledIdentity(usable.namespace(), IdentityName.node(10), "key", null, pod, now, now, 2, null));
     }
 
     private void addTypicalNamespaces() {

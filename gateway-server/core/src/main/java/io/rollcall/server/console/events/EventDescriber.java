@@ -70,7 +70,7 @@ final class EventDescriber {
                 describer.caller(),
                 describer.text("from"),
                 describer.text("serial"),
-                describer.text("method"),
+                describer.kind == Kind.ENROLLMENT ? GatewayEvent.ENROLL : describer.text("method"),
                 reason,
                 cause,
                 describer.kind == Kind.LIKELY_CAUSE ? "" : describer.textOr("detail", "message"),
@@ -154,7 +154,9 @@ final class EventDescriber {
             case TOKEN -> "a token from " + callerName("a caller") + " was accepted";
             case ENROLLMENT ->
                 isRefused
-                        ? "a request for credentials from " + callerName("a caller") + " was refused"
+                        ? "a request for credentials from " + callerName("a caller")
+                                + (text("join_token").isEmpty() ? "" : " with join token " + text("join_token"))
+                                + " was refused"
                         : callerName("a caller") + " enrolled "
                                 + (text("replaced_key").isEmpty() ? "" : "a new key ")
                                 + (text("pod").isEmpty()

@@ -2,6 +2,7 @@ package io.rollcall.server.console.events;
 
 import io.rollcall.adminui.ConsoleAudit;
 import io.rollcall.server.auth.cert.HandshakeFailure;
+import io.rollcall.server.enroll.EnrollmentRefusedException;
 import io.rollcall.server.error.Refusal;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,6 +19,9 @@ public final class Remedies {
             BY_REASON.put(reason.name(), of(reason));
         }
         for (ConsoleAudit.RefusalReason reason : ConsoleAudit.RefusalReason.values()) {
+            BY_REASON.put(reason.name(), of(reason));
+        }
+        for (EnrollmentRefusedException.Reason reason : EnrollmentRefusedException.Reason.values()) {
             BY_REASON.put(reason.name(), of(reason));
         }
         BY_REASON.put(
@@ -119,6 +123,34 @@ public final class Remedies {
                 "check the network between the client and the gateway; no action is needed if the"
                         + " client is a port scanner or a health check";
             case OTHER -> "see the gateway log for details";
+        };
+    }
+
+    private static String of(EnrollmentRefusedException.Reason reason) {
+        return switch (reason) {
+            case MALFORMED_REQUEST -> "enroll with 'rollcall enroll' or one of Rollcall's client libraries";
+            case CLOCK_SKEW -> "synchronize the clocks of the node and the gateway, for example with NTP";
+            case JOIN_TOKEN_UNKNOWN -> "check that the whole join token was copied, or create a new one";
+            case JOIN_TOKEN_EXPIRED -> "create a new join token, with a longer lifetime if necessary";
+            case JOIN_TOKEN_USED ->
+                "create a new join token for each node, or one with several uses; if you do not recognize the node"
+                        + " that used the token, revoke that node";
+            case JOIN_TOKEN_REVOKED -> "create a new join token if the caller should have access";
+            case KUBERNETES_TOKEN_REFUSED ->
+                "compare the pod's service account, StatefulSet and token audience with the Kubernetes rule on the"
+                        + " namespace's Enrollment page";
+            case NOT_ENROLLED, KEY_EXPIRED, KEY_IN_USE ->
+                "if the caller should have access, enroll it with a new join token and an empty credentials directory";
+            case IDENTITY_REVOKED ->
+                "if the caller should regain access, forget its identity on the namespace's Enrollment page, and enroll"
+                        + " it again with a new join token and an empty credentials directory";
+            case NO_FREE_NODE_ID ->
+                "forget unused nodes on the namespace's Enrollment page, or create a join token for other node IDs";
+            case TOO_MANY_REQUESTS ->
+                "no action needed, because clients retry; if the refusals continue, look for a client that renews in a"
+                        + " loop";
+            case WRONG_MASTER_KEY -> "restart this gateway with the master key with which the namespace was created";
+            case UNAVAILABLE -> "retry later; if the error persists, check the overview page for alarms";
         };
     }
 

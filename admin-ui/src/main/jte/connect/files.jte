@@ -1,20 +1,17 @@
 @import io.rollcall.adminui.connect.ConnectModel
-@import io.rollcall.adminui.connect.JoinStep.State
 @import io.rollcall.adminui.connect.Language
 @import io.rollcall.adminui.page.Parameters
 @param ConnectModel model
 <div class="page">
-<h1>Connect a node</h1>
 @if(model.namespaces().isEmpty())
 <section class="card" data-testid="no-namespace">
-    <p>No namespaces are configured. Add one to the configuration, with its trust bundle and signing keys.</p>
+    <p>There are no namespaces. <a href="/create-namespace">Create a namespace</a>, or add one to the configuration, with its trust bundle and signing keys.</p>
 </section>
 @else
 <div class="split connect">
     <section class="card" aria-label="Setup">
         <form class="filter" method="get" data-filter>
-            <span class="field"><label for="connect-namespace">Namespace</label>
-            <select id="connect-namespace" name="namespace" hx-preserve="true">@for(var name : model.namespaces())<option selected="${name.equals(model.namespace())}">${name}</option>@endfor</select></span>
+            @template.connect.picker(namespaces = model.namespaces(), selected = model.namespace())
             <span class="field"><label for="connect-node">Node ID</label>
             <input class="id" id="connect-node" type="number" name="node" min="0" max="2147483647" value="${model.node()}" hx-preserve="true"></span>
             <input type="hidden" name="language" value="${Parameters.enumValue(model.language())}">
@@ -30,11 +27,7 @@
     </section>
     <section class="card" aria-labelledby="h-steps">
         <h2 id="h-steps">Connection progress for node ${model.node()} in ${model.namespace()}</h2>
-        <ol class="steps" data-testid="steps">
-        @for(var step : model.progress().steps())
-            <li data-state="${Parameters.enumValue(step.state())}"><span class="tick" aria-hidden="true">${step.state() == State.DONE ? "✓" : step.state() == State.FAILED ? "✕" : ""}</span><div><p class="name">${step.name()}<span class="sr">: ${Parameters.enumValue(step.state())}</span></p>@if(!step.detail().isEmpty())<p class="small">${step.detail()}</p>@endif@if(step.problem().isPresent())@template.part.problem(problem = step.problem().get(), now = model.now())@endif</div></li>
-        @endfor
-        </ol>
+        @template.connect.steps(steps = model.progress().steps(), now = model.now())
         @if(model.progress().isConnected())
             <p><a href="/namespaces/${model.namespace()}/nodes/${model.node()}">Node ${model.node()} is connected</a></p>
         @elseif(model.progress().hasFailed())

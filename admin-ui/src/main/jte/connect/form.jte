@@ -1,0 +1,31 @@
+@import io.rollcall.adminui.connect.TokenFormModel
+@import io.rollcall.adminui.page.EnrollmentLinks
+@param TokenFormModel model
+!{var name = model.namespace().name();}
+!{var fields = model.fields();}
+<div class="split connect">
+    <section class="card" aria-label="Setup">
+        <form class="filter" method="get" data-filter>
+            @template.connect.picker(namespaces = model.namespaces(), selected = name)
+            <noscript><button class="button" type="submit">Show</button></noscript>
+        </form>
+        @if(model.mayCreate())
+        <p>A join token lets a node get its own credentials with one command. By default, the token enrolls one node under the next free ID, and expires in an hour.</p>
+        <div class="form create-token">
+            <input type="hidden" name="namespace" value="${name}" form="create-token">
+            <details class="options" id="token-options" open="${!fields.isDefault()}" hx-preserve="true">
+                <summary id="token-options-summary">Options</summary>
+                <div class="form">
+                    @template.part.field(name = "identity", label = "Identity", value = fields.identity(), form = "create-token", hint = "A node ID such as 3, a range such as 0-7, operator/NAME or reader/NAME. Leave it empty for the next free node ID. If you name an enrolled identity, its key is replaced.")
+                    @template.part.field(name = "uses", label = "Uses", value = fields.uses(), form = "create-token", hint = "The number of nodes that can enroll with the token")
+                    @template.part.field(name = "lifetime", label = "Lifetime", value = fields.lifetime(), form = "create-token", hint = "How long the token can be used, such as 10m or 7d")
+                </div>
+            </details>
+            <button class="button primary" id="create" type="submit" form="create-token">Create join token</button>
+        </div>
+        @else
+        <p data-testid="obstacle">A node needs a join token to get its credentials. Creating one requires the administrator role in ${name}. Ask an administrator to open this page, or to run <code>rollcall token create ${name}</code>.</p>
+        @endif
+        <p class="small">The <a href="${EnrollmentLinks.page(name)}">Enrollment</a> page lists the existing join tokens and identities@if(model.namespace().settings().kubernetes() != null), and has the command for pods, which need no secret@endif.</p>
+    </section>
+</div>

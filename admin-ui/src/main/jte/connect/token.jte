@@ -1,0 +1,42 @@
+@import io.rollcall.adminui.connect.Language
+@import io.rollcall.adminui.connect.TokenProgress
+@import io.rollcall.adminui.page.EnrollmentLinks
+@import io.rollcall.adminui.page.Formats
+@import io.rollcall.adminui.page.Parameters
+@import io.rollcall.records.JoinTokenRecord.State
+@param TokenProgress model
+!{var token = model.token();}
+!{var namespace = token.namespace().name();}
+!{var directory = TokenProgress.directory(token);}
+<div class="halves connect">
+    <section class="card" aria-labelledby="h-steps">
+        <h2 id="h-steps">Progress of join token ${token.id()}</h2>
+        <p class="muted">The token enrolls ${token.options().describe()}@if(token.state(model.now()) == State.USABLE), and can be used until ${Formats.timestamp(token.expiresAt())}@endif.@if(token.options().maxUses() > 1) The steps follow the node that enrolled last.@endif</p>
+        @template.connect.steps(steps = model.steps(), now = model.now())
+        @if(model.isComplete() && model.enrollsNodes())
+            <p><a id="connected" href="/namespaces/${namespace}/nodes/${token.lastEnrolled().name()}">Node ${token.lastEnrolled().name()} is connected</a></p>
+        @elseif(token.uses() == 0)
+            <p class="small">This list updates automatically. Some failures appear only in the command's output, such as an unreachable gateway, a wrong host name or clock skew. If you have lost the command, revoke this token and create another.</p>
+        @elseif(!model.isComplete())
+            <p class="small">This list updates automatically. If the node does not connect, run <code>rollcall doctor --credentials ${directory}</code> on it.</p>
+        @endif
+        <p class="actions"><a class="button" id="another" href="/connect?namespace=${namespace}">Connect another node</a> <a class="button" id="enrollment" href="${EnrollmentLinks.page(namespace)}">Enrollment</a></p>
+    </section>
+    <section class="card" aria-labelledby="h-use" data-testid="use">
+        @if(model.enrollsNodes())
+        <h2 id="h-use">Then register the node</h2>
+        <p class="muted">The directory also contains the gateway's address. Each of these clients renews the credentials automatically.</p>
+        @for(var language : Language.values())
+        !{var code = language.enrolledSampleCode(directory);}
+        <details class="options" id="in-${Parameters.enumValue(language)}" open="${language == Language.SHELL}">
+            <summary id="in-${Parameters.enumValue(language)}-summary">${language.title()}</summary>
+            <div class="program"><pre tabindex="0">${code}</pre><button class="button copy" type="button" data-copy="${code}">Copy</button></div>
+        </details>
+        @endfor
+        @else
+        <h2 id="h-use">Then use the credentials</h2>
+        <div class="program"><pre tabindex="0">rollcall nodes --credentials ${directory}</pre></div>
+        @endif
+        <p class="small">Any other program reads <code>cert.pem</code>, <code>key.pem</code>, <code>token.jwt</code> and <code>ca.pem</code> from the directory, while <code>rollcall enroll --credentials ${directory} --keep</code> renews them.</p>
+    </section>
+</div>

@@ -1,0 +1,58 @@
+@import io.rollcall.adminui.enrollment.EnrollmentModel
+@import io.rollcall.adminui.page.Formats
+@import io.rollcall.records.KubernetesRule
+@param EnrollmentModel model
+!{var name = model.name();}
+!{var namespace = model.namespace();}
+!{var settings = namespace.settings();}
+!{var rule = settings.kubernetes();}
+<div class="page">
+<div class="heading">
+    <div>
+        <p class="small"><a href="/namespaces/${name}">${name}</a></p>
+        <h1>Enrollment</h1>
+    </div>
+    @template.part.action(href = "/connect?namespace=" + name, name = "Connect a node", isAllowed = model.mayAdminister(), namespace = name, role = "administrator")
+</div>
+<div class="halves">
+    <section class="card" aria-labelledby="h-cas" data-testid="cas">
+        <h2 id="h-cas">Certificate authorities</h2>
+        <dl class="facts">
+            @for(var ca : namespace.trusted(model.now()))
+            <dt>CA ${ca.generation()}</dt>
+            <dd>
+                <p>@if(ca.equals(namespace.signing(model.now())))<strong>Issues credentials</strong>@else Trusted@endif</p>
+                @for(var step : model.schedule(ca))<p class="small">${step.label()} @template.part.when(time = step.time(), now = model.now()), <span class="nowrap">${Formats.timestamp(step.time())}</span></p>@endfor
+            </dd>
+            @endfor
+        </dl>
+        @if(model.identities().onOldCa() > 0)<p><a id="old-ca" href="/namespaces/${name}/enrollment?show=old_ca">${Formats.count(model.identities().onOldCa(), "identity still uses", "identities still use")} an old CA</a></p>@endif
+        @if(model.isRotating())
+            <p class="small">A rotation is in progress, and completes automatically.</p>
+        @else
+            @template.part.action(href = "/namespaces/" + name + "/rotate-ca", name = "Rotate CA…", isAllowed = model.mayAdminister(), namespace = name, role = "administrator")
+        @endif
+    </section>
+    <section class="card" aria-labelledby="h-settings" data-testid="settings">
+        <h2 id="h-settings">Settings</h2>
+        <dl class="facts">
+            <dt>Credential lifetime</dt><dd>${Formats.duration(settings.credentialLifetime())}</dd>
+            <dt>Discovery needs</dt><dd>${settings.certificateOnlyDiscovery() ? "only a certificate" : "a certificate and a token"}</dd>
+            <dt>Kubernetes rule</dt>
+            <dd>@if(rule == null)<span class="muted">none</span>@else Nodes ${rule.nodeIds().toString()} for StatefulSet <code>${rule.namespace()}/${rule.statefulSet()}</code> with service account <code>${rule.serviceAccount()}</code>@if(!rule.issuer().isEmpty()) of <code>${rule.issuer()}</code>@endif@endif</dd>
+        </dl>
+        @if(model.podCommand().isPresent())
+        <details class="options" id="pod-command">
+            <summary id="pod-command-summary">Command for pods</summary>
+            <p class="small">This join token is not secret. <code>FILE</code> is a projected service account token with the audience <code>${KubernetesRule.audience(name)}</code>.</p>
+            @template.part.command(text = model.podCommand().get())
+        </details>
+        @endif
+        @if(model.mayConfigure())
+            <p class="actions"><a class="button" id="configure" href="/namespaces/${name}/configure">Configure…</a> <a class="button" id="delete" href="/namespaces/${name}/delete">Delete namespace…</a></p>
+        @else
+            <p class="small">Only an administrator of all namespaces can change these settings.</p>
+        @endif
+    </section>
+</div>
+</div>

@@ -1,0 +1,135 @@
+package io.rollcall.systemtests.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import io.rollcall.cli.Main;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.client.NodeSession;
+import io.rollcall.systemtests.console.PageChecks.Display;
+import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Takes a managed namespace from its creation to the revocation of its node, in Chromium against a real gateway. */
+@Tag("browser")
+class EnrollmentBrowserIT {
+
+    @RegisterExtension
+    static final ConsoleBrowser BROWSER = new ConsoleBrowser();
+
+    @TempDir
+    private Path dir;
+
+    private Page page;
+
+    @Test
+    void anAdministrator_createsANamespace_connectsANode_rotatesTheCa_andRevokesTheNode() throws Exception {
+        try (InProcessGateway gateway = GatewayBuilder.in(dir)
+                .enrollment()
+                .options("--host", "127.0.0.1", "--heartbeat-interval", "500ms", "--node-timeout", "1m")
+                .start()) {
+            ConsoleHttp admin = new ConsoleHttp(gateway);
+            admin.signIn("admin", gateway.consolePassword());
+            page = BROWSER.tab(ColorScheme.LIGHT, 1440);
+            ConsoleBrowser.useSession(page, gateway.consoleUrl(), admin.cookie().split("=", 2)[1]);
+            page.navigate(gateway.consoleUrl() + "/namespaces");
+            page.click("#create-namespace");
+            page.fill("#name", "orders");
+            page.press("#name", "Enter");
+
+            String command = createToken();
+            assertThat(run(command, "first")).contains("node/1");
+            assertThat(step(1)).containsText("Enrolled as node 1");
+            assertThat(step(2)).hasAttribute("data-state", "waiting");
+            try (GatewayClient client = GatewayClient.builder()
+                            .credentials(NodeCredentials.fromDirectory(dir.resolve("first")))
+                            .build();
+                    NodeSession unused = client.register(NodeDescription.of("10.0.0.1", 5000))) {
+                assertThat(page.locator("#connected")).hasText("Node 1 is connected");
+                assertThat(page.getByTestId("command")).containsText(command);
+                check("connected");
+
+                assertThat(run(command, "second")).contains("already used");
+                assertThat(step(0)).containsText(Pattern.compile("already used by node/1[\\s\\S]*revoke that node"));
+                page.reload();
+                assertThat(step(1)).containsText("Enrolled as node 1");
+                assertThat(page.content()).doesNotContain("rollcall1.");
+                ConsoleBrowser.screenshot(page, "enrollment-flow-refused");
+
+                page.click("#enrollment");
+                assertThat(page.locator("tr[data-token]")).hasAttribute("data-state", "used");
+                confirm("Rotate CA…");
+                assertThat(page.locator("#old-ca")).hasText("1 identity still uses an old CA");
+                page.click("#node-1");
+                confirm("Revoke node…");
+                assertThat(page.locator("tr[data-identity='node/1']")).hasAttribute("data-state", "revoked");
+                page.click("#node-1");
+                assertThat(page.getByTestId("problem")).containsText("admin revoked the node: a test");
+                assertThat(run("rollcall enroll --credentials orders-node", "first"))
+                        .contains("revoked");
+                ConsoleBrowser.screenshot(page, "enrollment-flow-revoked");
+            }
+            assertThat(BROWSER.errors()).isEmpty();
+        }
+    }
+
+    /** Visits a file-based namespace first, so that the form that creates the token comes from a live refresh. */
+    private String createToken() {
+        assertThat(page.locator("#live-state")).hasText("Live");
+        page.selectOption("#connect-namespace", "alpha");
+        assertThat(page.getByTestId("identity")).containsText("/ns/alpha/node/1");
+        // The commands use public-addresses instead of the host on which the gateway listens.
+        assertThat(page.getByTestId("program")).containsText("--target localhost:");
+        assertThat(page.locator("#api-commands")).containsText("'https://localhost:");
+        page.selectOption("#connect-namespace", "orders");
+        page.click("#create");
+        page.waitForURL(Pattern.compile("/connect\\?namespace=orders&token=[a-z0-9]{12}$"));
+        assertThat(step(0)).hasAttribute("data-state", "waiting");
+        return page.getByTestId("command").locator("pre").textContent();
+    }
+
+    /** Runs a command of the page with another credentials directory, and returns its output. */
+    private String run(String command, String directory) {
+        String[] arguments = command.substring("rollcall ".length())
+                .replace(" orders-node", " " + dir.resolve(directory))
+                .split(" ");
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output, true);
+        Main.run(writer, writer, arguments);
+        return output.toString();
+    }
+
+    private Locator step(int index) {
+        return page.getByTestId("steps").locator("li").nth(index);
+    }
+
+    private void confirm(String action) {
+        page.getByText(action).click();
+        page.fill("#reason", "a test");
+        page.click("button.danger");
+    }
+
+    /** Checks a page that {@link PageWalkIT} cannot visit, because only a form leads to it. */
+    private void check(String name) {
+        for (Display display : ChromiumIT.ALL ? Display.ALL : List.of(Display.rotating(1))) {
+            display.applyTo(page);
+            PageChecks.check(page, "enrollment-flow-" + name + "-" + display);
+        }
+        Display.rotating(0).applyTo(page);
+    }
+}
