@@ -120,6 +120,15 @@ public final class DevNamespace {
     }
 
     /**
+     * Loads the credentials of the reader.
+     *
+     * @throws DevCertsException if the reader has no files
+     */
+    public DevCredentials reader() {
+        return load(reader(name));
+    }
+
+    /**
      * Writes this namespace's trust bundle and JWKS. Also writes credentials for the operator, the reader and the given
      * nodes. Files that are already up to date are left unchanged.
      */

@@ -7,7 +7,7 @@ public final class CertificateLinks {
     private CertificateLinks() {}
 
     /**
-     * @param member the node or operator to which the certificate was issued, such as {@code alpha/node/7} or
+     * @param member the identity to which the certificate was issued, such as {@code alpha/node/7} or
      *     {@code alpha/operator/ana}
      */
     public static String block(String member, String serial) {

@@ -32,10 +32,20 @@ class RingPositionsTest {
     }
 
     @Test
+    void nodeZero_hasTheFirstPosition() {
+        List<NodeView> small = nodes(0, 1, 3);
+        assertThat(RingPositions.of(small).of(small.get(2), 2)).isEqualTo(3);
+
+        List<NodeView> large = nodes(IntStream.range(0, 32).toArray());
+        assertThat(RingPositions.of(large).of(large.get(0), 0)).isZero();
+        assertThat(RingPositions.of(large).count()).isEqualTo(32);
+    }
+
+    @Test
     void sparseIds_arePlacedConsecutively() {
         List<NodeView> nodes = nodes(7, 4_000, Integer.MAX_VALUE);
         RingPositions places = RingPositions.of(nodes);
-        assertThat(places).isEqualTo(new RingPositions(0, 3));
+        assertThat(places).isEqualTo(new RingPositions(-1, 3));
         assertThat(places.of(nodes.get(2), 2)).isEqualTo(2);
     }
 

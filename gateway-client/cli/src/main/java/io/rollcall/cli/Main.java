@@ -9,7 +9,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** The entry point of {@code rollcall}, the command-line client for nodes and operators. */
+/** The entry point of {@code rollcall}, the command-line client for nodes, operators and readers. */
 @Command(
         name = "rollcall",
         synopsisSubcommandLabel = "COMMAND",

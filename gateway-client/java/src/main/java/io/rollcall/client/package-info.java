@@ -1,7 +1,7 @@
 /**
  * The Java client library, which registers a node with a Rollcall gateway and keeps it registered.
  *
- * <p><b>1. Connect.</b> A client acts as one identity: the node or operator that is named in the client's certificate.
+ * <p><b>1. Connect.</b> A client acts as one identity: the node, operator or reader in the client's certificate.
  * The credential files are reloaded when they change, so renewing a certificate or token does not require a restart.
  *
  * <pre>{@code

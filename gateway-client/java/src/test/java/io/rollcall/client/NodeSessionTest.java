@@ -403,6 +403,22 @@ class NodeSessionTest {
     }
 
     @Test
+    void fakeGateway_distinguishesNodeZeroFromNoLeader() {
+        try (GatewayClient zero = GatewayClient.builder()
+                .target(gateway.target())
+                .plaintextForTests(0)
+                .build()) {
+            NodeSession session = zero.register(NODE);
+            assertThat(client.nodes().find(0)).isPresent();
+            assertThat(client.leader().leader()).isEmpty();
+            assertThat(client.stats().leaderId()).isEmpty();
+
+            assertThat(session.reportLeader(0, OptionalLong.of(1)).leaderId()).hasValue(0);
+            assertThat(client.stats().leaderId()).hasValue(0);
+        }
+    }
+
+    @Test
     void leaderReport_returnsTheRecordedState_whetherAcceptedOrNot() {
         NodeSession session = register();
 

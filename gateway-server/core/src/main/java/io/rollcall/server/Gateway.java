@@ -510,7 +510,7 @@ public final class Gateway implements AutoCloseable {
                 new OverviewConsole(registry, lastHour, endpoint::certificateExpiry),
                 reports,
                 actions,
-                new AdmissionConsole(blocklist, quotaOverrides, quotas, clock),
+                new AdmissionConsole(blocklist, quotaOverrides, quotas, registry::acceptsNodeZeroAndReaders, clock),
                 enrollmentConsole,
                 new DeletionConsole(deleter));
     }

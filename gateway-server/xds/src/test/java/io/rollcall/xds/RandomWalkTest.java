@@ -51,7 +51,7 @@ class RandomWalkTest {
         private final TestNamespace namespace = new TestNamespace();
         private final Map<Integer, NodeStatus> statuses = new TreeMap<>();
         private final Map<Integer, NodeDetails> details = new HashMap<>();
-        private int leader;
+        private int leader = -1;
         private final AdsSession session = new AdsSession(1);
         private final Map<ResourceType, List<String>> subscribed = new TreeMap<>();
         /** The client's current view of each resource type, by resource name. */
@@ -80,7 +80,7 @@ class RandomWalkTest {
         }
 
         private void changeNode() {
-            int id = 1 + random.nextInt(NODES);
+            int id = random.nextInt(NODES);
             switch (statuses.containsKey(id) ? random.nextInt(4) : 0) {
                 case 0 -> {
                     List<String> capabilities = new ArrayList<>(CAPABILITIES);

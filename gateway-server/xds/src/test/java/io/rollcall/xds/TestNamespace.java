@@ -54,7 +54,7 @@ final class TestNamespace {
     }
 
     private static Session session(int id) {
-        return new Session(NodeId.of(id), new Incarnation(id, false));
+        return new Session(NodeId.of(id), new Incarnation(id + 1, false));
     }
 
     NamespaceState state() {

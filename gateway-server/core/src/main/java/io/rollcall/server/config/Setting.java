@@ -66,7 +66,7 @@ public final class Setting<T> {
             "8090",
             0,
             65535,
-            "Port for gRPC requests from nodes and operators. Use 0 to pick a free port.");
+            "Port for gRPC requests from nodes, operators and readers. Use 0 to pick a free port.");
     public static final Setting<Integer> CONSOLE_PORT = number(
             "console-port",
             ReloadMode.AT_START,

@@ -64,7 +64,7 @@ class AdmissionConsoleTest {
         overrides = new QuotaOverrides(store);
         quotas = new NamespaceQuotas(Map.of(ALPHA, nodes(20)), overrides);
         overrides.onChange(namespace -> quotas.refresh());
-        admission = new AdmissionConsole(blocks, overrides, quotas, Clock.systemUTC());
+        admission = new AdmissionConsole(blocks, overrides, quotas, () -> true, Clock.systemUTC());
     }
 
     @AfterEach
@@ -110,12 +110,26 @@ class AdmissionConsoleTest {
     }
 
     @Test
+    void duringAnUpgrade_onlyBlocksThatOlderGatewaysCanRead_areStored() throws Exception {
+        AdmissionConsole upgrading = new AdmissionConsole(blocks, overrides, quotas, () -> false, Clock.systemUTC());
+        for (String member : List.of("alpha/node/0", "alpha/reader/prometheus")) {
+            MemberCertificate certificate = new MemberCertificate(member, "1f");
+            assertRefused("all gateways have been upgraded", () -> upgrading.block(ANA, certificate, "stolen"));
+            admission.block(ANA, certificate, "stolen");
+        }
+        upgrading.block(ANA, CERTIFICATE, "stolen");
+
+        restart();
+        assertThat(admission.blocks()).hasSize(3);
+    }
+
+    @Test
     void blocks_requireAKnownNamespace_andAreLimited() throws Exception {
         assertRefused(
                 "there is no namespace named alhpa",
                 () -> admission.block(ANA, new MemberCertificate("alhpa/node/7", "1f"), "typo"));
         AdmissionConsole diskless = new AdmissionConsole(
-                new CertificateBlocklist(new DisklessStore()), overrides, quotas, Clock.systemUTC());
+                new CertificateBlocklist(new DisklessStore()), overrides, quotas, () -> true, Clock.systemUTC());
         for (int serial = 1; serial <= AdmissionConsole.MAX_BLOCKS; serial++) {
             diskless.block(ANA, new MemberCertificate("alpha/node/7", Integer.toHexString(serial)), "many");
         }
@@ -207,7 +221,7 @@ class AdmissionConsoleTest {
     @Test
     void aGatewayWithAStaleCache_cannotOverwriteABlockOrAnOverride() throws Exception {
         AdmissionConsole stale = new AdmissionConsole(
-                new CertificateBlocklist(store), new QuotaOverrides(store), quotas, Clock.systemUTC());
+                new CertificateBlocklist(store), new QuotaOverrides(store), quotas, () -> true, Clock.systemUTC());
         admission.block(ANA, CERTIFICATE, "stolen");
         admission.changeQuota(ANA, "alpha", "quota-nodes", "5", "a pilot", Optional.empty());
         assertConflict(() -> stale.block(ANA, CERTIFICATE, "lost"));

@@ -54,7 +54,7 @@ final class RandomCommands {
     }
 
     private int node() {
-        return 1 + random.nextInt(nodes);
+        return random.nextInt(nodes);
     }
 
     /**

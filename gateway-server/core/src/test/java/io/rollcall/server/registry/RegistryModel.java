@@ -26,7 +26,7 @@ final class RegistryModel {
 
     boolean isConfirmed;
     long term;
-    int elected;
+    int elected = -1;
 
     @Nullable
     Session leader;
@@ -176,7 +176,7 @@ final class RegistryModel {
             conflict = null;
         }
         term = claimedTerm;
-        elected = claimedTerm == 0 ? 0 : node;
+        elected = claimedTerm == 0 ? -1 : node;
         leader = leaderEntry.session;
         isConfirmed = true;
         return "accepted";
@@ -202,7 +202,7 @@ final class RegistryModel {
         bootstrapNode = null;
         isConfirmed = false;
         term = 0;
-        elected = 0;
+        elected = -1;
         leader = null;
         conflict = null;
         return "reset";

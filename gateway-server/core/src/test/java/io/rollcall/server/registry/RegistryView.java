@@ -38,7 +38,7 @@ final class RegistryView {
     }
 
     private static int number(@Nullable NodeId node) {
-        return node == null ? 0 : node.value();
+        return node == null ? -1 : node.value();
     }
 
     private static @Nullable String conflict(@Nullable LeaderConflict conflict) {

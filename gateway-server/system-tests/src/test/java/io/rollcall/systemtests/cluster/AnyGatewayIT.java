@@ -18,6 +18,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevCredentials;
+import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.issuer.CertificateIssuer;
 import io.rollcall.issuer.Credential;
@@ -109,6 +110,15 @@ class AnyGatewayIT {
                     .extracting(NodeInfo::getNodeId)
                     .containsExactly(1);
             assertThat(Metrics.value(other, Metrics.forwarded("heartbeat"))).isGreaterThanOrEqualTo(2);
+
+            DevNamespace alpha = other.certs().namespace("alpha");
+            try (MemberChannel node0 = new MemberChannel(other, alpha.mint(alpha.nodeSpec(0)))) {
+                register(node0, 0, 100);
+                assertThat(heartbeat(node0, 0, 100).getStatus()).isEqualTo("acknowledged");
+                assertThat(listed(node0)).containsExactly(0, 1);
+                console.submit("/namespaces/alpha/nodes/0/remove", Map.of("reason", "a test"));
+                assertThat(listed(node0)).containsExactly(1);
+            }
 
             ApiClient api =
                     new ApiClient(ConsoleHttp.client(other), other.consoleUrl(), console.addToken("job", "operator"));

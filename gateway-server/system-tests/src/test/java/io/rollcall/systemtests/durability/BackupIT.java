@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.hash.Hashing;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCerts;
+import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.server.command.Main;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -77,10 +78,10 @@ class BackupIT {
         String registry;
         List<JsonNode> auditRecords;
         try (InProcessGateway gateway = source.start();
-                MemberChannel early = node(gateway, 1);
+                MemberChannel early = nodeZero(gateway);
                 MemberChannel late = node(gateway, 2)) {
             registry = registryId(early);
-            register(early, 1, 11);
+            register(early, 0, 11);
             ConsoleHttp admin = new ConsoleHttp(gateway);
             configure(gateway, admin);
             assertThat(run(0, source, "backup", backup.toString())).contains("1 node, 1 account, 1 API token");
@@ -101,10 +102,10 @@ class BackupIT {
         }
 
         try (InProcessGateway gateway = target.start();
-                MemberChannel early = node(gateway, 1);
+                MemberChannel early = nodeZero(gateway);
                 MemberChannel late = node(gateway, 2)) {
             assertThat(registryId(early)).isNotEqualTo(registry);
-            assertThat(heartbeat(early, 1, 11).getStatus()).isEqualTo("acknowledged");
+            assertThat(heartbeat(early, 0, 11).getStatus()).isEqualTo("acknowledged");
             assertThat(heartbeat(late, 2, 22).getStatus()).isEqualTo("not_found");
             assertThat(register(late, 2, 22).getStatus()).isEqualTo("registered");
             assertBlockAndQuotaAreEnforced(gateway);
@@ -121,6 +122,11 @@ class BackupIT {
             }
         }
         verifyAuditLogs(dir.resolve(isInPlace ? "a/data" : "b/data").toString());
+    }
+
+    private static MemberChannel nodeZero(RunningGateway gateway) throws Exception {
+        DevNamespace alpha = gateway.certs().namespace("alpha");
+        return new MemberChannel(gateway, alpha.mint(alpha.nodeSpec(0)));
     }
 
     private void configure(RunningGateway gateway, ConsoleHttp admin) throws Exception {
@@ -153,7 +159,7 @@ class BackupIT {
         try (MemberChannel blocked = node(gateway, 4);
                 MemberChannel blockedAfterTheBackup = node(gateway, 5)) {
             assertThatThrownBy(() -> listed(blocked)).isInstanceOf(StatusRuntimeException.class);
-            assertThat(listed(blockedAfterTheBackup)).containsExactly(1, 2);
+            assertThat(listed(blockedAfterTheBackup)).containsExactly(0, 2);
             assertThatThrownBy(() -> register(blockedAfterTheBackup, 5, 55)).hasMessageContaining("quota: 2");
         }
     }

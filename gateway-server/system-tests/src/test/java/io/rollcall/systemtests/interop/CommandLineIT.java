@@ -69,7 +69,14 @@ class CommandLineIT {
     @BeforeAll
     static void start() throws Exception {
         gateway = GatewayBuilder.in(dir)
-                .nodes(Stream.of("alpha:1-5", "beta:1-2", "gamma:1-2", "delta:1-1", "epsilon:1-1", "zeta:1-1")
+                .nodes(Stream.of(
+                                "alpha:1-5",
+                                "beta:1-2",
+                                "gamma:1-2",
+                                "delta:1-1",
+                                "epsilon:1-1",
+                                "zeta:1-1",
+                                "zero:0-0")
                         .map(NodeRange::parse)
                         .toList())
                 .options(LongLeases.withHeartbeatInterval("500ms"))
@@ -228,6 +235,32 @@ class CommandLineIT {
             assertThat(watch.awaitExit(EXIT_OK))
                     .filteredOn(line -> line.startsWith("{\"event\":\"node\""))
                     .hasSize(1);
+        }
+    }
+
+    @Test
+    void nodeZero_isDistinctFromNoNode_andAReaderCanOnlyRead() throws Exception {
+        Path reader = gateway.certs().namespace("zero").readerDirectory();
+        assertThat(runForOutput(EXIT_OK, reader, "stats", "--json")).contains("\"leader\":null");
+        assertThat(runForOutput(EXIT_USAGE, reader, "join")).contains("reader/monitor is not a node");
+
+        try (Command join = command(node("zero", 0), "join", "--node-id", "0")) {
+            join.awaitLine("staying registered");
+            assertThat(runForOutput(EXIT_OK, node("zero", 0), "report-leader", "0", "--term", "1"))
+                    .isEqualTo("accepted; current leader: node 0, term 1");
+            assertThat(runForOutput(EXIT_OK, reader, "doctor")).contains("node 0 is the leader");
+            assertThat(runForOutput(EXIT_REFUSED, reader, "remove", "0")).contains("PERMISSION_DENIED");
+
+            try (Command watch = command(reader, "watch", "--json", "--count", "2")) {
+                watch.awaitLine("{\"event\":\"snapshot\"");
+                assertThat(runForOutput(EXIT_OK, operator("zero"), "remove", "0"))
+                        .isEqualTo("node 0 removed");
+                assertThat(watch.awaitExit(EXIT_OK))
+                        .contains(
+                                "{\"event\":\"leader\",\"leader\":0,\"term\":1}",
+                                "{\"event\":\"removed\",\"node\":0}",
+                                "{\"event\":\"leader\",\"leader\":null,\"term\":1}");
+            }
         }
     }
 

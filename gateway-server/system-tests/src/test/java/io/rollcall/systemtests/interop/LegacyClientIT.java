@@ -20,6 +20,7 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.rollcall.devcerts.DevCredentials;
+import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import java.nio.file.Path;
@@ -110,6 +111,26 @@ class LegacyClientIT {
             assertThat(call(node1, "GetStats", Map.of()))
                     .containsEntry("total_nodes", 1)
                     .containsEntry("leader_id", 0);
+
+            assertNodeZeroCanTakePart(gateway, node1);
+        }
+    }
+
+    /** A legacy client sends no bytes at all for an id of 0. */
+    private static void assertNodeZeroCanTakePart(InProcessGateway gateway, Channel node1) throws Exception {
+        DevNamespace alpha = gateway.certs().namespace("alpha");
+        try (MemberChannel zero = new MemberChannel(gateway, alpha.mint(alpha.nodeSpec(0)))) {
+            Channel node0 = zero.channel();
+            assertThat(nodeIds(call(node0, "RegisterNode", node(0)))).containsExactly(1);
+            assertThat(call(node0, "Heartbeat", Map.of("node_id", 0))).containsEntry("status", "acknowledged");
+            assertThat(call(node0, "UpdateLeader", Map.of("leader_id", 0))).containsEntry("status", "updated");
+            assertThat(read((DynamicMessage) call(node1, "GetLeader", Map.of()).get("leader")))
+                    .containsEntry("node_id", 0)
+                    .containsEntry("ip_address", "10.0.0.0");
+            assertThat(nodeIds(call(node0, "GetNodes", Map.of("requesting_node_id", 0))))
+                    .containsExactly(0, 1);
+            assertThat(call(node0, "RemoveNode", Map.of("node_id", 0))).containsEntry("status", "removed");
+            assertThat(nodeIds(call(node1, "GetNodes", Map.of()))).containsExactly(1);
         }
     }
 

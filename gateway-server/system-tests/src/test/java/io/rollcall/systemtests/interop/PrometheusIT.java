@@ -111,15 +111,15 @@ class PrometheusIT {
     }
 
     /**
-     * Starts Prometheus with the documented configuration and an operator's credentials. The test changes only the
+     * Starts Prometheus with the documented configuration and a reader's credentials. The test changes only the
      * gateway address and the scrape and refresh intervals.
      */
     private Prometheus startPrometheus(InProcessGateway gateway) throws IOException {
         Path home = Files.createDirectories(dir.resolve("prometheus"));
         Path credentials = Files.createDirectories(home.resolve("rollcall"));
-        Path operator = gateway.certs().namespace("alpha").operatorDirectory();
+        Path reader = gateway.certs().namespace("alpha").readerDirectory();
         for (String file : List.of("cert.pem", "key.pem", "token.jwt")) {
-            Files.copy(operator.resolve(file), credentials.resolve(file));
+            Files.copy(reader.resolve(file), credentials.resolve(file));
         }
         Files.copy(gateway.certs().dir().resolve("gateway/ca.pem"), credentials.resolve("ca.pem"));
         Matcher documented = CONFIGURATION.matcher(Files.readString(DOCUMENT));

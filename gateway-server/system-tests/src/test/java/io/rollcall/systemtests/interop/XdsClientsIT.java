@@ -252,7 +252,7 @@ class XdsClientsIT {
                 files.crl,
                 files.alpha
                         .issuer()
-                        .revocationList(files.alpha.node(5).credential().certificate()));
+                        .revocationList(files.alpha.reader().credential().certificate()));
         gateway.sendSighup();
         relay.awaitLine("xDS stream failed (clients keep their last known endpoints): gateway " + gateway.target()
                 + " refuses ");

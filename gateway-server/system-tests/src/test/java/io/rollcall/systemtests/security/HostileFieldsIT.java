@@ -139,7 +139,7 @@ class HostileFieldsIT {
                 invalidField("port 65536", request -> request.setPort(65_536)),
                 invalidField("port Integer.MAX_VALUE", request -> request.setPort(Integer.MAX_VALUE)),
                 invalidField("port Integer.MIN_VALUE", request -> request.setPort(Integer.MIN_VALUE)),
-                invalidField("node 0", request -> request.setNodeId(0)),
+                invalidField("the lowest node id", request -> request.setNodeId(Integer.MIN_VALUE)),
                 invalidField("node -3", request -> request.setNodeId(-3)),
                 new Case(
                         "another node's id",

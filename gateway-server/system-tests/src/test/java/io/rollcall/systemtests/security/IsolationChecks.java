@@ -194,6 +194,41 @@ abstract class IsolationChecks {
         }
     }
 
+    /** A new method must refuse readers, unless it is added to the list of reads. */
+    @Test
+    void aReader_mayCallEveryReadMethod_andNoOther() throws Exception {
+        Set<String> reads = Set.of(
+                "GetNodes",
+                "GetLeader",
+                "GetStats",
+                "WatchNodes",
+                "HealthCheck",
+                "Check",
+                "Watch",
+                "List",
+                "ServerReflectionInfo",
+                "StreamAggregatedResources");
+        long revision = alphaNodes().getRevision();
+
+        try (MemberChannel reader = channel(alpha.reader())) {
+            for (ServedMethod method : methods) {
+                if (reads.contains(method.descriptor().getName())) {
+                    assertThat(callAndAwaitReply(reader, method, method.emptyRequest())
+                                    .collectFor(Duration.ZERO))
+                            .as(method.fullName())
+                            .doesNotContain("PERMISSION_DENIED", "UNAUTHENTICATED", "INTERNAL");
+                } else {
+                    AnyCall write = callAndAwaitReply(reader, method, method.fullRequest(1));
+                    assertThat(write.code()).as(method.fullName()).isEqualTo(Status.Code.PERMISSION_DENIED);
+                    assertThat(write.received()).contains("not permitted for alpha/reader/monitor");
+                }
+            }
+            assertThat(NodeCalls.listed(reader)).containsExactly(1, 2);
+        }
+
+        assertThat(alphaNodes().getRevision()).isEqualTo(revision);
+    }
+
     /**
      * Calls every method with valid credentials for namespace beta, using the same node ids as the nodes in namespace
      * alpha.
@@ -201,7 +236,7 @@ abstract class IsolationChecks {
     @Test
     void i1_callersFromAnotherNamespace_cannotReadOrChangeData_throughAnyMethod() throws Exception {
         GetNodesResponse before = alphaNodes();
-        for (DevCredentials otherTenant : List.of(beta.node(1), beta.node(2), beta.operator())) {
+        for (DevCredentials otherTenant : List.of(beta.node(1), beta.node(2), beta.operator(), beta.reader())) {
             try (MemberChannel channel = channel(otherTenant)) {
                 for (ServedMethod method : methods) {
                     for (Message request :

@@ -52,7 +52,8 @@ public final class Remedies {
             case CREDENTIAL_REVOKED -> "issue a new certificate and token if the caller should regain access";
             case KEYS_UNAVAILABLE -> "check that the gateway can reach the namespace's JWKS URL";
             case METHOD_UNKNOWN -> "use a client that is compatible with this gateway version";
-            case NOT_PERMITTED -> "a node may act only on itself; use operator credentials to manage other nodes";
+            case NOT_PERMITTED ->
+                "a node may act only on itself, and a reader may only read; use operator credentials to manage other nodes";
             case BAD_FIELD, BAD_MESSAGE -> "correct the request field that the error message names";
             case SESSION_ENDED -> "register the node again with a new incarnation";
             case NODES_RUNNING -> "stop the nodes before resetting the bootstrap state, or force the reset";

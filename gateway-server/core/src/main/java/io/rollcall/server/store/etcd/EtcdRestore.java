@@ -168,6 +168,7 @@ public final class EtcdRestore {
 
     private List<RequestOp> puts(StoreContent content) throws IOException {
         List<RequestOp> puts = new ArrayList<>();
+        puts.add(StoredFormat.putNewest(keys));
         for (Map.Entry<NamespaceName, StoredNamespace> namespace :
                 content.namespaces().entrySet()) {
             NamespaceName name = namespace.getKey();
@@ -178,7 +179,7 @@ public final class EtcdRestore {
                 puts.add(Requests.put(
                         keys.node(name, id), StoredNode.of(state, id).write(name, id), 0));
             }
-            puts.add(Requests.put(keys.commit(name), Commit.write(name, state, List.of(), StoredFormat.FIRST), 0));
+            puts.add(Requests.put(keys.commit(name), Commit.write(name, state, List.of(), StoredFormat.newest()), 0));
         }
         for (ConsoleRecord record : content.records().orElse(List.of())) {
             puts.add(EtcdConsoleStore.put(keys, record));

@@ -163,6 +163,11 @@ public final class EtcdStore implements RegistryStore {
         return LIMITS;
     }
 
+    @Override
+    public boolean acceptsNodeZeroAndReaders() {
+        return format.written() >= StoredFormat.WITH_NODE_ZERO_AND_READERS;
+    }
+
     /** Returns the negotiation of the format in which gateways write the registry. */
     public StoredFormat format() {
         return format;

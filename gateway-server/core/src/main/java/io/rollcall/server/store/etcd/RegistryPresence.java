@@ -23,6 +23,7 @@ final class RegistryPresence {
                 .addCompare(Requests.hasModRevision(keys.meta(), 0))
                 .addCompare(Requests.hasModRevision(keys.restoreMarker(), 0))
                 .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8(newId), 0))
+                .addSuccess(StoredFormat.putNewest(keys))
                 .addFailure(Requests.read(keys.meta()))
                 .build());
         String id = response.getSucceeded() ? newId : idIn(response);

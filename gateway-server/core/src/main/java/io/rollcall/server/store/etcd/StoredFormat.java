@@ -3,6 +3,7 @@ package io.rollcall.server.store.etcd;
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.KeyValue;
+import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.TxnRequest;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,7 +28,10 @@ public final class StoredFormat {
     /** The format assumed for a registry, commit or gateway that does not specify one. */
     public static final int FIRST = 1;
 
-    private static final int NEWEST = 1;
+    /** The first format that may contain node 0, and blocks of the certificates of node 0 or of a reader. */
+    static final int WITH_NODE_ZERO_AND_READERS = 2;
+
+    private static final int NEWEST = 2;
 
     private final Etcd etcd;
     private final ByteString key;
@@ -62,6 +66,11 @@ public final class StoredFormat {
     /** Returns the newest format that this gateway version can read. This version can also read all earlier formats. */
     public static int newest() {
         return NEWEST;
+    }
+
+    /** Returns the write that gives a new or restored registry the newest format, because no gateway uses it yet. */
+    static RequestOp putNewest(EtcdKeys keys) {
+        return Requests.put(keys.format(), ByteString.copyFromUtf8(Integer.toString(NEWEST)), 0);
     }
 
     /** Throws {@link TooNewException} if the format is too new for this gateway version to read. */

@@ -82,10 +82,13 @@ final class Schema {
               deleted_seq INTEGER NOT NULL, bytes INTEGER NOT NULL
             ) STRICT, WITHOUT ROWID""");
 
+    /** Changes no table. An earlier gateway then refuses the database as too new, not node 0 as corrupt. */
+    private static final List<String> NODE_ZERO = List.of();
+
     /** The first schema version that has the table named {@code branch}. */
     static final int WITH_BRANCHES = 2;
 
-    static final List<List<String>> STEPS = List.of(FIRST, BRANCHES, AUDIT_HEAD, AUDIT_LINES, AUDIT_TABLES);
+    static final List<List<String>> STEPS = List.of(FIRST, BRANCHES, AUDIT_HEAD, AUDIT_LINES, AUDIT_TABLES, NODE_ZERO);
 
     private final List<List<String>> steps;
 

@@ -145,7 +145,7 @@ final class ClusterSimulation {
             gateways[i] = new Gateway(i);
         }
         for (int i = 0; i < NODES; i++) {
-            clients[i] = new Client(i + 1);
+            clients[i] = new Client(i);
         }
     }
 
@@ -390,7 +390,7 @@ final class ClusterSimulation {
         Session session = new Session(node, end.incarnation().number());
         endedAt.put(session, now);
         if (end.reason() == SessionEnd.Reason.EXPIRED) {
-            Client client = clients[node - 1];
+            Client client = clients[node];
             long sinceHeartbeat = now - client.acknowledged.getOrDefault(session, 0L);
             require(
                     sinceHeartbeat >= TIMEOUT.toNanos() / 100 * 98,

@@ -31,6 +31,7 @@ class RollingUpgradeTest {
     private final StoredFormat format = new StoredFormat(etcd, keys, () -> etcd.now);
 
     private int formatAfterAllSupport(int readByAll, Duration time) throws IOException {
+        etcd.range(Requests.get(keys.format())).getKvsList().forEach(format::apply);
         format.raise(readByAll, STABLE_FOR);
         etcd.advance(time);
         format.raise(readByAll, STABLE_FOR);
@@ -59,6 +60,14 @@ class RollingUpgradeTest {
                 new SecureRandom(),
                 EtcdStore.TimeSource.real(() -> etcd.now),
                 Runnable::run);
+    }
+
+    @Test
+    void nodeZero_isAcceptedImmediatelyInANewRegistry() throws IOException {
+        EtcdStore store = open().store;
+        new SteppedRegistry(store, new DiscardingAuditSink(), List.of(), List.of(), () -> etcd.now);
+
+        assertThat(store.acceptsNodeZeroAndReaders()).isTrue();
     }
 
     @Test
