@@ -40,6 +40,8 @@ class AdminApiIT {
 
     /** A valid body for each route that needs more than a reason. */
     private static final Map<String, String> BODIES = Map.of(
+            "DELETE /namespaces/{name}",
+            "{'confirm': '{name}'}",
             "POST /namespaces",
             "{'name': '{name}'}",
             "POST /namespaces/{name}/reset",
