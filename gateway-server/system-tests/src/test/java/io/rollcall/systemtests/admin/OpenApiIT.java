@@ -9,8 +9,11 @@ import io.rollcall.adminui.ConsoleDeletion.UnservedNamespace;
 import io.rollcall.adminui.ConsoleFixture;
 import io.rollcall.adminui.FakeBackend;
 import io.rollcall.adminui.SampleEvents;
+import io.rollcall.records.JoinTokenRecord;
+import io.rollcall.records.NamespaceSettings;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,6 +105,20 @@ class OpenApiIT {
                         .containsExactlyInAnyOrderElementsOf(documented.isEmpty() ? Set.of("none") : documented);
             }
         }
+    }
+
+    @Test
+    @Tag("long")
+    void tenThousandIdentities_fitTheLimitsOfOneResponse() throws Exception {
+        fixture.backend.putNamespace("large", 1, List.of());
+        fixture.backend.enrollment().manage("large", NamespaceSettings.DEFAULT);
+        JoinTokenRecord token = fixture.backend.enrollment().addToken("large", "id", 10_000, Duration.ZERO);
+        for (int node = 0; node < 10_000; node++) {
+            fixture.backend.enrollment().enroll(token, "node/" + node, Duration.ZERO);
+        }
+
+        assertThat(api.ok("GET /namespaces/large/identities").get("identities").size())
+                .isEqualTo(10_000);
     }
 
     @Test
