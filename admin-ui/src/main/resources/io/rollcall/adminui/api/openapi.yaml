@@ -413,7 +413,8 @@ paths:
       operationId: unblockCertificate
       tags: [security]
       summary: Unblock a certificate
-      description: Requires an administrator of the holder's namespace.
+      description: >-
+        Requires an administrator of the holder's namespace. In a managed namespace, revoke the identity instead.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/CertificateRequest"}}}

@@ -136,19 +136,22 @@ class AdminApiIT {
     void i1_aTenantsToken_changesOnlyItsOwnNamespace_andCannotTellAnotherFromAMissingOne() throws Exception {
         String own = populatedNamespace();
         String other = populatedNamespace();
-        ApiClient tenant = api.withNewToken("tenant", "administrator", own);
-        ApiClient viewer = api.withNewToken("viewer", "viewer", own);
+        ApiClient tenant = api.withNewToken("tenant", "administrator", own, "alpha");
+        ApiClient viewer = api.withNewToken("viewer", "viewer", own, "alpha");
+        api.ok("POST /certificates/block", CERTIFICATE.replace("{name}", "beta"));
         String before = state(other);
 
         for (String route : OpenApi.OPERATIONS.keySet()) {
             if (route.startsWith("GET ") && !route.contains("{name}")) {
                 continue; // ConsoleIsolationIT checks that these lists omit other tenants.
             }
-            Response hidden = send(tenant, route, other, other);
+            Response hidden = send(tenant, route, target(route, other, "beta"), other);
             Response missing = send(tenant, route, "missing", other);
             assertThat(hidden.status()).as("%s: %s", route, hidden).isIn(403, 404);
-            assertThat(hidden.toString().replace(other, "missing")).as(route).isEqualTo(missing.toString());
-            Response viewed = send(viewer, route, own, own);
+            assertThat(hidden.toString().replace(target(route, other, "beta"), "missing"))
+                    .as(route)
+                    .isEqualTo(missing.toString());
+            Response viewed = send(viewer, route, target(route, own, "alpha"), own);
             assertThat(viewed.status())
                     .as("%s: %s", route, viewed)
                     .isIn(route.startsWith("GET ") ? List.of(200) : List.of(403, 404));
@@ -158,7 +161,7 @@ class AdminApiIT {
             if (!route.startsWith("GET ")) {
                 // Recreate what an earlier route has removed.
                 populate(own);
-                send(tenant, route, own, own);
+                send(tenant, route, target(route, own, "alpha"), own);
             }
         }
         assertThat(tenant.succeeded)
@@ -194,10 +197,12 @@ class AdminApiIT {
     private String populatedNamespace() throws Exception {
         String namespace = backend.newNamespace();
         populate(namespace);
-        api.ok(
-                "POST /certificates/block",
-                CERTIFICATE.replace("{name}", namespace).replace("1f", "2f"));
         return namespace;
+    }
+
+    /** Certificates can be blocked only in a file-based namespace, so each tenant also has such a namespace. */
+    private static String target(String route, String managed, String fileBased) {
+        return route.contains("/certificates/") ? fileBased : managed;
     }
 
     /** Ensures that node 1 is enrolled and registered, and that the newest join token is unused. */
@@ -247,7 +252,7 @@ class AdminApiIT {
                         api.ok("GET /security")
                                 .get("blocks")
                                 .valueStream()
-                                .filter(block -> block.toString().contains(namespace + "/"))
+                                .filter(block -> block.toString().contains("beta/"))
                                 .toList())
                 .toString();
     }

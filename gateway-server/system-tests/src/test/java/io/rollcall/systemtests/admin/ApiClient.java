@@ -43,10 +43,12 @@ public final class ApiClient {
         this.token = token;
     }
 
-    /** Creates an API token that has a role in one namespace, and returns a client that uses it. */
-    public ApiClient withNewToken(String name, String role, String namespace) throws Exception {
+    /** Creates an API token that has a role in the given namespaces, and returns a client that uses it. */
+    public ApiClient withNewToken(String name, String role, String... namespaces) throws Exception {
         JsonNode created = ok(
-                "POST /tokens", "{'name': '%s', 'role': '%s', 'namespaces': ['%s']}".formatted(name, role, namespace));
+                "POST /tokens",
+                "{'name': '%s', 'role': '%s', 'namespaces': ['%s']}"
+                        .formatted(name, role, String.join("', '", namespaces)));
         return new ApiClient(http, consoleUrl, created.get("secret").asText());
     }
 

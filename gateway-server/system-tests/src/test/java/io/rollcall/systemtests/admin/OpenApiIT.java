@@ -109,7 +109,7 @@ class OpenApiIT {
 
     @Test
     @Tag("long")
-    void tenThousandIdentities_fitTheLimitsOfOneResponse() throws Exception {
+    void tenThousandIdentities_areListedInOneResponse() throws Exception {
         fixture.backend.putNamespace("large", 1, List.of());
         fixture.backend.enrollment().manage("large", NamespaceSettings.DEFAULT);
         JoinTokenRecord token = fixture.backend.enrollment().addToken("large", "id", 10_000, Duration.ZERO);
