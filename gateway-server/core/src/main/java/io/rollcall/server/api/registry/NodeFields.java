@@ -8,8 +8,6 @@ import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeStatus;
-import io.rollcall.v1.GetNodesRequest;
-import io.rollcall.v1.RemoveNodeRequest;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -72,46 +70,15 @@ final class NodeFields {
     }
 
     /** Validates the filters of a GetNodes request and converts them to a query. */
-    static NodeQuery query(GetNodesRequest request) {
+    static NodeQuery query(List<String> statusNames, List<String> capabilities, int exceptId) {
         Set<NodeStatus> statuses = EnumSet.noneOf(NodeStatus.class);
-        for (String statusName : request.getStatusesList()) {
+        for (String statusName : statusNames) {
             statuses.add(NodeStatus.fromWireName(statusName)
                     .orElseThrow(() ->
                             invalid("statuses: unknown status (expected: any of " + NodeStatus.wireNames() + ")")));
         }
-        atMost("capabilities", request.getCapabilitiesCount(), MAX_CAPABILITIES, "entries");
-        return new NodeQuery(statuses, new HashSet<>(request.getCapabilitiesList()), excludedId(request));
-    }
-
-    /** In the legacy field {@code requesting_node_id}, 0 excludes no node. Only the newer field can exclude node 0. */
-    private static int excludedId(GetNodesRequest request) {
-        int requesting = (int) atLeast("requesting_node_id", request.getRequestingNodeId(), 0);
-        if (!request.hasExcludedNodeId()) {
-            return requesting == 0 ? NodeId.NONE : requesting;
-        }
-        int excluded = nodeId("excluded_node_id", request.getExcludedNodeId()).value();
-        if (requesting != 0 && requesting != excluded) {
-            throw invalid("excluded_node_id: " + excluded + " (expected: the same as requesting_node_id, " + requesting
-                    + ")");
-        }
-        return excluded;
-    }
-
-    /**
-     * Returns the node that a RemoveNode request names. An operator who forgets to set {@code node_id} sends 0, and
-     * must not remove node 0 by accident. A node can remove only itself, so its request is never ambiguous.
-     */
-    static NodeId removedId(RemoveNodeRequest request, boolean isOperator) {
-        int id = request.getNodeId();
-        if (request.hasExplicitNodeId() && request.getExplicitNodeId() != id) {
-            throw invalid("explicit_node_id: " + request.getExplicitNodeId() + " (expected: the same as node_id, " + id
-                    + ")");
-        }
-        if (isOperator && id == 0 && !request.hasExplicitNodeId()) {
-            throw invalid(
-                    "node_id: not set (expected: the id of the node to remove; for node 0, set explicit_node_id to 0)");
-        }
-        return nodeId("node_id", id);
+        atMost("capabilities", capabilities.size(), MAX_CAPABILITIES, "entries");
+        return new NodeQuery(statuses, new HashSet<>(capabilities), exceptId);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.rollcall.server.api.registry;
 
+import io.rollcall.server.error.Refusal;
 import io.rollcall.server.leader.LeaderRegister;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
@@ -10,9 +11,11 @@ import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.v1.BootstrapState;
+import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.LeaderConflict;
 import io.rollcall.v1.LeaderState;
 import io.rollcall.v1.NodeInfo;
+import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.v1.WatchChange;
 import java.time.Clock;
 import java.time.Duration;
@@ -136,5 +139,37 @@ public final class RegistryMessages {
 
     private static double seconds(Instant instant) {
         return instant.getEpochSecond() + instant.getNano() / NANOS_PER_SECOND;
+    }
+
+    /** In the legacy field {@code requesting_node_id}, 0 excludes no node. Only the newer field can exclude node 0. */
+    static int excludedId(GetNodesRequest request) {
+        int requesting = (int) NodeFields.atLeast("requesting_node_id", request.getRequestingNodeId(), 0);
+        if (!request.hasExcludedNodeId()) {
+            return requesting == 0 ? NodeId.NONE : requesting;
+        }
+        int excluded = NodeFields.nodeId("excluded_node_id", request.getExcludedNodeId())
+                .value();
+        if (requesting != 0 && requesting != excluded) {
+            throw Refusal.BAD_FIELD.because("excluded_node_id: " + excluded
+                    + " (expected: the same as requesting_node_id, " + requesting + ")");
+        }
+        return excluded;
+    }
+
+    /**
+     * Returns the node that a RemoveNode request names. An operator who forgets to set {@code node_id} sends 0, and
+     * must not remove node 0 by accident. A node can remove only itself, so its request is never ambiguous.
+     */
+    static NodeId removedId(RemoveNodeRequest request, boolean isOperator) {
+        int id = request.getNodeId();
+        if (request.hasExplicitNodeId() && request.getExplicitNodeId() != id) {
+            throw Refusal.BAD_FIELD.because("explicit_node_id: " + request.getExplicitNodeId()
+                    + " (expected: the same as node_id, " + id + ")");
+        }
+        if (isOperator && id == 0 && !request.hasExplicitNodeId()) {
+            throw Refusal.BAD_FIELD.because(
+                    "node_id: not set (expected: the id of the node to remove; for node 0, set explicit_node_id to 0)");
+        }
+        return NodeFields.nodeId("node_id", id);
     }
 }

@@ -168,7 +168,7 @@ public final class RegistryService {
     public void removeNode(RemoveNodeRequest request, StreamObserver<RemoveNodeResponse> reply) {
         Caller caller = CurrentCall.caller();
         boolean isOperator = caller instanceof Caller.OperatorCaller;
-        NodeId id = NodeFields.removedId(request, isOperator);
+        NodeId id = RegistryMessages.removedId(request, isOperator);
         RemoveNode command = new RemoveNode(id, request.getIncarnation(), isOperator, clock.instant());
         Replies.send(
                 reply,
@@ -191,7 +191,8 @@ public final class RegistryService {
     public void getNodes(GetNodesRequest request, StreamObserver<EncodedReply> reply) {
         Caller caller = CurrentCall.caller();
         NamespaceName namespace = caller.namespace();
-        NodeQuery query = NodeFields.query(request);
+        NodeQuery query = NodeFields.query(
+                request.getStatusesList(), request.getCapabilitiesList(), RegistryMessages.excludedId(request));
         int pageSize = NodeFields.pageSize(request.getPageSize());
         Optional<PageToken> from = request.getPageToken().isEmpty()
                 ? Optional.empty()

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.registry.NodeDetails;
-import io.rollcall.v1.GetNodesRequest;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -159,15 +158,9 @@ class NodeFieldsTest {
     @Test
     void aQuery_isLimitedInItsNumberOfCapabilities() {
         List<String> atLimit = IntStream.range(0, 64).mapToObj(i -> "c" + i).toList();
-        assertThat(NodeFields.query(GetNodesRequest.newBuilder()
-                                .addAllCapabilities(atLimit)
-                                .build())
-                        .capabilities())
-                .containsExactlyInAnyOrderElementsOf(atLimit);
+        assertThat(NodeFields.query(List.of(), atLimit, 0).capabilities()).containsExactlyInAnyOrderElementsOf(atLimit);
         assertRefused(
-                () -> NodeFields.query(GetNodesRequest.newBuilder()
-                        .addAllCapabilities(Collections.nCopies(65, "raft"))
-                        .build()),
+                () -> NodeFields.query(List.of(), Collections.nCopies(65, "raft"), 0),
                 "capabilities: 65 entries (expected: at most 64)");
     }
 
