@@ -519,6 +519,7 @@ class SharedCasesTest {
                 .containsExactlyElementsOf(view.nodes().keySet());
     }
 
+    @ParameterizedTest
     @SharedCases("unknown-changes")
     void unknownChange_isSkipped_andAdvancesTheRevision(String messages, String delivered) {
         List<Long> revisions = new ArrayList<>();
@@ -558,6 +559,7 @@ class SharedCasesTest {
         assertThat(calls).noneMatch(List::isEmpty);
     }
 
+    @ParameterizedTest
     @SharedCases("leader-ids")
     void leaderId_distinguishesNodeZeroFromNoLeader(int legacyId, Integer explicitId, Integer leader) {
         GetStatsResponse.Builder stats = GetStatsResponse.newBuilder().setLeaderId(legacyId);
