@@ -258,7 +258,7 @@ class AdminApiIT {
     }
 
     @Test
-    void theCommands_enrollRotateAndRevoke() throws Exception {
+    void theCommands_enrollRotateRevokeAndDelete() throws Exception {
         AdminCli cli = AdminCli.create(dir, gateway.consoleUrl() + "/", ca, TOKEN);
         assertThat(cli.ok("namespace create shop --credential-lifetime 10m").err())
                 .contains("rollcall token create shop --admin ");
@@ -312,6 +312,12 @@ class AdminApiIT {
         assertThat(cli.ok("namespace configure shop --kubernetes none").out())
                 .contains("10m")
                 .doesNotContain("pods");
+
+        cli.assertFails("namespace delete shop", 2, "--confirm shop");
+        cli.assertFails("namespace delete shop --confirm shoq", 2, "nothing was deleted");
+        cli.assertFails("namespace delete alpha --confirm alpha", 1, "remove it from the configuration files");
+        assertThat(cli.ok("namespace delete shop --confirm shop").out()).contains("namespace shop deleted");
+        assertThat(cli.ok("namespace list").out()).doesNotContain("shop");
     }
 
     @Test

@@ -68,7 +68,7 @@ public final class AdsClient implements StreamObserver<DiscoveryResponse>, AutoC
         send(replyTo(response, names));
     }
 
-    void reject(DiscoveryResponse response, String message, String... names) {
+    public void reject(DiscoveryResponse response, String message, String... names) {
         send(replyTo(response, names).setErrorDetail(Status.newBuilder().setMessage(message)));
     }
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deletes namespaces in a gateway cluster. The first gateway owns all namespaces until it stops. */
+@Tag("long")
 class ClusterDeletionIT {
     @TempDir
     private Path dir;
@@ -96,7 +97,6 @@ class ClusterDeletionIT {
     }
 
     @Test
-    @Tag("long")
     void aNamespaceThatOnlyAnotherGatewayConfigures_isNeitherDeletedNorCreated_andDamageToItIsConfined()
             throws Exception {
         TenantFiles files = new TenantFiles(dir);
@@ -136,7 +136,6 @@ class ClusterDeletionIT {
     }
 
     @Test
-    @Tag("long")
     void i1_aGatewayThatWasCutOffAndMustReload_servesOnlyTheNewNamespace() throws Exception {
         Semaphore traffic = new Semaphore(1);
         String shortLease = "--cluster-lease-ttl=5s";

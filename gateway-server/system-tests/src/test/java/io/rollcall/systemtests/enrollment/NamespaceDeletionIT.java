@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.server.backup.Backups;
 import io.rollcall.systemtests.admin.ApiClient;
+import io.rollcall.systemtests.api.AdsClient;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -141,18 +142,25 @@ class NamespaceDeletionIT {
         files.restore();
 
         try (InProcessGateway gateway = builder.get().start();
-                MemberChannel node = node(gateway, 2)) {
+                MemberChannel node = node(gateway, 3);
+                AdsClient xds = new AdsClient(gateway, files.alpha.node(3))) {
             admin = admin.at(gateway);
             await().until(admin::unserved, List::isEmpty);
-            assertThat(register(node, 2, 21).getIsBootstrap()).isTrue();
+            assertThat(register(node, 3, 31).getIsBootstrap()).isTrue();
             await().until(() -> !ConsoleHttp.scrape(gateway).contains("alpha\",type=\"namespace_damaged"));
+
+            ApiClient api = admin.api();
+            xds.reject(xds.subscribe(AdsClient.CLUSTERS).next(), "old secret");
+            await().until(() -> api.ok("GET /namespaces/alpha").toString().contains("old secret"));
+            String recordedSince = api.ok("GET /namespaces/alpha/nodes/3")
+                    .at("/heartbeats/since")
+                    .asText();
 
             TenantFiles.write(files.yaml, files.withoutAlpha());
             gateway.sendSighup();
             await().until(admin::unserved, List.of("alpha unconfigured")::equals);
             assertThat(admin.console().page("/namespaces")).contains("/namespaces/alpha/delete");
-            assertThat(admin.api()
-                            .withNewToken("next", "viewer", "alpha")
+            assertThat(api.withNewToken("next", "viewer", "alpha")
                             .ok("GET /namespaces")
                             .get("unserved"))
                     .isEmpty();
@@ -160,6 +168,11 @@ class NamespaceDeletionIT {
             assertThatThrownBy(() -> new Tenant(gateway, "beta")).hasMessageContaining("configuration file");
             admin.delete("alpha");
             new Tenant(gateway, "alpha").close();
+            assertThat(api.ok("GET /namespaces/alpha").toString()).doesNotContain("old secret");
+            assertThat(api.ok("GET /namespaces/alpha/nodes/3")
+                            .at("/heartbeats/since")
+                            .asText())
+                    .isNotEqualTo(recordedSince);
         }
     }
 

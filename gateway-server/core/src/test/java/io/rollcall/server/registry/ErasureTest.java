@@ -1,0 +1,84 @@
+package io.rollcall.server.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.testing.DiscardingAuditSink;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the registry's part in the deletion of a namespace. The test runs the writer's turns itself. */
+class ErasureTest {
+    private static final NamespaceName ALPHA = new NamespaceName("alpha");
+    private static final Instant NOW = Instant.parse("2026-11-01T12:00:00Z");
+
+    private final SharedStore store = new SharedStore();
+    private Registry registry;
+    private NamespaceRegistry alpha;
+
+    @BeforeEach
+    void registerANode() throws Exception {
+        registry = Registry.prepare(
+                store,
+                new DiscardingAuditSink(),
+                List.of(ALPHA),
+                List.of(),
+                Clock.fixed(NOW, ZoneOffset.UTC),
+                () -> 0,
+                wait -> {});
+        store.follower().promoted(0, Ownership.PERMANENT);
+        registry.turn();
+        alpha = registry.of(ALPHA);
+        assertThat(afterATurn(alpha.submit(Registrations.command(1, 11)))).isCompleted();
+    }
+
+    private <R> CompletableFuture<R> afterATurn(CompletableFuture<R> reply) throws InterruptedException {
+        registry.turn();
+        return reply;
+    }
+
+    @Test
+    void i1_commandsThatWereQueuedAroundAnErasure_areRefused() throws Exception {
+        long revision = registry.revision(ALPHA);
+        CompletableFuture<?> before = alpha.submit(Registrations.command(2, 21));
+        registry.beginDeletion(ALPHA);
+        CompletableFuture<Long> erasure = registry.erase(ALPHA, revision);
+        assertThat(afterATurn(alpha.submit(Registrations.command(3, 31)))).isCompletedExceptionally();
+        assertThat(before).isCompletedExceptionally();
+        assertThat(erasure).isCompletedWithValue(revision + 1);
+        assertThat(registry.find(ALPHA)).isEmpty();
+
+        registry.endDeletion(ALPHA);
+        assertThat(registry.of(ALPHA).state().isEmpty()).isTrue();
+    }
+
+    @Test
+    void d1_aDelayedErasure_doesNotEraseTheNextNamespace() throws Exception {
+        assertThat(afterATurn(registry.erase(ALPHA, registry.revision(ALPHA)))).isCompletedExceptionally();
+        registry.beginDeletion(ALPHA);
+        assertThat(afterATurn(registry.erase(ALPHA, registry.revision(ALPHA) - 1)))
+                .isCompletedExceptionally();
+        assertThat(registry.withData()).containsOnlyKeys(ALPHA);
+    }
+
+    @Test
+    void d3_theErasureOfADamagedNamespace_skipsPastAnyRevisionThatOtherGatewaysRemember() throws Exception {
+        long revision = registry.revision(ALPHA);
+        store.follower().damaged(ALPHA, "a checksum mismatch");
+        registry.turn();
+        registry.serve(ALPHA);
+        assertThat(registry.find(ALPHA)).isEmpty();
+
+        registry.beginDeletion(ALPHA);
+        assertThat(afterATurn(registry.erase(ALPHA, revision))).isCompletedWithValue(NOW.toEpochMilli());
+        registry.endDeletion(ALPHA);
+        assertThat(registry.of(ALPHA).state().branchOf(revision))
+                .as("no branch to contradict")
+                .isZero();
+    }
+}
