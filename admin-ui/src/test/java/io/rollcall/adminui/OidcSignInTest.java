@@ -167,6 +167,17 @@ class OidcSignInTest {
     }
 
     @Test
+    void i1_deletingANamespace_endsOnlyTheSessionsThatHaveARoleInIt() throws Exception {
+        provider.groups = List.of("developers");
+        Browser anna = fixture.newBrowser();
+        signIn(anna);
+        fixture.console.removeRoles("gamma", List.of());
+        assertThat(anna.get("/account").statusCode()).isEqualTo(200);
+        fixture.console.removeRoles("alpha", List.of());
+        assertThat(anna.get("/account").statusCode()).isEqualTo(303);
+    }
+
+    @Test
     void userWithoutARole_isRefused() throws Exception {
         provider.groups = List.of("unmapped");
         Browser anna = fixture.newBrowser();
