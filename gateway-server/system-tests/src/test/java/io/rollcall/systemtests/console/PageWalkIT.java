@@ -8,6 +8,8 @@ import com.microsoft.playwright.options.ColorScheme;
 import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.Severity;
+import io.rollcall.adminui.ConsoleDeletion.Cause;
+import io.rollcall.adminui.ConsoleDeletion.UnservedNamespace;
 import io.rollcall.adminui.FakeBackend;
 import io.rollcall.adminui.FakeEnrollment;
 import io.rollcall.adminui.SampleEvents;
@@ -107,6 +109,9 @@ class PageWalkIT extends ChromiumIT {
         addTypicalNamespaces();
         addVisionTrain();
         addManaged();
+        for (Cause cause : Cause.values()) {
+            fixture.backend.deletion().unserved.add(new UnservedNamespace("old-" + cause.ordinal(), cause, 3));
+        }
         PAGES.forEach(path -> visit("", path));
         page.context().clearCookies();
         visit("", "/signin");

@@ -50,8 +50,7 @@ class NamespaceDeletionIT {
             ApiClient api = admin.api();
             ApiClient oldUser = api.withNewToken("old", "administrator", "shop");
             api.ok("POST /accounts", "{'user': 'anna', 'role': 'viewer', 'namespaces': ['shop', 'beta']}");
-            api.ok("POST /certificates/block", "{'member': 'shop/node/9', 'serial': '1F', 'reason': 'old secret'}");
-            api.ok("POST /certificates/block", "{'member': 'beta/node/9', 'serial': '1F', 'reason': 'a test'}");
+
             api.ok("POST /namespaces/shop/quotas/quota-nodes/change", "{'value': '4711', 'reason': 'old secret'}");
             assertThat(oldUser.ok("GET /audit").toString()).contains("old secret");
 
@@ -77,9 +76,7 @@ class NamespaceDeletionIT {
                 neighbor.assertStillConnected();
                 assertThat(oldUser.send("GET /namespaces/shop", "").status()).isEqualTo(404);
                 assertThat(api.ok("GET /accounts").toString()).contains("beta").doesNotContain("shop");
-                assertThat(admin.console().page("/security"))
-                        .contains("beta/node/9")
-                        .doesNotContain("shop/node/9</");
+
                 assertThat(api.ok("GET /namespaces/shop/quotas").toString()).doesNotContain("old secret");
                 assertThat(api.withNewToken("new", "viewer", "shop")
                                 .ok("GET /audit")
@@ -150,6 +147,8 @@ class NamespaceDeletionIT {
             await().until(() -> !ConsoleHttp.scrape(gateway).contains("alpha\",type=\"namespace_damaged"));
 
             ApiClient api = admin.api();
+            api.ok("POST /certificates/block", "{'member': 'alpha/node/9', 'serial': '1F', 'reason': 'a test'}");
+            api.ok("POST /certificates/block", "{'member': 'beta/node/9', 'serial': '1F', 'reason': 'a test'}");
             xds.reject(xds.subscribe(AdsClient.CLUSTERS).next(), "old secret");
             await().until(() -> api.ok("GET /namespaces/alpha").toString().contains("old secret"));
             String recordedSince = api.ok("GET /namespaces/alpha/nodes/3")
@@ -168,6 +167,9 @@ class NamespaceDeletionIT {
             assertThatThrownBy(() -> new Tenant(gateway, "beta")).hasMessageContaining("configuration file");
             admin.delete("alpha");
             new Tenant(gateway, "alpha").close();
+            assertThat(api.ok("GET /security").get("blocks").toString())
+                    .contains("beta/")
+                    .doesNotContain("alpha/");
             assertThat(api.ok("GET /namespaces/alpha").toString()).doesNotContain("old secret");
             assertThat(api.ok("GET /namespaces/alpha/nodes/3")
                             .at("/heartbeats/since")
