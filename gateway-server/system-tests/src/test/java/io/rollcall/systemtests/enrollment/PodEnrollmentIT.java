@@ -15,6 +15,7 @@ import io.rollcall.records.NamespaceSettings;
 import io.rollcall.records.NodeIdRange;
 import io.rollcall.server.testing.FakeJwksServer;
 import io.rollcall.server.testing.ServiceAccountTokens;
+import io.rollcall.server.testing.SharedEtcd;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
@@ -22,17 +23,21 @@ import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.Relay;
 import io.rollcall.systemtests.harness.TenantFiles;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Enrolls the pods of the StatefulSet {@code web} as nodes 10 to 12, with tokens that the test signs. */
 @Tag("etcd")
@@ -40,6 +45,7 @@ class PodEnrollmentIT {
     @RegisterExtension
     static final GatewayExtension EXTENSION = new GatewayExtension(GatewayBuilder::enrollment);
 
+    private static final String PROOF = "kubernetes_token";
     private static final String REFUSED = "kubernetes_token_refused";
     private static final ServiceAccountTokens CLUSTER = new ServiceAccountTokens("cluster");
     private static final CertificateIssuer CA = TenantFiles.newAuthority("keys");
@@ -100,7 +106,7 @@ class PodEnrollmentIT {
     }
 
     private Reply send(EnrollmentClient key, String token) throws Exception {
-        return key.send(gateway, "kubernetes_token", token);
+        return key.send(gateway, PROOF, token);
     }
 
     private void assertRefused(EnrollmentClient key, String token, String message) throws Exception {
@@ -180,6 +186,29 @@ class PodEnrollmentIT {
         assertThat(key.renew(gateway, "node/10").error()).isEqualTo(REFUSED);
         configure(NamespaceSettings.DEFAULT);
         assertRefused(key, token("web-0", "a", 0), "has no Kubernetes rule");
+    }
+
+    @Test
+    @Tag("long")
+    void aPodRenews_whileEtcdIsUnreachable_butANewPodWaits(@TempDir Path dir) throws Exception {
+        try (Relay etcd = new Relay(SharedEtcd.get().addresses().get(0).port());
+                EnrollingGateway cutOff = EnrollingGateway.start(GatewayBuilder.in(dir)
+                        .options("--store=etcd", "--etcd-endpoints=" + etcd.target(), "--etcd-compact=off")
+                        .options("--etcd-prefix=/" + UUID.randomUUID() + "/"))) {
+            namespace = cutOff.newNamespace(rule(keyServer.url(), CA_PEM));
+            EnrollmentClient key = newKey();
+            await().until(() ->
+                    key.send(cutOff.gateway(), PROOF, token("web-0", "a", 60)).status() == 200);
+
+            etcd.redirect(1);
+            cutOff.gateway().awaitReadiness(503);
+
+            assertThat(key.send(cutOff.gateway(), PROOF, token("web-0", "a", 0)).identity())
+                    .isEqualTo("node/10");
+            assertThat(newKey().send(cutOff.gateway(), PROOF, token("web-1", "b", 0))
+                            .error())
+                    .isEqualTo("unavailable");
+        }
     }
 
     @Test
