@@ -145,6 +145,7 @@ public final class Enroller {
         ManagedNamespace namespace = state.namespaces().find(name).orElseThrow(TokenEnrollment::unknownToken);
         JoinTokenRecord token = state.tokens().find(namespace.ref(), secret).orElseThrow(TokenEnrollment::unknownToken);
         attempt.detail("join_token", token.id());
+        attempt.detail("join_token_by", token.createdBy());
         accept(namespace, attempt);
         return new Proven(namespace, tokenEnrollment.enroll(namespace, token, attempt));
     }

@@ -51,7 +51,7 @@ public final class Registry implements AutoCloseable {
     /** The problem of each namespace whose stored data cannot be read. Updates are guarded by {@code this}. */
     private final Map<NamespaceName, String> damaged = new ConcurrentHashMap<>();
 
-    /** Like {@link #damaged}, for the records outside the registry. Updates are guarded by {@code this}. */
+    /** Like {@link #damaged}, for the records outside the registry. Guarded by {@code this}. */
     private final Map<NamespaceName, String> withDamagedRecords = new ConcurrentHashMap<>();
 
     private final List<Consumer<NamespaceName>> deletionListeners = new CopyOnWriteArrayList<>();

@@ -130,6 +130,7 @@ class JoinTokenIT {
         JsonNode record = new AuditLines(gateway.dataDir())
                 .await("enrollment", line -> line.path("key").asText().equals(late.fingerprint()));
         assertThat(record.path("used_by_key").asText()).isEqualTo(second.fingerprint());
+        assertThat(record.path("join_token_by").asText()).isEqualTo("admin");
         assertThat(record.path("namespace").asText()).isEqualTo(namespace);
     }
 
