@@ -121,6 +121,19 @@ abstract class HostGuideFixture {
         nodes.forEach(node -> node.awaitHeartbeat(node.client()));
     }
 
+    /** Adapts the files that {@code init} has written. */
+    void useFreePorts() throws IOException {
+        Path yaml = configFile("gateway.yaml");
+        String ports = "port: " + port + "\nenroll-port: " + enrollPort + "\nconsole-port: " + consolePort + "\n";
+        Files.writeString(yaml, Files.readString(yaml).replace("host: 0.0.0.0", LOCAL_SETTINGS) + ports);
+        Path admin = configFile("admin.json");
+        Files.writeString(admin, Files.readString(admin).replace(":8443", ":" + consolePort));
+    }
+
+    Path configFile(String name) {
+        return shell.home().resolve(".config/rollcall").resolve(name);
+    }
+
     void restart() throws Exception {
         assertThat(gateway.terminate()).isZero();
         start();

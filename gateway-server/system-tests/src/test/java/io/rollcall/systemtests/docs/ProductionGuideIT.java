@@ -83,18 +83,6 @@ class ProductionGuideIT extends HostGuideFixture {
         return enroll(shell.run(commands.get(3)), "node");
     }
 
-    private void useFreePorts() throws IOException {
-        Path yaml = configFile("gateway.yaml");
-        String ports = "port: " + port + "\nenroll-port: " + enrollPort + "\nconsole-port: " + consolePort + "\n";
-        Files.writeString(yaml, Files.readString(yaml).replace("host: 0.0.0.0", LOCAL_SETTINGS) + ports);
-        Path admin = configFile("admin.json");
-        Files.writeString(admin, Files.readString(admin).replace(":8443", ":" + consolePort));
-    }
-
-    private Path configFile(String name) {
-        return shell.home().resolve(".config/rollcall").resolve(name);
-    }
-
     /** Enrolls with the join token in a command's output, and returns the credentials directory. */
     private Path enroll(String output, String directory) throws Exception {
         String token =
