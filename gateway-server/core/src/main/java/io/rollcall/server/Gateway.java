@@ -36,19 +36,13 @@ import io.rollcall.server.console.RegistryConsole;
 import io.rollcall.server.console.events.AuditEvents;
 import io.rollcall.server.console.events.ReplicatedEvents;
 import io.rollcall.server.console.history.LastHour;
-import io.rollcall.server.deletion.DamageAlarms;
-import io.rollcall.server.deletion.DeletionWorker;
-import io.rollcall.server.deletion.Deletions;
-import io.rollcall.server.deletion.NameUses;
-import io.rollcall.server.deletion.NamespaceDeleter;
-import io.rollcall.server.deletion.NamespaceRecords;
+import io.rollcall.server.deletion.DeletionService;
 import io.rollcall.server.enroll.Enrollment;
 import io.rollcall.server.limits.NamespaceQuotas;
 import io.rollcall.server.limits.QuotaOverrides;
 import io.rollcall.server.liveness.DuplicateNodeDetector;
 import io.rollcall.server.liveness.LeaseSweeper;
 import io.rollcall.server.liveness.Leases;
-import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.alarm.OpenFilesAlarm;
 import io.rollcall.server.ops.health.Readiness;
@@ -113,7 +107,6 @@ public final class Gateway implements AutoCloseable {
     private final Audit audit;
     private final SharedExecutors threads;
     private final Cluster cluster;
-    private final DamagedRecords records;
     private final QuotaOverrides quotaOverrides;
     private final NamespaceQuotas quotas;
     private final CertificateBlocklist blocklist;
@@ -125,9 +118,7 @@ public final class Gateway implements AutoCloseable {
     private final LastHour lastHour;
     private final ReplicatedEvents replicatedEvents;
     private final Registry registry;
-    private final Deletions deletions;
-    private final NameUses nameUses;
-    private final NamespaceDeleter deleter;
+    private final DeletionService deletion;
     private final LeaseSweeper sweeper;
     private final Forwarding forwarding;
     private final Readiness readiness;
@@ -136,7 +127,6 @@ public final class Gateway implements AutoCloseable {
     private final GatewayMetrics metrics;
     private final NodePort nodePort;
     private final RegistryActions actions;
-    private final EnrollmentConsole enrollmentConsole;
     private final ConsoleServer console;
     private final HttpSdPort httpSd;
     private final EnrollPort enrollPort;
@@ -241,7 +231,7 @@ public final class Gateway implements AutoCloseable {
         ReloadReports reports = new ReloadReports(alarms, audit.reloads());
 
         // Who may call, and how much
-        records = new DamagedRecords(cluster.consoleStore());
+        DamagedRecords records = new DamagedRecords(cluster.consoleStore());
         quotaOverrides = new QuotaOverrides(records);
         quotas = new NamespaceQuotas(config.quotas(), quotaOverrides);
         quotaOverrides.onChange(namespace -> {
@@ -301,15 +291,19 @@ public final class Gateway implements AutoCloseable {
         listeners.addAll(dependencies.extraListeners());
         registry = lifecycle.register(
                 Registry.open(store, cluster.auditSink(), policies.served(), listeners, clock, ticker));
-        deletions = new Deletions(records, registry, audit, alarms, consoleChanges::reported, clock);
-        nameUses = new NameUses(
+        deletion = new DeletionService(
                 config,
+                records,
                 registry,
-                cluster::status,
-                () -> Stream.concat(blocklist.namespaces(), quotaOverrides.namespaces()));
-        deleter = new NamespaceDeleter(deletions, enrollment.state().namespaces(), nameUses, records, clock);
-        records.problems().forEach(registry::markRecordsDamaged);
-        enrollment.deferNewNamespacesWhile(nameUses::mayHaveMissedADeletion);
+                cluster,
+                enrollment,
+                blocklist,
+                quotaOverrides,
+                alarms,
+                consoleChanges::reported,
+                clock);
+        registry.onDeleted(lastHour::forget);
+        registry.onDeleted(leases.remoteAges()::forget);
         cluster.join(registry, policies);
         sweeper = new LeaseSweeper(registry, leases, config.settings().leases(), ticker, clock);
         forwarding = lifecycle.register(cluster.forwarding(registry, leases, reports, threads));
@@ -338,6 +332,7 @@ public final class Gateway implements AutoCloseable {
                 threads.timers,
                 clock,
                 ticker));
+        registry.onDeleted(xds::forget);
         metrics = lifecycle.register(
                 new GatewayMetrics(registry, auth.connections(), policies, auth.tokens(), xds, audit, alarms));
         metrics.addClusterMetrics(cluster, forwarding);
@@ -357,11 +352,11 @@ public final class Gateway implements AutoCloseable {
                 threads,
                 clock,
                 ticker));
+        registry.onDeleted(nodePort.admission()::forget);
         FileExpiry fileExpiry = new FileExpiry(
                 config, policies, nodePort.endpoint()::certificates, forwarding::expiringFiles, alarms, clock);
         metrics.addExpiryMetrics(fileExpiry, nodeCredentials, clock);
         actions = new RegistryActions(registry, forwarding, forwarding.noOwnerRetry(), cluster::dismiss, clock);
-        enrollmentConsole = new EnrollmentConsole(enrollment, deleter::requireUnused, registry, actions);
         console = lifecycle.register(new ConsoleServer(config, reports, clock));
         console.start(cluster, consoleBackend(), audit, readiness, metrics);
         httpSd = lifecycle.register(new HttpSdPort(
@@ -405,7 +400,7 @@ public final class Gateway implements AutoCloseable {
         lifecycle.register(sweeper).start(() -> EventLoops.whenAllCaughtUp(eventLoops));
         enrollment.start(nodePort.endpoint().port(), enrollPort.port(), threads);
         lifecycle.register(reloader).start();
-        startDeletions();
+        lifecycle.register(deletion).start(console::removeRoles, threads);
         schedulePeriodicTasks();
         cluster.advertise(nodePort.endpoint().port(), console.port());
         lifecycle.register(cluster::leave);
@@ -421,26 +416,6 @@ public final class Gateway implements AutoCloseable {
         audit.threadHeartbeats().forEach(watchdog::watch);
         eventLoops.forEach(loops -> loops.registerWith(watchdog));
         lifecycle.register(watchdog).start();
-    }
-
-    private void startDeletions() {
-        registry.onDeleted(records::forget);
-        registry.onDeleted(xds::forget);
-        registry.onDeleted(lastHour::forget);
-        registry.onDeleted(leases.remoteAges()::forget);
-        registry.onDeleted(nodePort.admission()::forget);
-        // The roles are removed first, so that the namespace's administrators cannot add another block.
-        List<NamespaceRecords> kinds = List.of(
-                console::removeRoles,
-                blocklist::removeAll,
-                quotaOverrides::removeAll,
-                (namespace, conditions) -> records.discardAll(new NamespaceName(namespace)));
-        lifecycle
-                .register(new DeletionWorker(deletions, registry, enrollment, cluster::status, kinds, clock))
-                .start();
-        DamageAlarms damage = new DamageAlarms(registry, alarms);
-        damage.check();
-        threads.repeat(damage::check, Duration.ofSeconds(1));
     }
 
     private void schedulePeriodicTasks() {
@@ -492,16 +467,14 @@ public final class Gateway implements AutoCloseable {
                 endpoint::certificates,
                 xds,
                 audit,
-                new AuditEvents(audit, replicatedEvents, deletions::deletedUntil),
+                new AuditEvents(audit, replicatedEvents, deletion::deletedUntil),
                 cluster);
         return new RegistryConsole(
                 registry,
                 new GatewaySummary(
                         registry,
                         alarms,
-                        () -> enrollment
-                                .publicAddress()
-                                .text(nodePort.endpoint().port()),
+                        () -> enrollment.publicAddress().text(endpoint.port()),
                         () -> console.externalAddress(enrollment.publicAddress().host()),
                         clock),
                 views,
@@ -511,8 +484,8 @@ public final class Gateway implements AutoCloseable {
                 reports,
                 actions,
                 new AdmissionConsole(blocklist, quotaOverrides, quotas, registry::acceptsNodeZeroAndReaders, clock),
-                enrollmentConsole,
-                new DeletionConsole(deleter));
+                new EnrollmentConsole(enrollment, deletion.deleter()::requireUnused, registry, actions),
+                new DeletionConsole(deletion.deleter()));
     }
 
     /** Returns the features that apply a changed configuration or credential file, in the order in which they do so. */
@@ -532,7 +505,7 @@ public final class Gateway implements AutoCloseable {
                 new CertificateRenewal(ownCertificates, reports),
                 new CertificateReloader(config, certificateFiles, this::installCertificate, reports),
                 enrollment,
-                nameUses,
+                deletion,
                 auth.reloader(),
                 console,
                 fileExpiry,

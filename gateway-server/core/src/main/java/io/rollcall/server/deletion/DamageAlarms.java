@@ -10,18 +10,18 @@ import java.util.Map;
 import java.util.Set;
 
 /** Keeps an alarm active for each namespace whose stored data is damaged (D3). Not thread-safe. */
-public final class DamageAlarms {
+final class DamageAlarms {
     private final Registry registry;
     private final Alarms alarms;
     private Set<NamespaceName> raised = Set.of();
 
-    public DamageAlarms(Registry registry, Alarms alarms) {
+    DamageAlarms(Registry registry, Alarms alarms) {
         this.registry = registry;
         this.alarms = alarms;
     }
 
     /** Raises and clears the alarms. Call this method at startup, and then periodically. */
-    public void check() {
+    void check() {
         Map<NamespaceName, String> damaged = registry.damaged();
         damaged.forEach((name, problem) -> alarms.raise(
                 Subject.of(AlarmType.NAMESPACE_DAMAGED, name),

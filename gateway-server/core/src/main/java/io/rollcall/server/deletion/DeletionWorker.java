@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out the pending deletions of the namespaces that this gateway owns, on a dedicated thread. */
-public final class DeletionWorker implements AutoCloseable {
+final class DeletionWorker {
     private static final Logger log = LoggerFactory.getLogger(DeletionWorker.class);
     private static final long POLL_MILLIS = 100;
     private static final int POLLS_PER_RETRY = 10;
@@ -33,7 +33,6 @@ public final class DeletionWorker implements AutoCloseable {
     private final Registry registry;
     private final Enrollment enrollment;
     private final Supplier<Optional<ClusterStatus>> cluster;
-    private final List<NamespaceRecords> records;
     private final Clock clock;
     private final SharedTimer thread = new SharedTimer("namespace-deletion");
 
@@ -42,36 +41,32 @@ public final class DeletionWorker implements AutoCloseable {
 
     private long polls;
 
-    /**
-     * @param cluster supplies the state of the gateway cluster, or empty for a standalone gateway
-     * @param records the records to remove, in this order
-     */
-    public DeletionWorker(
+    /** @param cluster supplies the state of the gateway cluster, or empty for a standalone gateway */
+    DeletionWorker(
             Deletions deletions,
             Registry registry,
             Enrollment enrollment,
             Supplier<Optional<ClusterStatus>> cluster,
-            List<NamespaceRecords> records,
             Clock clock) {
         this.deletions = deletions;
         this.registry = registry;
         this.enrollment = enrollment;
         this.cluster = cluster;
-        this.records = List.copyOf(records);
         this.clock = clock;
     }
 
-    public void start() {
-        var unused = thread.scheduleWithFixedDelay(this::poll, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    /** @param records the records to remove, in this order */
+    void start(List<NamespaceRecords> records) {
+        var unused = thread.scheduleWithFixedDelay(() -> poll(records), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void poll() {
+    private void poll(List<NamespaceRecords> records) {
         boolean isRetryDue = ++polls % POLLS_PER_RETRY == 0;
         for (NamespaceName name :
                 isRetryDue ? deletions.pending() : Sets.difference(deletions.pending(), Set.copyOf(failing))) {
             try {
                 if (registry.owns(name) && !isServedByAPeer(name)) {
-                    complete(name);
+                    complete(name, records);
                 }
                 if (deletions.find(name).filter(NamespaceDeletion::isComplete).isPresent()) {
                     enrollment.refresh(name); // The old credentials must be refused before the name is served again.
@@ -98,7 +93,7 @@ public final class DeletionWorker implements AutoCloseable {
                 .serves(name.value()));
     }
 
-    private void complete(NamespaceName name)
+    private void complete(NamespaceName name, List<NamespaceRecords> records)
             throws IOException, ExecutionException, TimeoutException, InterruptedException {
         // Read the revision before the record. If another gateway completes the deletion afterwards, any data of the
         // name's next user has a later revision, and the erasure is refused.
@@ -117,8 +112,7 @@ public final class DeletionWorker implements AutoCloseable {
     }
 
     /** The thread is not interrupted, because an interrupt would make a running disk flush fail. */
-    @Override
-    public void close() {
+    void close() {
         thread.shutdown();
         deletions.stopWaiting();
     }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Stores the deletion records, and applies them at this gateway. A name is not served from the moment at which its
  * record arrives until the record is complete and the erasure has reached this gateway's registry. Thread-safe.
  */
-public final class Deletions {
+final class Deletions {
     private final Registry registry;
     private final Audit audit;
     private final Alarms alarms;
@@ -48,7 +48,7 @@ public final class Deletions {
      * @param onChange called when a deletion begins or ends at this gateway, and must not block
      * @throws IOException if the store is unreadable or corrupt
      */
-    public Deletions(
+    Deletions(
             ConsoleStore store,
             Registry registry,
             Audit audit,
@@ -114,15 +114,15 @@ public final class Deletions {
                 || !registry.isReadable(name);
     }
 
-    /** Returns the time until which the audit events under a name belong to a deleted namespace (I1), if any do. */
-    public Optional<Instant> deletedUntil(NamespaceName name) {
+    /** See {@link DeletionService#deletedUntil}. */
+    Optional<Instant> deletedUntil(NamespaceName name) {
         return pending.containsKey(name)
                 ? Optional.of(clock.instant())
                 : Optional.ofNullable(ended.get(name)).map(Ended::at);
     }
 
     /** Returns the names whose deletion has not ended at this gateway. */
-    public Set<NamespaceName> pending() {
+    Set<NamespaceName> pending() {
         return Set.copyOf(pending.keySet());
     }
 

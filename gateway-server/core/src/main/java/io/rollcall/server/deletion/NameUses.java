@@ -3,7 +3,6 @@ package io.rollcall.server.deletion;
 import io.rollcall.server.cluster.ClusterStatus;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.ops.reload.Reloadable;
 import io.rollcall.server.registry.Registry;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,7 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Finds out what uses a namespace name at any gateway, apart from a managed namespace. Thread-safe. */
-public final class NameUses implements Reloadable {
+final class NameUses {
     private final Registry registry;
     private final Supplier<Optional<ClusterStatus>> cluster;
     private final Supplier<Stream<String>> withRecords;
@@ -23,7 +22,7 @@ public final class NameUses implements Reloadable {
      * @param cluster supplies the state of the gateway cluster, or empty for a standalone gateway
      * @param withRecords supplies the namespaces that have certificate blocks or quota overrides
      */
-    public NameUses(
+    NameUses(
             GatewayConfig config,
             Registry registry,
             Supplier<Optional<ClusterStatus>> cluster,
@@ -34,8 +33,7 @@ public final class NameUses implements Reloadable {
         this.configured = config.quotas().keySet();
     }
 
-    @Override
-    public void configure(GatewayConfig changed) {
+    void configure(GatewayConfig changed) {
         configured = changed.quotas().keySet();
     }
 
@@ -65,7 +63,7 @@ public final class NameUses implements Reloadable {
      * Returns whether the name has registry data while this gateway is not known to be current. That data may belong
      * to a namespace that was deleted in the meantime, because the records arrive on separate watches.
      */
-    public boolean mayHaveMissedADeletion(NamespaceName name) {
+    boolean mayHaveMissedADeletion(NamespaceName name) {
         return !registry.freshness().age().isZero() && registry.withData().containsKey(name);
     }
 

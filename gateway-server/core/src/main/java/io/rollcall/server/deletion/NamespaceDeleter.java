@@ -41,7 +41,7 @@ public final class NamespaceDeleter {
     /** @param nodes the number of stored nodes, or 0 if they cannot be read */
     public record Unserved(NamespaceName name, Cause cause, int nodes) {}
 
-    public NamespaceDeleter(
+    NamespaceDeleter(
             Deletions deletions, ManagedNamespaces managed, NameUses uses, DamagedRecords damaged, Clock clock) {
         this.deletions = deletions;
         this.managed = managed;
