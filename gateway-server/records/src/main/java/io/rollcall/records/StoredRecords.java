@@ -266,7 +266,8 @@ public final class StoredRecords<T> {
         }
     }
 
-    private String toJson(T value) {
+    /** Returns the form in which a record is stored. */
+    public static String toJson(Object value) {
         try {
             return JSON.writeValueAsString(value);
         } catch (JsonProcessingException e) {

@@ -153,7 +153,8 @@ public final class Backups implements Closeable {
         DataDirectory lock = DataDirectory.lockForCommand(dataDir);
         try (lock) {
             Optional<BackupStore.Existing> existing = store.prepareRestore();
-            String consequences = consequences(backup, existing.flatMap(BackupStore.Existing::records));
+            Optional<List<ConsoleRecord>> replaced = existing.flatMap(BackupStore.Existing::records);
+            String consequences = consequences(backup, replaced);
             if (existing.isPresent() && !replace) {
                 throw new IOException(
                         store.name() + " already has data; to replace that data, add --replace\n" + consequences);
@@ -166,7 +167,7 @@ public final class Backups implements Closeable {
                     System.getProperty("user.name", ""),
                     backup.time().orElse(null),
                     verified.sha256());
-            store.restore(backup, record);
+            store.restore(hideLostTenants(backup, replaced.orElse(List.of())), record);
             return "Restored the backup"
                     + backup.time().map(time -> " of " + time).orElse("") + " into " + store.name()
                     + ": " + backup.summary() + "\nThe new registry id is " + record.registry()
@@ -177,6 +178,13 @@ public final class Backups implements Closeable {
         }
     }
 
+    private BackupContent hideLostTenants(BackupContent backup, List<ConsoleRecord> existing) {
+        Optional<List<ConsoleRecord>> records =
+                backup.store().records().map(restored -> LostTenants.hide(existing, restored, clock.instant()));
+        return new BackupContent(
+                backup.time(), new StoreContent(backup.store().namespaces(), records), backup.metricsToken());
+    }
+
     private static String consequences(BackupContent backup, Optional<List<ConsoleRecord>> existing)
             throws IOException {
         if (backup.store().records().isPresent()) {
@@ -184,7 +192,8 @@ public final class Backups implements Closeable {
         }
         return "Warning: this backup has only the registry, like all backups of earlier versions. "
                 + (existing.isPresent()
-                        ? "The existing accounts, API tokens, certificate blocks and quota overrides are kept."
+                        ? "The existing accounts, API tokens, certificate blocks, quota overrides and managed namespaces are kept."
+                                + " If a namespace was deleted after the backup, the current user of its name receives its nodes."
                         : "No accounts, API tokens, certificate blocks or quota overrides are restored.");
     }
 

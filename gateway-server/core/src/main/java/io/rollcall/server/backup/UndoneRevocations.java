@@ -43,9 +43,10 @@ final class UndoneRevocations {
                 .entriesOnlyOnLeft()
                 .keySet()
                 .forEach(key -> undone.add("certificate " + key + " was blocked"));
-        Map<String, String> deletions = byKey(backup, Kind.NAMESPACE_DELETION);
-        byKey(existing, Kind.NAMESPACE_DELETION).forEach((name, json) -> {
-            if (!json.equals(deletions.get(name))) {
+        Map<String, JsonNode> deletions = parse(backup, Kind.NAMESPACE_DELETION);
+        parse(existing, Kind.NAMESPACE_DELETION).forEach((name, deletion) -> {
+            boolean isOfRestore = "".equals(deletion.at("/completion/registry").textValue());
+            if (!isOfRestore && !deletion.equals(deletions.get(name))) {
                 undone.add("namespace " + name + " was deleted");
             }
         });
@@ -63,7 +64,7 @@ final class UndoneRevocations {
             undone.add("API token " + JSON.readTree(token).path("name").asText() + " was revoked");
         }
         undone.addAll(enrollmentChanges(existing, backup));
-        return undone;
+        return undone.stream().distinct().toList();
     }
 
     /** Lists the changes to managed namespaces without which a key or a join token would work again. */
@@ -102,7 +103,7 @@ final class UndoneRevocations {
         return undone;
     }
 
-    private static boolean differs(JsonNode first, JsonNode second, String pointer) {
+    static boolean differs(JsonNode first, JsonNode second, String pointer) {
         return !first.at(pointer).equals(second.at(pointer));
     }
 
@@ -111,7 +112,7 @@ final class UndoneRevocations {
     }
 
     /** Treats a damaged record as empty, because the damage may be the reason for the restore. */
-    private static Map<String, JsonNode> parse(List<ConsoleRecord> records, Kind kind) {
+    static Map<String, JsonNode> parse(List<ConsoleRecord> records, Kind kind) {
         return new TreeMap<>(Maps.transformValues(byKey(records, kind), json -> {
             try {
                 return JSON.readTree(json);

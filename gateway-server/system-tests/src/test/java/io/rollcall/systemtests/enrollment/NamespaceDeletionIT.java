@@ -208,4 +208,32 @@ class NamespaceDeletionIT {
         assertThatThrownBy(() -> backups.restore(dir.resolve("before"), false, warning -> {}))
                 .hasMessageContaining("namespace shop was deleted");
     }
+
+    @Test
+    @Tag("long")
+    void i1_aTenantThatARestoreBringsBack_cannotReadTheEventsOfItsSuccessor() throws Exception {
+        Supplier<GatewayBuilder> builder =
+                () -> GatewayBuilder.in(dir).enrollment().options("--store", "sqlite");
+        Backups backups = Backups.of(dir.resolve("data"), Clock.systemUTC(), new SecureRandom());
+        DeletionAdmin admin;
+        try (InProcessGateway gateway = builder.get().start()) {
+            admin = DeletionAdmin.signIn(gateway);
+            new Tenant(gateway, "shop").close();
+            backups.backUp(dir.resolve("before"));
+            admin.delete("shop");
+            new Tenant(gateway, "shop").close();
+            admin.api().ok("POST /namespaces/shop/quotas/quota-nodes/change", "{'value': '9', 'reason': 'a secret'}");
+        }
+
+        backups.restore(dir.resolve("before"), true, warning -> {});
+
+        try (InProcessGateway gateway = builder.get().start()) {
+            ApiClient api = admin.at(gateway).api();
+            ApiClient tenant = api.withNewToken("restored", "viewer", "shop");
+            api.ok("POST /namespaces/shop/quotas/quota-nodes/change", "{'value': '8', 'reason': 'restored'}");
+            assertThat(tenant.ok("GET /namespaces/shop/nodes").get("nodes")).hasSize(1);
+            assertThat(tenant.ok("GET /audit").toString()).contains("restored").doesNotContain("a secret");
+            assertThat(api.ok("GET /audit").toString()).contains("a secret");
+        }
+    }
 }
