@@ -128,6 +128,7 @@ class InitIT {
 
     /** The gateways start 90 days in the past, so that the peer certificates of their first connections expire too. */
     @Test
+    @Tag("long")
     void gatewaysFromACopyOfTheFiles_formACluster_andRenewTheirCertificatesWhileNodesStayConnected() throws Exception {
         GatewayClock clock = new GatewayClock();
         clock.stepWallClock(LIFETIME.negated().plusMinutes(10));
