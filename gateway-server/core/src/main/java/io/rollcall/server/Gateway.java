@@ -127,6 +127,7 @@ public final class Gateway implements AutoCloseable {
     private final GatewayMetrics metrics;
     private final NodePort nodePort;
     private final RegistryActions actions;
+    private final EnrollmentConsole enrollmentConsole;
     private final ConsoleServer console;
     private final HttpSdPort httpSd;
     private final EnrollPort enrollPort;
@@ -357,6 +358,7 @@ public final class Gateway implements AutoCloseable {
                 config, policies, nodePort.endpoint()::certificates, forwarding::expiringFiles, alarms, clock);
         metrics.addExpiryMetrics(fileExpiry, nodeCredentials, clock);
         actions = new RegistryActions(registry, forwarding, forwarding.noOwnerRetry(), cluster::dismiss, clock);
+        enrollmentConsole = new EnrollmentConsole(enrollment, deletion.deleter()::requireUnused, registry, actions);
         console = lifecycle.register(new ConsoleServer(config, reports, clock));
         console.start(cluster, consoleBackend(), audit, readiness, metrics);
         httpSd = lifecycle.register(new HttpSdPort(
@@ -484,7 +486,7 @@ public final class Gateway implements AutoCloseable {
                 reports,
                 actions,
                 new AdmissionConsole(blocklist, quotaOverrides, quotas, registry::acceptsNodeZeroAndReaders, clock),
-                new EnrollmentConsole(enrollment, deletion.deleter()::requireUnused, registry, actions),
+                enrollmentConsole,
                 new DeletionConsole(deletion.deleter()));
     }
 
@@ -542,6 +544,10 @@ public final class Gateway implements AutoCloseable {
     /** Returns the address of the node port as {@code host:port}. */
     public String address() {
         return HostPort.text(config.get(Setting.HOST), nodePort.endpoint().port());
+    }
+
+    public int managedNamespaceCount() {
+        return enrollment.state().namespaces().all().size();
     }
 
     public String consoleUrl() {

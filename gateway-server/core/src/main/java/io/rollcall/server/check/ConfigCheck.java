@@ -151,7 +151,8 @@ public final class ConfigCheck {
                 "whether the gateway can listen on its host and ports",
                 "the stored data, and whether another gateway is using data-dir"));
         config.get(Setting.MASTER_KEY)
-                .ifPresent(key -> subjects.add("the managed namespaces, and whether master-key decrypts their CAs"));
+                .ifPresent(key -> subjects.add(
+                        "the managed namespaces, their memory needs, and whether master-key decrypts their CAs"));
         subjects.addAll(Cluster.describeOnlineChecks(config));
         config.get(Setting.OIDC_ISSUER).ifPresent(issuer -> subjects.add("the OIDC provider at " + issuer));
         config.namespaces().stream()

@@ -6,6 +6,7 @@ import io.rollcall.server.config.Settings;
 import io.rollcall.server.ops.system.JvmMemory;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -77,9 +78,15 @@ public record MemoryEstimate(long heapBytes, long directBytes, long nativeBytes)
     private static final int ADVICE_STEP = 128 << 20;
     private static final int MIB = 1 << 20;
 
-    /** Returns the estimate for the configured quotas. Overrides that were made in the console are not included. */
-    public static MemoryEstimate of(GatewayConfig config) {
-        return of(config.quotas().values(), config.get(Setting.MAX_CONNECTIONS));
+    /**
+     * Returns the estimate for the configured quotas. Overrides that were made in the console are not included.
+     *
+     * @param managed the number of managed namespaces, which have the default quotas
+     */
+    public static MemoryEstimate of(GatewayConfig config, int managed) {
+        List<Settings> namespaces = new ArrayList<>(config.quotas().values());
+        namespaces.addAll(Collections.nCopies(managed, config.defaultQuotas()));
+        return of(namespaces, config.get(Setting.MAX_CONNECTIONS));
     }
 
     static MemoryEstimate of(Collection<Settings> namespaces, int maxConnections) {

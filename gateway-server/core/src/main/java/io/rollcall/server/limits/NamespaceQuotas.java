@@ -2,9 +2,8 @@ package io.rollcall.server.limits;
 
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.namespace.NamespaceName;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,9 +29,9 @@ public final class NamespaceQuotas {
     }
 
     private final Overrides overrides;
-    private volatile Map<NamespaceName, Settings> configured;
-    private volatile Map<NamespaceName, Settings> effective = Map.of();
-    private volatile Map<NamespaceName, Quotas> typed = Map.of();
+    private final Map<NamespaceName, Settings> configured = new ConcurrentHashMap<>();
+    private final Map<NamespaceName, Settings> effective = new ConcurrentHashMap<>();
+    private final Map<NamespaceName, Quotas> typed = new ConcurrentHashMap<>();
 
     /** Creates an instance without overrides. */
     public NamespaceQuotas(Map<NamespaceName, Settings> configured) {
@@ -41,9 +40,8 @@ public final class NamespaceQuotas {
 
     /** @param overrides the source of overrides; {@link #refresh} must be called whenever they change */
     public NamespaceQuotas(Map<NamespaceName, Settings> configured, Overrides overrides) {
-        this.configured = Map.copyOf(configured);
         this.overrides = overrides;
-        refresh();
+        replace(configured);
     }
 
     /**
@@ -51,21 +49,21 @@ public final class NamespaceQuotas {
      * {@code newQuotas} keeps its previous quotas, because its clients may still have calls in flight.
      */
     public synchronized void replace(Map<NamespaceName, Settings> newQuotas) {
-        Map<NamespaceName, Settings> all = new HashMap<>(configured);
-        all.putAll(newQuotas);
-        configured = Map.copyOf(all);
-        refresh();
+        newQuotas.forEach(this::put);
     }
 
     /**
      * Recomputes every namespace's effective quotas from the current overrides. Subsequent gRPC calls use the result.
      */
     public synchronized void refresh() {
-        Map<NamespaceName, Settings> all = new HashMap<>();
-        configured.forEach((namespace, quotas) -> all.put(namespace, overrides.apply(namespace, quotas)));
-        effective = Map.copyOf(all);
-        typed = all.entrySet().stream()
-                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, entry -> Quotas.from(entry.getValue())));
+        configured.forEach(this::put);
+    }
+
+    private void put(NamespaceName namespace, Settings quotas) {
+        Settings overridden = overrides.apply(namespace, quotas);
+        typed.put(namespace, Quotas.from(overridden));
+        effective.put(namespace, overridden);
+        configured.put(namespace, quotas); // This comes last, because it makes the namespace known.
     }
 
     /** Returns whether the namespace has been configured at any time since the gateway started. */

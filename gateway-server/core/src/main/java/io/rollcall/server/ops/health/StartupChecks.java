@@ -26,8 +26,16 @@ public final class StartupChecks {
      */
     public static List<String> applyLimits(GatewayConfig config, boolean isHangUpIgnored) {
         JvmMemory memory = JvmMemory.current();
-        DirectMemory.limit(MemoryEstimate.of(config).directBudget(memory));
+        DirectMemory.limit(MemoryEstimate.of(config, 0).directBudget(memory));
         return warnings(config, isHangUpIgnored, OpenFiles.limit(), memory, PlatformDependent.maxDirectMemory());
+    }
+
+    /** Repeats the memory check with the managed namespaces, which are known only once the store is open. */
+    public static List<String> checkMemory(GatewayConfig config, int managed) {
+        return managed == 0
+                ? List.of()
+                : MemoryEstimate.of(config, managed)
+                        .shortages(JvmMemory.current(), PlatformDependent.maxDirectMemory());
     }
 
     private static List<String> warnings(
@@ -46,7 +54,7 @@ public final class StartupChecks {
                     + ", so some connections will not be accepted; raise the hard limit to " + needed
                     + " (ulimit -Hn, LimitNOFILE), or " + lowerConnectionsHint(maxOpenFiles));
         }
-        warnings.addAll(MemoryEstimate.of(config).shortages(memory, direct));
+        warnings.addAll(MemoryEstimate.of(config, 0).shortages(memory, direct));
         config.secretFiles().forEach(file -> OwnerOnly.permissionWarning(file).ifPresent(warnings::add));
         return warnings;
     }
