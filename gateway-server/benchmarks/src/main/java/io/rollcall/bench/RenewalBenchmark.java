@@ -1,5 +1,6 @@
 package io.rollcall.bench;
 
+import java.util.Objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
@@ -37,6 +38,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -191,8 +193,7 @@ final class RenewalBenchmark {
                             .getBytes(StandardCharsets.US_ASCII));
             String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             SSLSessionContext sessions = socket.getSession().getSessionContext();
-            Collections.list(sessions.getIds())
-                    .forEach(id -> sessions.getSession(id).invalidate());
+            Collections.list(sessions.getIds()).stream().map(sessions::getSession).filter(Objects::nonNull).forEach(SSLSession::invalidate);
             if (!response.startsWith("HTTP/1.1 20")) {
                 throw new IOException(path + " failed: " + response);
             }
