@@ -1,6 +1,5 @@
 package io.rollcall.bench;
 
-import java.util.Objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
@@ -35,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -193,7 +193,10 @@ final class RenewalBenchmark {
                             .getBytes(StandardCharsets.US_ASCII));
             String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             SSLSessionContext sessions = socket.getSession().getSessionContext();
-            Collections.list(sessions.getIds()).stream().map(sessions::getSession).filter(Objects::nonNull).forEach(SSLSession::invalidate);
+            Collections.list(sessions.getIds()).stream()
+                    .map(sessions::getSession)
+                    .filter(Objects::nonNull)
+                    .forEach(SSLSession::invalidate);
             if (!response.startsWith("HTTP/1.1 20")) {
                 throw new IOException(path + " failed: " + response);
             }

@@ -124,7 +124,7 @@ public final class HostileCertificates {
                 withUri("an unknown namespace", spiffeId.replace("alpha", "gamma")),
                 withUri("the namespace 'gateway'", spiffeId.replace("alpha", "gateway")),
                 withUri("another tenant's namespace", beta.name().node(ID)),
-                withUri("node 0", alpha.name().node(0)),
+                withUri("node 0 with a minus sign", spiffeId.replace("/3", "/-0")),
                 withUri("a negative node ID", alpha.name().node(-3)),
                 withUri("a node ID with leading zeros", spiffeId.replace("/3", "/003")),
                 withUri("a node ID with a plus sign", spiffeId.replace("/3", "/+3")),

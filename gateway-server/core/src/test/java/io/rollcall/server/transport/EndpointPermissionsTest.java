@@ -119,9 +119,16 @@ class EndpointPermissionsTest extends EndpointTestBase {
                         withToken,
                         RemoveNodeRequest.newBuilder().setNodeId(7).build()));
         assertRefused(
-                Refusal.BAD_FIELD,
+                Refusal.NOT_PERMITTED, // An omitted id names node 0.
                 () -> ClientCalls.blockingUnaryCall(
                         channel, legacyMethod, withToken, RemoveNodeRequest.getDefaultInstance()));
+        assertRefused(
+                Refusal.BAD_FIELD,
+                () -> ClientCalls.blockingUnaryCall(
+                        channel,
+                        legacyMethod,
+                        withToken,
+                        RemoveNodeRequest.newBuilder().setNodeId(-1).build()));
         assertThat(echo.requestCount).hasValue(0);
     }
 

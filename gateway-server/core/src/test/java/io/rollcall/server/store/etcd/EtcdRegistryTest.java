@@ -81,7 +81,13 @@ class EtcdRegistryTest {
     }
 
     private Map<NamespaceName, StoredNamespace> startGateway(Etcd client) throws IOException {
-        try (EtcdStore store = new SteppedGateway(
+        try (EtcdStore store = store(client)) {
+            return store.load();
+        }
+    }
+
+    private EtcdStore store(Etcd client) throws IOException {
+        return new SteppedGateway(
                         client,
                         keys.prefix(),
                         SeenRevision.in(dir, random),
@@ -89,9 +95,7 @@ class EtcdRegistryTest {
                         random,
                         EtcdStore.TimeSource.real(System::nanoTime),
                         Runnable::run)
-                .store) {
-            return store.load();
-        }
+                .store;
     }
 
     @Test
@@ -184,10 +188,13 @@ class EtcdRegistryTest {
     }
 
     @Test
-    void d3_nodesWithoutTheirNamespace_areRefused() throws Exception {
+    void d3_nodesWithoutTheirNamespace_makeItDamaged_insteadOfEmpty() throws Exception {
         restore(backup("alpha", 2));
         SharedEtcd.get().ctl("del", keys.commit(new NamespaceName("alpha")).toStringUtf8());
-        assertThatThrownBy(() -> startGateway(etcd)).hasMessageContainingAll("w/ns/alpha", "is missing");
+        try (EtcdStore store = store(etcd)) {
+            assertThat(store.load()).isEmpty();
+            assertThat(store.damaged().get(new NamespaceName("alpha"))).contains("w/ns/alpha", "is missing");
+        }
     }
 
     @Test
