@@ -86,7 +86,7 @@ class FaultTest(GatewayCase):
     def test_connecting_to_the_console_port_is_permanent(self):
         gateway = self.shared()
         console = f"localhost:{gateway.console_port}"
-        hint = f"this is the web console's port; nodes must connect to {gateway.target}"
+        hint = f"this is an HTTPS port, not the node port; nodes must connect to {gateway.target}"
         self.assert_fails(PERMANENT, hint, target=console)
 
     def test_plaintext_port_is_permanent(self):

@@ -46,7 +46,7 @@
         @endfor
         </tbody>
     </table>
-    @if(selection.rows().stream().anyMatch(row -> !row.isRenewalExact()))<p class="small">Renewals are stored once a day, so a time with “or later” can be up to a day too old.</p>@endif
+    @if(selection.rows().stream().anyMatch(row -> !row.isRenewalExact()))<p class="small">Renewals are stored only once a day. Where a time has “or later”, the last renewal can be up to a day more recent.</p>@endif
     @if(selection.rows().size() < selection.found())
     <nav class="pager" aria-label="Pagination">
         @if(query.page() > 1)<a class="button" id="page-previous" rel="prev" href="${model.url(query.onPage(query.page() - 1))}">Previous</a>@endif

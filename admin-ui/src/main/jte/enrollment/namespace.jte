@@ -37,7 +37,7 @@
         <h2 id="h-settings">Settings</h2>
         <dl class="facts">
             <dt>Credential lifetime</dt><dd>${Formats.duration(settings.credentialLifetime())}</dd>
-            <dt>Discovery needs</dt><dd>${settings.certificateOnlyDiscovery() ? "only a certificate" : "a certificate and a token"}</dd>
+            <dt>Discovery</dt><dd>Requires ${settings.certificateOnlyDiscovery() ? "only a certificate" : "a certificate and a token"}</dd>
             <dt>Kubernetes rule</dt>
             <dd>@if(rule == null)<span class="muted">none</span>@else Nodes ${rule.nodeIds().toString()} for StatefulSet <code>${rule.namespace()}/${rule.statefulSet()}</code> with service account <code>${rule.serviceAccount()}</code>@if(!rule.issuer().isEmpty()) of <code>${rule.issuer()}</code>@endif@endif</dd>
         </dl>

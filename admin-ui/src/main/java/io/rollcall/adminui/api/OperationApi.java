@@ -83,7 +83,9 @@ public final class OperationApi {
         return RegistryOperations.removeNode(namespace, node);
     }
 
-    /** The epoch is required, so that a repeated request cannot also end the cluster that has bootstrapped since. */
+    /**
+     * The epoch is required, so that a repeated request cannot reset a cluster that has bootstrapped in the meantime.
+     */
     private static Operation<Done> resetBootstrap(Context ctx, JsonBody body) {
         return RegistryOperations.resetBootstrap(
                 Viewer.of(ctx).summary(ctx.pathParam("name")).name(),

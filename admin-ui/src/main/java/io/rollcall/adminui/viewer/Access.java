@@ -45,12 +45,11 @@ public record Access(@Nullable Role everywhere, SortedMap<String, Role> namespac
     public static String requireValidName(String name) {
         if (name.equals(ConsoleBackend.GATEWAY)) {
             throw new IllegalArgumentException(
-                    "namespace: '" + name + "' is reserved for the gateway itself; enter another namespace,"
-                            + " or grant access to all namespaces");
+                    "the name '" + name + "' is reserved for the gateway itself; enter another namespace");
         }
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    "namespace: '" + name + "' (expected: 1 to 63 lower-case letters, digits and hyphens)");
+                    "invalid namespace name '" + name + "' (expected: 1 to 63 lower-case letters, digits and hyphens)");
         }
         return name;
     }
@@ -74,7 +73,7 @@ public record Access(@Nullable Role everywhere, SortedMap<String, Role> namespac
         return new Access(higher(everywhere, other.everywhere), merged);
     }
 
-    /** Returns whether there is a role in this particular namespace, as opposed to a role in all namespaces. */
+    /** Returns whether the user has a role in this particular namespace, as opposed to a role in all namespaces. */
     public boolean hasRoleIn(String namespace) {
         return namespaces.containsKey(namespace);
     }

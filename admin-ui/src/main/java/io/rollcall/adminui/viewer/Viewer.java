@@ -79,7 +79,7 @@ public record Viewer(
     }
 
     public static NotFoundResponse noSuchNamespace() {
-        return new NotFoundResponse("Namespace not found.");
+        return new NotFoundResponse("Namespace not found. It does not exist, or you have no role in it.");
     }
 
     /** Attaches this viewer to the request. */

@@ -32,7 +32,7 @@ record AdminFile(Path path, String url, List<X509Certificate> authorities, Strin
     private static final List<String> FIELDS = List.of("url", "ca", "token");
     private static final Pattern TOKEN = Pattern.compile("[!-~]+");
 
-    /** Returns the places of the file if the user names none: the user's configuration directory, then the system's. */
+    /** Returns the default paths of the file: in the user's configuration directory, and then in /etc/rollcall. */
     static List<Path> defaultPaths(Map<String, String> environment) {
         String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
         Path configuration = Optional.ofNullable(environment.get("XDG_CONFIG_HOME"))

@@ -13,6 +13,7 @@ import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * Prints a one-line error message for a failed command to standard error, and selects the exit code. With
@@ -33,7 +34,28 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
 
     @Override
     public int handleParseException(ParameterException problem, String[] arguments) {
-        return fail(problem.getCommandLine(), problem.getMessage() + " (see --help)", ExitCode.USAGE);
+        return fail(problem.getCommandLine(), problem.getMessage() + hint(problem) + " (see --help)", ExitCode.USAGE);
+    }
+
+    private static String hint(ParameterException problem) {
+        CommandLine line = problem.getCommandLine();
+        if (!line.getSubcommands().isEmpty()) {
+            return "; the commands are "
+                    + String.join(", ", line.getSubcommands().keySet());
+        }
+        if (!(problem instanceof UnmatchedArgumentException unmatched)) {
+            return "";
+        }
+        // These two commands are easy to confuse.
+        String command = line.getCommandSpec().qualifiedName();
+        if (command.equals("rollcall nodes") && !unmatched.isUnknownOption()) {
+            return "; --credentials determines the namespace. To list a namespace's enrolled nodes as an administrator,"
+                    + " run 'rollcall node list NAMESPACE'";
+        }
+        if (command.equals("rollcall node list") && unmatched.getUnmatched().contains("--credentials")) {
+            return "; to list the running nodes with a node's credentials, run 'rollcall nodes'";
+        }
+        return "";
     }
 
     @Override

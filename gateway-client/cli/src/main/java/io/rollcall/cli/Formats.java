@@ -1,5 +1,6 @@
 package io.rollcall.cli;
 
+import io.rollcall.client.GatewayException;
 import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
 import io.rollcall.client.Revision;
@@ -35,6 +36,12 @@ final class Formats {
 
     static String status(Node node) {
         return node.status().name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Describes why a session or a watch is retrying. Refused credentials are not an outage of the gateway. */
+    static String outage(GatewayException cause) {
+        return (cause.isTransient() ? "gateway unavailable, retrying: " : "action needed, retrying: ")
+                + cause.getMessage();
     }
 
     /** Returns the node's host and port, such as {@code 10.0.0.7:5000} or {@code [fd00::7]:5000}. */

@@ -108,7 +108,8 @@ final class GatewayOptions {
         Path directory = credentials;
         if (directory == null) {
             throw new IllegalArgumentException(
-                    "missing credentials; pass --credentials DIR or " + option + " FILE, or set ROLLCALL_CREDENTIALS");
+                    "missing credentials of a node, operator or reader; pass --credentials DIR or " + option
+                            + " FILE, or set ROLLCALL_CREDENTIALS");
         }
         return inDirectory.apply(NodeCredentials.fromDirectory(directory));
     }

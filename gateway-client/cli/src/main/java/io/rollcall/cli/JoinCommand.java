@@ -145,12 +145,17 @@ final class JoinCommand implements Callable<Integer> {
 
         @Override
         public void credentialsExpireSoon(Path file, Instant expiresAt) {
-            printEvent("credentials_expire_soon", file + " expires at " + expiresAt + "; renew it");
+            printEvent(
+                    "credentials_expire_soon",
+                    file + " expires at " + expiresAt
+                            + (gateway.enrollment().isPresent()
+                                    ? ", and has not been renewed; to find out why, run 'rollcall doctor' with the same credentials"
+                                    : "; renew it"));
         }
 
         @Override
         public void outage(GatewayException cause) {
-            printEvent("outage", "gateway unavailable, retrying: " + cause.getMessage());
+            printEvent("outage", Formats.outage(cause));
         }
 
         @Override

@@ -19,7 +19,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "nodes",
         mixinStandardHelpOptions = true,
-        description = "Lists the namespace's nodes, except those whose lease has expired.",
+        description = {
+            "Lists the namespace's nodes, except those whose lease has expired.",
+            "To list the nodes that are enrolled, whether or not they are running, use 'rollcall node list'."
+        },
         footerHeading = Main.EXAMPLES,
         footer = {
             "  rollcall nodes --target HOST:8090 --credentials alpha/node-1",

@@ -91,9 +91,11 @@ final class TokenCommand {
             JsonNode token = api.send("POST", path("join-tokens"), body);
             output.print(Json.fields(token), text(token, "token"));
             int maxUses = token.path("max_uses").asInt();
-            output.note("Join token " + text(token, "id") + " enrolls " + subject(token) + " in " + namespace
-                    + ". It can be used " + (maxUses == 1 ? "once" : maxUses + " times") + " until "
-                    + time(token, "expires_at") + ".");
+            String subject = token.hasNonNull("identity")
+                    ? text(token, "identity")
+                    : (maxUses == 1 ? "one node" : "up to " + maxUses + " nodes") + " (ids " + nodeIds(token) + ")";
+            output.note("Join token " + text(token, "id") + " enrolls " + subject + " in " + namespace
+                    + ", and expires at " + time(token, "expires_at") + ".");
             output.note(
                     "Keep it secret. It is not shown again. To use it, run: rollcall enroll JOIN-TOKEN --credentials DIR");
         }
@@ -164,8 +166,10 @@ final class TokenCommand {
     }
 
     private static String subject(JsonNode token) {
-        return token.hasNonNull("identity")
-                ? AdminCommand.text(token, "identity")
-                : "nodes " + AdminCommand.text(token, "node_ids").replace("-" + Integer.MAX_VALUE, " and up");
+        return token.hasNonNull("identity") ? AdminCommand.text(token, "identity") : "nodes " + nodeIds(token);
+    }
+
+    private static String nodeIds(JsonNode token) {
+        return AdminCommand.text(token, "node_ids").replace("-" + Integer.MAX_VALUE, " and up");
     }
 }

@@ -135,7 +135,7 @@ final class WatchCommand implements Callable<Integer> {
         public void outage(GatewayException cause) {
             Map<String, Object> json = event("outage");
             json.put("cause", String.valueOf(cause.getMessage()));
-            print(json, "gateway unavailable: " + cause.getMessage());
+            print(json, Formats.outage(cause));
         }
 
         @Override

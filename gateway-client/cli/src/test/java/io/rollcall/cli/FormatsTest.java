@@ -1,11 +1,16 @@
 package io.rollcall.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.grpc.Status;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeStatus;
 import io.rollcall.client.Revision;
 import io.rollcall.client.Stats;
+import io.rollcall.client.testing.FakeGateway;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -38,6 +43,20 @@ class FormatsTest {
         Node node = new Node(1, "10.0.0.1", 5000, List.of(), metadata, NodeStatus.ACTIVE, Instant.EPOCH, Instant.EPOCH);
 
         assertThat(new NodeFormat("{node}\t{metadata.zone}").line(node)).contains("1\ta?2?b");
+    }
+
+    @Test
+    void refusedCredentials_areNotReportedAsAnUnavailableGateway() {
+        try (FakeGateway gateway = FakeGateway.start();
+                GatewayClient client = gateway.client(1)) {
+            gateway.fail();
+            assertThat(Formats.outage(assertThrows(GatewayException.class, client::nodes)))
+                    .startsWith("gateway unavailable");
+            gateway.recover();
+            gateway.refuse(Status.Code.UNAUTHENTICATED, "CREDENTIAL_REVOKED");
+            assertThat(Formats.outage(assertThrows(GatewayException.class, client::nodes)))
+                    .startsWith("action needed");
+        }
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.rollcall.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -30,6 +32,23 @@ class HelpTest {
                         "  token ",
                         "Set up",
                         "  completion ");
+    }
+
+    @Test
+    void aUsageError_pointsToTheIntendedCommand() {
+        assertThat(usageError("nodes", "alpha")).contains("run 'rollcall node list NAMESPACE'");
+        assertThat(usageError("node", "list", "--credentials", "node")).contains("run 'rollcall nodes'");
+        assertThat(usageError("token")).contains("the commands are create, list, revoke");
+        assertThat(usageError("nodes", "--jsno")).doesNotContain("node list");
+    }
+
+    private static String usageError(String... arguments) {
+        StringWriter err = new StringWriter();
+        CommandLine line = Main.commandLine()
+                .setErr(new PrintWriter(err))
+                .setParameterExceptionHandler(new ErrorHandler(arguments));
+        assertThat(line.execute(arguments)).isEqualTo(ExitCode.USAGE);
+        return err.toString();
     }
 
     private static Stream<CommandLine> subcommandsOf(CommandLine parent) {

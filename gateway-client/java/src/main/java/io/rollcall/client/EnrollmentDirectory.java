@@ -47,7 +47,7 @@ record EnrollmentDirectory(Path path) {
         return file.toAbsolutePath().normalize();
     }
 
-    /** Returns false for a copy without the symbolic links, which cannot be renewed atomically. */
+    /** Returns false if the directory was copied without its symbolic links, and so cannot be renewed atomically. */
     boolean isEnrolled() {
         return Files.isSymbolicLink(path.resolve(CURRENT))
                 && Files.exists(path.resolve(CURRENT).resolve(STATE));

@@ -107,7 +107,8 @@ final class EnrollmentPort {
             return permanent(
                     EnrollmentException.WRONG_HOST_NAME,
                     "the certificate of gateway " + address + " is not valid for the name " + address.host()
-                            + "; add that name to the gateway's certificate, or correct its enroll-addresses setting");
+                            + "; correct the gateway's public-addresses or enroll-addresses and create a new join token,"
+                            + " or add that name to its certificate");
         }
         List<Throwable> causes = ConnectionFault.causes(failure);
         if (causes.stream()
@@ -130,7 +131,8 @@ final class EnrollmentPort {
             return wrongPort(text);
         }
         if (failure instanceof UnknownHostException) {
-            return unreachable("the host name cannot be resolved");
+            return unreachable("the host name cannot be resolved; check this machine's DNS, or correct the gateway's"
+                    + " public-addresses and create a new join token");
         }
         return unreachable((failure instanceof SocketTimeoutException ? "no response in time" : text)
                 + "; check that the gateway is running, and that no firewall blocks its enroll-port");

@@ -372,8 +372,8 @@ public final class Gateway implements AutoCloseable {
                 threads.lists,
                 console.threads()::requestFailed,
                 ticker));
-        enrollPort =
-                lifecycle.register(new EnrollPort(config, enrollment, this::address, console.threads()::requestFailed));
+        enrollPort = lifecycle.register(
+                new EnrollPort(config, enrollment, this::publicAddress, console.threads()::requestFailed));
 
         reloader = new Reloader(config, reports, reloadables(ownCertificates, certificateFiles, fileExpiry, reports));
     }
@@ -476,7 +476,7 @@ public final class Gateway implements AutoCloseable {
                 new GatewaySummary(
                         registry,
                         alarms,
-                        () -> enrollment.publicAddress().text(endpoint.port()),
+                        this::publicAddress,
                         () -> console.externalAddress(enrollment.publicAddress().host()),
                         clock),
                 views,
@@ -539,6 +539,10 @@ public final class Gateway implements AutoCloseable {
     /** Checks for expired node leases immediately. Intended for tests that have advanced the clock. */
     CompletableFuture<Void> sweepLeases() {
         return sweeper.sweepNow();
+    }
+
+    private String publicAddress() {
+        return enrollment.publicAddress().text(nodePort.endpoint().port());
     }
 
     /** Returns the address of the node port as {@code host:port}. */

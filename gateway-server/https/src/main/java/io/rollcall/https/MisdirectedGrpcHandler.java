@@ -14,9 +14,9 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Responds to gRPC clients that connect to the console port by mistake. The response has the gRPC status UNIMPLEMENTED
- * and a message that gives the correct address for nodes. The response uses the Trailers-Only form (see "Responses" in
- * the gRPC over HTTP2 specification).
+ * Responds to gRPC clients that connect to the console port or the enrollment port by mistake. The response has the
+ * gRPC status UNIMPLEMENTED and a message that gives the correct address for nodes. The response uses the Trailers-Only
+ * form (see "Responses" in the gRPC over HTTP2 specification).
  *
  * <p>Without this handler, the console would respond with HTTP 403, which gRPC clients misleadingly report as
  * PERMISSION_DENIED.
@@ -44,7 +44,8 @@ final class MisdirectedGrpcHandler extends Handler.Wrapper {
         response.getHeaders()
                 .put(
                         "grpc-message",
-                        percentEncode("this is the web console's port; nodes must connect to " + nodeAddress.get()));
+                        percentEncode("this is an HTTPS port, not the node port; nodes must connect to "
+                                + nodeAddress.get()));
         // Write no content, not even an empty DATA frame, because a Trailers-Only response must end the stream with its
         // HEADERS frame.
         response.write(true, null, callback);

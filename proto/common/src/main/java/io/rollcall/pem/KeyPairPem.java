@@ -28,7 +28,7 @@ public final class KeyPairPem {
 
     /** Returns the PEM text of a P-256 key pair. */
     public static String format(KeyPair pair) {
-        // BigInteger adds a sign byte and drops leading zeros, but the field has a fixed length.
+        // BigInteger adds a sign byte and drops leading zeros, but the encoded value must have a fixed length.
         byte[] number = ((ECPrivateKey) pair.getPrivate()).getS().toByteArray();
         byte[] scalar = new byte[SCALAR_BYTES];
         int length = Math.min(number.length, SCALAR_BYTES);

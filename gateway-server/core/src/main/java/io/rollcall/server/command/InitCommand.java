@@ -113,7 +113,7 @@ final class InitCommand extends Subcommand {
                   admin.json    secret: the administrator's credentials for 'rollcall', valid for %d days
 
                 Keep a copy of this directory in a safe place, apart from your backups. Backups do not contain
-                these files. Without master.key and ca-key.pem, every node would have to enroll again.
+                these files. If you lose them, every node has to enroll again.
 
                 """,
                         installation.directory(),

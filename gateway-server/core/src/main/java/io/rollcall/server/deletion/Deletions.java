@@ -35,7 +35,7 @@ final class Deletions {
     private final Clock clock;
     private final StoredRecords<NamespaceDeletion> records;
 
-    /** The deletions that have not ended at this gateway. Updates are guarded by {@code this}. */
+    /** The deletions that this gateway has not yet completed. Updates are guarded by {@code this}. */
     private final Map<NamespaceName, CompletableFuture<Boolean>> pending = new ConcurrentHashMap<>();
 
     /** The deletions that have ended at this gateway. Updates are guarded by {@code this}. */
@@ -79,7 +79,9 @@ final class Deletions {
         }
     }
 
-    /** A record that is already complete counts too, because this gateway may have been cut off in the meantime. */
+    /**
+     * Also applies a deletion that is already complete, which this gateway may have missed while it was disconnected.
+     */
     private synchronized void apply(NamespaceDeletion deletion) {
         NamespaceName name = new NamespaceName(deletion.namespace());
         Ended last = ended.get(name);

@@ -150,7 +150,10 @@ public final class Enroller {
         return new Proven(namespace, tokenEnrollment.enroll(namespace, token, attempt));
     }
 
-    /** Refuses another workload's token before {@link #accept}, to protect the tenant's audit log and limits. */
+    /**
+     * Refuses the token of another workload before {@link #accept}, so that the request uses neither the tenant's
+     * limits nor its audit log.
+     */
     private Proven pod(String name, String serviceAccountToken, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
         ManagedNamespace namespace = state.namespaces().find(name).orElseThrow(podEnrollment::unverified);

@@ -138,7 +138,7 @@ public record EnrollmentRequest(PublicKey key, String namespace, Proof proof) {
         if (!(Math.abs(ahead) <= CredentialSigner.MAX_CLOCK_SKEW.toSeconds())) {
             throw Reason.CLOCK_SKEW.because("the node's clock is " + Math.round(Math.abs(ahead)) + " s "
                     + (ahead > 0 ? "ahead of" : "behind") + " the gateway's, which shows "
-                    + now.truncatedTo(ChronoUnit.SECONDS) + "; synchronize the clocks to within five minutes");
+                    + now.truncatedTo(ChronoUnit.SECONDS) + "; synchronize the clocks, for example with NTP");
         }
     }
 

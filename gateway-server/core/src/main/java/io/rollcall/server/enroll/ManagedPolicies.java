@@ -180,6 +180,6 @@ final class ManagedPolicies {
                         : "master-key is not set, but these managed namespaces exist: " + names,
                 "their nodes cannot enroll or renew their credentials at this gateway",
                 "restart the gateway with the master key that created them; if that key is lost, install a new one and"
-                        + " run 'rollcall namespace rotate-ca --immediately' for each namespace");
+                        + " run 'rollcall namespace rotate-ca NAME --immediately' for each namespace");
     }
 }

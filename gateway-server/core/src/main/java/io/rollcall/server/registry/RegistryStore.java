@@ -155,7 +155,10 @@ public interface RegistryStore extends AutoCloseable {
          */
         void reloaded(Map<NamespaceName, StoredNamespace> namespaces);
 
-        /** Called when a namespace's data cannot be read. No commit of it is reported until it has been reloaded. */
+        /**
+         * Called when a namespace's data cannot be read. The namespace's commits are not reported until it has been
+         * reloaded.
+         */
         void damaged(NamespaceName namespace, String problem);
 
         /** Runs a task, which must not block, once everything that was reported earlier is visible to readers. */

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the registry's part in the deletion of a namespace. The test runs the writer's turns itself. */
+/** Tests the registry's part in the deletion of a namespace. The writer runs on the test's thread. */
 class ErasureTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final Instant NOW = Instant.parse("2026-11-01T12:00:00Z");

@@ -264,7 +264,7 @@ class AdminApiIT {
                 .contains("rollcall token create shop --admin ");
         Result created = cli.ok("token create shop --uses 3 --node-ids 0-7 --lifetime 2h");
         assertThat(created.out()).hasLineCount(1);
-        assertThat(created.err()).contains("enrolls nodes 0-7 in shop", "3 times");
+        assertThat(created.err()).contains("enrolls up to 3 nodes (ids 0-7) in shop");
         JoinToken token = JoinToken.parse(created.out());
         String id = token.secret().orElseThrow().id();
         assertThat(new EnrollmentClient("shop").enroll(gateway, token).identity())

@@ -61,7 +61,7 @@ class ConsoleNonBrowserClientsIT {
     private void assertRefused(StatusRuntimeException error) {
         assertThat(error.getStatus().getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
         assertThat(error.getStatus().getDescription())
-                .isEqualTo("this is the web console's port; nodes must connect to " + gateway.target());
+                .isEqualTo("this is an HTTPS port, not the node port; nodes must connect to " + gateway.target());
     }
 
     /**
@@ -101,8 +101,8 @@ class ConsoleNonBrowserClientsIT {
             assertThat(connection.awaitOutcome(1)).isEqualTo("UNIMPLEMENTED");
             assertThat(connection.received())
                     .contains(":status: 200", "content-type: application/grpc")
-                    .contains(
-                            "grpc-message: this is the web console's port; nodes must connect to " + gateway.target());
+                    .contains("grpc-message: this is an HTTPS port, not the node port; nodes must connect to "
+                            + gateway.target());
         }
     }
 

@@ -172,7 +172,7 @@ class ClientFaultsIT {
                 caller -> caller.target =
                         "localhost:" + URI.create(gateway.consoleUrl()).getPort(),
                 "TARGET",
-                "this is the web console's port; nodes must connect to"),
+                "this is an HTTPS port, not the node port; nodes must connect to"),
         GATEWAY_CA_UNTRUSTED(
                 false,
                 caller -> caller.write(

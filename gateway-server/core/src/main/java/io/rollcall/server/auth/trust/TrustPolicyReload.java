@@ -171,8 +171,8 @@ public final class TrustPolicyReload implements Reloadable {
                             "no namespace is served",
                             "all nodes are refused",
                             namespaces.isEmpty()
-                                    ? "no namespace exists; create one with 'rollcall namespace create', or add one"
-                                            + " to the configuration file"
+                                    ? "on a new gateway, create the first namespace with 'rollcall namespace create NAME';"
+                                            + " otherwise, check the store and the configuration file"
                                     : "fix the problems that the other alarms report for these namespaces: "
                                             + namespaces.keySet());
         } else {

@@ -14,7 +14,7 @@ import java.security.GeneralSecurityException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The issuer of a rule's tokens, and the place from which its signing keys are fetched. */
+/** The issuer of a rule's tokens, and the location from which its signing keys are fetched. */
 record ClusterKeySource(Supplier<String> issuer, URI address, ResourceRetriever retriever) {
     private static final int MAX_PORT = 65_535;
 

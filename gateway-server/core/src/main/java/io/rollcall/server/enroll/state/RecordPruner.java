@@ -29,7 +29,7 @@ final class RecordPruner {
         this.renewals = renewals;
     }
 
-    /** Remembers, for one pass, which namespaces were deleted. */
+    /** Caches which namespaces were deleted, for the duration of one pruning pass. */
     final class DeletedNamespaces {
         private final Map<Ref, Boolean> known = new HashMap<>();
 

@@ -34,7 +34,10 @@ public final class SmallFile {
         } catch (IOException e) {
             throw new IOException(
                     setting + ": " + file + " "
-                            + FileFailure.describe("cannot be read", e, "make it readable by the gateway's user"),
+                            + FileFailure.describe(
+                                    "cannot be read",
+                                    e,
+                                    "check that the file exists and that the gateway's user can read it"),
                     e);
         }
     }
