@@ -12,7 +12,7 @@ import java.util.List;
  */
 public record GettingStarted(Step step, String address) {
 
-    /** What the user should do next. */
+    /** The suggested next step for the user. */
     public enum Step {
         CREATE_NAMESPACE,
         /** Enroll a node in a managed namespace. */

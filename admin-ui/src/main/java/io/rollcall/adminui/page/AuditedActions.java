@@ -63,7 +63,7 @@ public final class AuditedActions {
         requireRole(ctx, operation);
         Viewer viewer = Viewer.of(ctx);
         return execute(ctx, recorded(viewer, operation, reason), () -> {
-            // Writing the audit record can take long, and changes to the registry ignore the actor's conditions.
+            // Writing the audit record can be slow, and changes to the registry ignore the actor's conditions.
             if (!viewer.isValid().getAsBoolean()) {
                 throw new WriteConflictException();
             }

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
-/** The enrollment port of one gateway. Each method throws an {@link EnrollmentException} that says what to fix. */
+/** The enrollment port of one gateway. Each method throws an {@link EnrollmentException} with a remedy. */
 final class EnrollmentPort {
     /** The maximum length of a server's text in a message. */
     static final int MAX_QUOTED_LENGTH = 400;

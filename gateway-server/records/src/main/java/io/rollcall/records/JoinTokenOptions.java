@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a join token permits. Exactly one of {@code identity} and {@code nodeIds} is null.
+ * The permissions and limits of a join token. Exactly one of {@code identity} and {@code nodeIds} is null.
  *
  * @param identity the one identity that the token enrolls. If that identity is already enrolled, its key is replaced.
  * @param nodeIds the range from which each key gets the lowest free node id

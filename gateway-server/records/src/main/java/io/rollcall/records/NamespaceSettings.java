@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an administrator can configure in a {@link ManagedNamespace}, apart from its quotas.
+ * The configurable settings of a {@link ManagedNamespace}, apart from its quotas.
  *
  * @param credentialLifetime the lifetime of the certificates and tokens that the gateway issues, in whole seconds from
  *     30 s to 7 days

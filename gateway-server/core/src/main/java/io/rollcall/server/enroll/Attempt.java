@@ -14,7 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known about one request for credentials, for its audit record. Until a proof has been verified, the record
+ * The known facts about one request for credentials, for its audit record. Until a proof has been verified, the record
  * names no namespace, so that unauthenticated clients cannot write to a tenant's audit log. Used by one thread.
  */
 final class Attempt {

@@ -33,7 +33,7 @@ final class EnrollmentAudit {
         void run() throws IOException;
     }
 
-    /** Records an enrollment durably, and only then stores it. If the write fails, a second record says so. */
+    /** Records an enrollment durably, and only then stores it. If the write fails, a second record reports the failure. */
     void enroll(Attempt attempt, Write write) throws IOException {
         audit.trail().record(event(attempt).accepted());
         try {

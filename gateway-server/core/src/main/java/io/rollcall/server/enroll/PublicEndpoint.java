@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** What nodes need to reach and verify the gateways: their addresses and their CA certificates. Thread-safe. */
+/** The addresses and CA certificates with which nodes reach and verify the gateways. Thread-safe. */
 public final class PublicEndpoint {
     private static final WatchedFiles.AlarmText NOT_RELOADED = new WatchedFiles.AlarmText(
             "the changed tls-ca file cannot be used", "nodes and join tokens receive the previous CA certificates");

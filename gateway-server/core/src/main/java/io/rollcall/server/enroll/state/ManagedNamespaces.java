@@ -96,7 +96,8 @@ public final class ManagedNamespaces {
         var unused = requireMasterKey();
         if (!canIssue(namespace)) {
             throw new ChangeRefusedException("this gateway's master key does not decrypt the CA of " + namespace.name()
-                    + "; give it the master key with which the namespace was created");
+                    + "; restart the gateway with the right key, or, if that key is lost, run 'rollcall namespace rotate-ca "
+                    + namespace.name() + " --immediately'");
         }
     }
 
