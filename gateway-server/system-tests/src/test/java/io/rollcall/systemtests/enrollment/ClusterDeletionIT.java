@@ -97,6 +97,7 @@ class ClusterDeletionIT {
     }
 
     @Test
+    @Tag("long")
     void aNamespaceThatOnlyAnotherGatewayConfigures_isNeitherDeletedNorCreated_andDamageToItIsConfined()
             throws Exception {
         TenantFiles files = new TenantFiles(dir);
@@ -136,6 +137,7 @@ class ClusterDeletionIT {
     }
 
     @Test
+    @Tag("long")
     void i1_aGatewayThatWasCutOffAndMustReload_servesOnlyTheNewNamespace() throws Exception {
         Semaphore traffic = new Semaphore(1);
         String shortLease = "--cluster-lease-ttl=5s";
