@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"google.golang.org/grpc"
@@ -32,46 +33,94 @@ const (
 	maxBackoff     = 10 * time.Second
 )
 
-// Client is a connection to a gateway. It authenticates as the node that is named in its client certificate.
+// Client calls a gateway. It authenticates as the node that is named in its client certificate.
 type Client struct {
-	NodeID  int32
-	gateway pb.GatewayServiceClient
+	NodeID    int32
+	target    string
+	directory string
+
+	mu      sync.Mutex
 	channel *grpc.ClientConn
+	certPEM string // The content of cert.pem when the channel was created.
 }
 
 // Dial connects to a gateway using cert.pem, key.pem, ca.pem and token.jwt from the given directory.
 func Dial(target, directory string) (*Client, error) {
-	ca, err := os.ReadFile(filepath.Join(directory, "ca.pem"))
+	c := &Client{target: target, directory: directory}
+	var err error
+	if c.NodeID, err = c.readNodeID(); err != nil {
+		return nil, err
+	}
+	if _, err = c.connection(); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// connection returns the channel to the gateway, and replaces it if cert.pem has changed. A renewed token is bound to
+// the renewed certificate, so the gateway would refuse it on the previous connection.
+func (c *Client) connection() (*grpc.ClientConn, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	certPEM, err := os.ReadFile(c.file("cert.pem"))
+	if err != nil {
+		return nil, err
+	}
+	if string(certPEM) == c.certPEM {
+		return c.channel, nil
+	}
+	ca, err := os.ReadFile(c.file("ca.pem"))
 	if err != nil {
 		return nil, err
 	}
 	authorities := x509.NewCertPool()
 	if !authorities.AppendCertsFromPEM(ca) {
-		return nil, fmt.Errorf("%s/ca.pem contains no certificate", directory)
+		return nil, fmt.Errorf("%s contains no certificate", c.file("ca.pem"))
 	}
-	// Reload cert.pem and key.pem for each TLS handshake, so that new connections pick up a renewed certificate.
-	certificate := func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-		pair, err := tls.LoadX509KeyPair(filepath.Join(directory, "cert.pem"), filepath.Join(directory, "key.pem"))
-		return &pair, err
-	}
-	nodeID, err := nodeIDOf(certificate)
-	if err != nil {
-		return nil, err
-	}
-	channel, err := grpc.Dial(target,
+	channel, err := grpc.Dial(c.target,
 		grpc.WithTransportCredentials(credentials.NewTLS(
-			&tls.Config{RootCAs: authorities, GetClientCertificate: certificate, MinVersion: tls.VersionTLS12})),
-		grpc.WithPerRPCCredentials(tokenFile(filepath.Join(directory, "token.jwt"))),
+			&tls.Config{RootCAs: authorities, GetClientCertificate: c.readCertificate, MinVersion: tls.VersionTLS12})),
+		grpc.WithPerRPCCredentials(tokenFile(c.file("token.jwt"))),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 30 * time.Second, Timeout: 10 * time.Second}))
 	if err != nil {
 		return nil, err
 	}
-	return &Client{nodeID, pb.NewGatewayServiceClient(channel), channel}, nil
+	if c.channel != nil {
+		c.channel.Close() // This cancels the calls in flight, which withGateway then repeats.
+	}
+	c.channel, c.certPEM = channel, string(certPEM)
+	return channel, nil
 }
 
-// nodeIDOf extracts the node ID from the certificate's URI SAN, spiffe://DOMAIN/ns/NAMESPACE/node/ID.
-func nodeIDOf(certificate func(*tls.CertificateRequestInfo) (*tls.Certificate, error)) (int32, error) {
-	pair, err := certificate(nil)
+// withGateway makes a call, and repeats the call if it fails and the certificate has been renewed in the meantime.
+func (c *Client) withGateway(call func(pb.GatewayServiceClient) error) error {
+	var previous *grpc.ClientConn
+	var failure error
+	for {
+		channel, err := c.connection()
+		if err != nil {
+			return err
+		}
+		if channel == previous {
+			return failure
+		}
+		if failure = call(pb.NewGatewayServiceClient(channel)); failure == nil {
+			return nil
+		}
+		previous = channel
+	}
+}
+
+func (c *Client) file(name string) string { return filepath.Join(c.directory, name) }
+
+func (c *Client) readCertificate(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+	pair, err := tls.LoadX509KeyPair(c.file("cert.pem"), c.file("key.pem"))
+	return &pair, err
+}
+
+// readNodeID extracts the node ID from the certificate's URI SAN, spiffe://DOMAIN/ns/NAMESPACE/node/ID.
+func (c *Client) readNodeID() (int32, error) {
+	pair, err := c.readCertificate(nil)
 	if err != nil {
 		return 0, err
 	}
@@ -112,8 +161,8 @@ func (c *Client) StayRegistered(ctx context.Context, node *pb.RegisterNodeReques
 		node.Incarnation = incarnation()
 		node.MemberOfEpoch = membership.GetEpoch()
 		var session *pb.RegisterNodeResponse
-		err := retry(ctx, func(ctx context.Context, trailer grpc.CallOption) (err error) {
-			session, err = c.gateway.RegisterNode(ctx, node, trailer)
+		err := c.retry(ctx, func(ctx context.Context, gateway pb.GatewayServiceClient, trailer grpc.CallOption) (err error) {
+			session, err = gateway.RegisterNode(ctx, node, trailer)
 			return err
 		})
 		var ended pb.SessionEnd
@@ -181,8 +230,8 @@ func (c *Client) heartbeats(ctx context.Context, session *pb.RegisterNodeRespons
 }
 
 func (c *Client) heartbeat(ctx context.Context, incarnation uint64) (reply *pb.HeartbeatResponse, err error) {
-	err = retry(ctx, func(ctx context.Context, trailer grpc.CallOption) (err error) {
-		reply, err = c.gateway.Heartbeat(ctx, &pb.HeartbeatRequest{NodeId: c.NodeID, Incarnation: incarnation}, trailer)
+	err = c.retry(ctx, func(ctx context.Context, gateway pb.GatewayServiceClient, trailer grpc.CallOption) (err error) {
+		reply, err = gateway.Heartbeat(ctx, &pb.HeartbeatRequest{NodeId: c.NodeID, Incarnation: incarnation}, trailer)
 		return err
 	})
 	return reply, err
@@ -191,13 +240,21 @@ func (c *Client) heartbeat(ctx context.Context, incarnation uint64) (reply *pb.H
 func (c *Client) leave(incarnation uint64) {
 	ctx, cancel := context.WithTimeout(context.Background(), deadline)
 	defer cancel()
-	if _, err := c.gateway.RemoveNode(ctx, &pb.RemoveNodeRequest{NodeId: c.NodeID, Incarnation: incarnation}); err != nil {
+	err := c.withGateway(func(gateway pb.GatewayServiceClient) error {
+		_, err := gateway.RemoveNode(ctx, &pb.RemoveNodeRequest{NodeId: c.NodeID, Incarnation: incarnation})
+		return err
+	})
+	if err != nil {
 		log.Printf("failed to deregister the node, so it stays listed until its lease expires: %v", err)
 	}
 }
 
 // Close closes the connection to the gateway.
-func (c *Client) Close() error { return c.channel.Close() }
+func (c *Client) Close() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.channel.Close()
+}
 
 func incarnation() uint64 {
 	var bytes [8]byte
@@ -208,11 +265,14 @@ func incarnation() uint64 {
 }
 
 // retry makes a call and retries it after transient failures. It returns the first error that is not retryable.
-func retry(ctx context.Context, call func(context.Context, grpc.CallOption) error) error {
+func (c *Client) retry(ctx context.Context,
+	call func(context.Context, pb.GatewayServiceClient, grpc.CallOption) error) error {
 	for attempt := 0; ; attempt++ {
 		var trailer metadata.MD
 		callCtx, cancel := context.WithTimeout(ctx, deadline)
-		err := call(callCtx, grpc.Trailer(&trailer))
+		err := c.withGateway(func(gateway pb.GatewayServiceClient) error {
+			return call(callCtx, gateway, grpc.Trailer(&trailer))
+		})
 		cancel()
 		if err == nil {
 			return nil

@@ -32,9 +32,13 @@ func (c *Client) Watch(ctx context.Context, changed func(*View)) error {
 	view := &View{}
 	from := &pb.WatchNodesRequest{} // The first request has no revision, so the gateway starts with a snapshot.
 	for attempt := 0; ; attempt++ {
-		trailer, err := c.follow(ctx, from, view, func() {
-			attempt = 0
-			changed(view)
+		var trailer metadata.MD
+		err := c.withGateway(func(gateway pb.GatewayServiceClient) (err error) {
+			trailer, err = follow(ctx, gateway, from, view, func() {
+				attempt = 0
+				changed(view)
+			})
+			return err
 		})
 		if err := backOff(ctx, err, trailer, attempt); err != nil {
 			return err
@@ -43,11 +47,11 @@ func (c *Client) Watch(ctx context.Context, changed func(*View)) error {
 }
 
 // follow opens one watch stream and applies its messages to view until the stream fails.
-func (c *Client) follow(ctx context.Context, from *pb.WatchNodesRequest, view *View,
+func follow(ctx context.Context, gateway pb.GatewayServiceClient, from *pb.WatchNodesRequest, view *View,
 	changed func()) (metadata.MD, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // Cancel the stream on return, so that it does not leak.
-	stream, err := c.gateway.WatchNodes(ctx, from)
+	stream, err := gateway.WatchNodes(ctx, from)
 	if err != nil {
 		return nil, err
 	}

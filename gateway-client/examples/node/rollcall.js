@@ -16,7 +16,7 @@ const definition = loadSync(fileURLToPath(new URL('gateway.proto', import.meta.u
 });
 const {GatewayService} = grpc.loadPackageDefinition(definition).rollcall.v1;
 
-const {ABORTED, DEADLINE_EXCEEDED, FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNAVAILABLE} = grpc.status;
+const {ABORTED, DEADLINE_EXCEEDED, FAILED_PRECONDITION, RESOURCE_EXHAUSTED, UNAUTHENTICATED, UNAVAILABLE} = grpc.status;
 const TRANSIENT = [ABORTED, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, UNAVAILABLE];
 const DEADLINE_MS = 10_000;
 const INITIAL_BACKOFF_MS = 250;
@@ -62,20 +62,28 @@ export class GatewayClient {
     return this.#service;
   }
 
-  #callOnce(method, request) {
+  /** Returns whether the gateway has refused the credentials of a gRPC client that a renewal has since replaced. */
+  #isFixedByRenewal(error, stub) {
+    return error.code === UNAUTHENTICATED && this.#stub() !== stub;
+  }
+
+  #callOnce(stub, method, request) {
     return new Promise((resolve, reject) => {
       const options = {deadline: Date.now() + DEADLINE_MS};
-      this.#stub()[method](request, options, (error, reply) => (error ? reject(error) : resolve(reply)));
+      stub[method](request, options, (error, reply) => (error ? reject(error) : resolve(reply)));
     });
   }
 
   /** Makes a call and retries it after transient failures. Throws if the error is not retryable or `signal` aborts. */
   async call(method, request, signal) {
     for (let attempt = 0; ; attempt++) {
+      const stub = this.#stub();
       try {
-        return await this.#callOnce(method, request);
+        return await this.#callOnce(stub, method, request);
       } catch (error) {
-        await backOff(error, attempt, signal);
+        if (!this.#isFixedByRenewal(error, stub)) {
+          await backOff(error, attempt, signal);
+        }
       }
     }
   }
@@ -144,7 +152,7 @@ export class GatewayClient {
 
   async #leave(incarnation) {
     try {
-      await this.#callOnce('removeNode', {nodeId: this.nodeId, incarnation});
+      await this.#callOnce(this.#stub(), 'removeNode', {nodeId: this.nodeId, incarnation});
     } catch (error) {
       console.error(`failed to deregister the node, so it stays listed until its lease expires: ${error.details}`);
     }
@@ -158,7 +166,8 @@ export class GatewayClient {
     let view = {nodes: new Map(), leaderId: undefined};
     let resumeFrom; // The position at which to resume after an outage, or undefined to start with a snapshot.
     for (let attempt = 0; !signal.aborted; attempt++) {
-      const stream = this.#stub().watchNodes(resumeFrom ?? {});
+      const stub = this.#stub();
+      const stream = stub.watchNodes(resumeFrom ?? {});
       const cancel = () => stream.cancel();
       signal.addEventListener('abort', cancel);
       try {
@@ -191,7 +200,7 @@ export class GatewayClient {
           }
         }
       } catch (error) {
-        if (!signal.aborted) {
+        if (!signal.aborted && !this.#isFixedByRenewal(error, stub)) {
           await backOff(error, attempt, signal);
         }
       } finally {

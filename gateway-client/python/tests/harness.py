@@ -17,6 +17,7 @@ import signal
 import socket
 import ssl
 import subprocess
+import sys
 import tempfile
 import threading
 import time
@@ -61,12 +62,14 @@ def needs(packages: str, *parts: str):
     return unittest.skipIf(missing, reason)
 
 
-def interruptible():
-    """Restores the default SIGINT handler, so that a test can interrupt a child process. Use it as ``preexec_fn``.
+def interruptible(*command: str) -> List[str]:
+    """Returns a command line that runs the command with the default SIGINT handler, so that a test can interrupt it.
 
     Tests that run as a background job of a shell ignore SIGINT, and their child processes inherit that setting.
     """
-    signal.signal(signal.SIGINT, signal.SIG_DFL)
+    program = "import os, signal, sys; signal.signal(signal.SIGINT, signal.SIG_DFL); "
+    program += "os.execvp(sys.argv[1], sys.argv[1:])"
+    return [sys.executable, "-c", program, *command]
 
 
 def eventually(condition: Callable[[], object], description: str, seconds: float = TIMEOUT) -> None:

@@ -210,7 +210,7 @@ class LegacyClientTest(LegacyCase):
         command = [sys.executable, "-m", "rollcall.legacy", "--gateway-host", "localhost", "--log-level", "INFO"]
         command += ["--gateway-port", str(self.shared().port), "--node-id", "1", "--ip", "127.0.0.1", "--port", "5000"]
         command += ["--credentials", str(self.node(1))]
-        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, preexec_fn=interruptible) as process:
+        with subprocess.Popen(interruptible(*command), stdout=subprocess.PIPE, text=True) as process:
             lines = [process.stdout.readline() for _ in range(4)]
             self.assertEqual(["raft", "gossip", "test"], self.legacy(2).get_nodes()[0]["capabilities"])
             process.send_signal(signal.SIGINT)

@@ -10,9 +10,11 @@ import subprocess
 import sys
 import tempfile
 import threading
+import time
 from pathlib import Path
 
-from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, eventually, interruptible, needs
+from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, eventually, interruptible, long_form, needs
+from rollcall import enroll
 
 CLIENTS = ROOT / "gateway-client"
 CLIENT_GUIDE = ROOT / "docs" / "guides" / "writing-a-client.md"
@@ -20,6 +22,10 @@ GO_PACKAGES = "golang-github-golang-protobuf-1-5-dev golang-google-grpc-dev gola
 # The example programs print the member list in slightly different formats. These patterns match every format.
 ONE_MEMBER = r"members: \[?1\]?; leader: 1"
 TWO_MEMBERS = r"members: \[?1,? ?2\]?; leader: 1"
+needs_node = needs("nodejs npm", "node", "npm")
+needs_go = needs(
+    GO_PACKAGES, "go", "protoc-gen-go", "protoc-gen-go-grpc", "/usr/share/gocode/src/google.golang.org/grpc"
+)
 
 
 def code_blocks(readme, heading):
@@ -50,10 +56,8 @@ class OutsideProjectTest(GatewayCase):
         The last command must start node 1 and keep running until it is interrupted.
         """
         *before, last = commands.strip().replace("localhost:8090", target).splitlines()
-        command = ["bash", "-euc", "\n".join([*before, f"exec {last}"])]
-        node = subprocess.Popen(
-            command, cwd=self.directory, stdout=subprocess.PIPE, text=True, preexec_fn=interruptible
-        )
+        command = interruptible("bash", "-euc", "\n".join([*before, f"exec {last}"]))
+        node = subprocess.Popen(command, cwd=self.directory, stdout=subprocess.PIPE, text=True)
         lines = []
         reader = threading.Thread(target=lambda: lines.extend(node.stdout))
         reader.start()
@@ -101,16 +105,40 @@ class OutsideProjectTest(GatewayCase):
         self.assert_joins_watches_and_leaves(run)
         self.assert_omits_failed_nodes(run)
 
-    @needs("nodejs npm", "node", "npm")
+    @needs_node
     def test_node(self):
         build, run = code_blocks(CLIENT_GUIDE, "Node.js")
         self.run_in_project(build)
         self.assert_joins_watches_and_leaves(run)
         self.assert_omits_failed_nodes(run)
 
-    @needs(GO_PACKAGES, "go", "protoc-gen-go", "protoc-gen-go-grpc", "/usr/share/gocode/src/google.golang.org/grpc")
+    @needs_go
     def test_go(self):
         _, build, run = code_blocks(CLIENT_GUIDE, "Go")
         self.run_in_project(build)
         self.assert_joins_watches_and_leaves(run)
         self.assert_omits_failed_nodes(run)
+
+    @long_form
+    @needs_node
+    @needs_go
+    def test_node_and_go_outlive_their_first_certificate_in_an_enrolled_directory(self):
+        gateway, name = self.shared(), f"managed-{self.namespace}"
+        guides = [code_blocks(CLIENT_GUIDE, language)[-2:] for language in ("Node.js", "Go")]
+        for build, _ in guides:
+            self.run_in_project(build)
+        gateway.administer("", name=name, credential_lifetime=30)
+        token = gateway.administer(f"/{name}/join-tokens", node_ids="0-2", max_uses=3)["token"]
+        directories = [self.directory / f"enrolled-{node_id}" for node_id in range(3)]
+        # These clients renew the directories, as 'rollcall enroll --keep' does.
+        clients = [self.client_of(enroll(token, directory), gateway.target) for directory in directories]
+        expired_by = time.time() + 35
+        examples = [
+            self.start_example(run.splitlines()[-1].replace("alpha/node-1", str(directory)), gateway.target)
+            for (_, run), directory in zip(guides, directories)
+        ]
+        eventually(lambda: time.time() > expired_by, "the first certificates have expired")
+        clients[2].register("10.0.0.2", 5000)
+        for node, lines in examples:
+            self.assertIsNone(node.poll(), lines)
+            eventually(lambda: re.match(r"members: \[?[01][, ][01][, ]2", lines[-1]), f"three members in {lines}")
