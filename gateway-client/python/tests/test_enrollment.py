@@ -104,6 +104,18 @@ class EnrollmentTest(GatewayCase):
         self.assertEqual(["registered"], listener.events)
         self.assertEqual([(incarnation, "active")], [(each.incarnation, each.status) for each in observer.nodes()])
 
+    def test_renewals_between_two_heartbeats_do_not_count_as_broken_streams(self):
+        directory = self.enroll(self.token(), "node")
+        with mock.patch("rollcall._renewal._POLL_INTERVAL", 0.02), mock.patch("rollcall._heartbeats._log") as log:
+            session = self.client_of(directory, self.gateway.target).register("10.0.0.1", 5000)
+            session.heartbeat_interval = 600
+            await_heartbeats(session, 1)
+            for _ in range(3):
+                before = session.last_response_at
+                renew_now(directory)
+                eventually(lambda: session.last_response_at != before, "the stream has reopened")
+        self.assertEqual([], log.mock_calls, "the session does not fall back to unary heartbeats")
+
     def test_nodes_authenticate_each_other_under_strict_verification(self):
         token = self.token(max_uses=2)
 

@@ -169,7 +169,7 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
         self.assertIn("the new join token is not used", logs.output[0])
         self.assert_fails("is enrolled in namespace alpha", token.replace(".alpha.", ".beta."), CredentialsError)
         self.assert_fails("does not match", other.replace(pin_of(self.server.ca), "A" * 43), CredentialsError)
-        (self.directory / "current").unlink()
+        (self.directory / "current" / "enrollment.json").unlink()
         self.assert_fails("use an empty directory", other, CredentialsError)
         self.assertEqual(1, len(self.server.claims))
 
@@ -180,11 +180,12 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
         modes = [(self.directory / name).stat().st_mode & 0o777 for name in ("key.pem", "current")]
         self.assertEqual([0o640, 0o775], modes)
 
-    def test_the_links_are_restored_after_a_crash(self):
-        files = enroll(self.server.token, self.directory, timeout=TIMEOUT)
-        files.token.unlink()
-        enroll(self.server.token, self.directory)
-        self.assertEqual("current/token.jwt", os.readlink(files.token))
+    def test_an_enrollment_that_crashes_before_its_last_step_can_be_repeated(self):
+        """The Java client leaves the same files."""
+        with mock.patch("os.replace", side_effect=KeyboardInterrupt), self.assertRaises(KeyboardInterrupt):
+            enroll(self.server.token, self.directory, timeout=TIMEOUT)
+        self.assertEqual("current/token.jwt", os.readlink(self.directory / "token.jwt"))
+        enroll(self.server.token, self.directory, timeout=TIMEOUT).read()
 
     def test_enrolling_without_cryptography_names_the_extra(self):
         with mock.patch("rollcall._node_key.IS_AVAILABLE", False):

@@ -73,7 +73,7 @@ class RenewalScheduleTest(unittest.TestCase):
         delays = {}
         while self.wall < 15_000:
             remaining = 13_600 - self.wall
-            self.schedule.record_failure()
+            self.schedule.record_failure(is_transient=True)
             delays[remaining] = self.seconds_until_due()
         self.assertLess(max(delays.values()), 59)
         self.assertGreaterEqual(min(delays.values()), 0.5)
@@ -81,10 +81,12 @@ class RenewalScheduleTest(unittest.TestCase):
         self.assertGreater(len({delay for remaining, delay in delays.items() if remaining < 0}), 5, "jitter")
 
     def test_calls_and_refusals_cannot_cause_a_flood_of_renewals(self):
-        self.schedule.record_failure()
-        self.assertFalse(self.schedule.hurry())
-        self.elapse(1)
-        self.assertTrue(self.schedule.hurry())
+        for is_transient, pause in ((True, 1), (False, 30)):
+            self.schedule.record_failure(is_transient)
+            self.elapse(pause - 0.5)
+            self.assertFalse(self.schedule.hurry())
+            self.elapse(0.5)
+            self.assertTrue(self.schedule.hurry())
         for pause, is_due in ((0, True), (29, False), (1, True)):
             self.start()
             self.elapse(pause)

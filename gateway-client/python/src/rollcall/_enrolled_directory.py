@@ -81,7 +81,7 @@ class EnrolledDirectory:
 
     def prepare(self, generate_key: Callable[[], bytes]) -> None:
         """Creates the directory and the key for an enrollment. Keeps a key from a failed or concurrent enrollment."""
-        present = [name for name in _RESERVED_NAMES if os.path.lexists(self.path / name)]
+        present = [name for name in _RESERVED_NAMES if self._is_foreign(name)]
         if self.current() is not None:
             return
         if present:
@@ -101,6 +101,11 @@ class EnrolledDirectory:
                 temporary.unlink(missing_ok=True)
             _sync(self.path)
 
+    def _is_foreign(self, name: str) -> bool:
+        """The links into ``current`` are not foreign: an interrupted or a concurrent enrollment has created them."""
+        file = self.path / name
+        return os.readlink(file) != f"current/{name}" if file.is_symlink() else file.exists()
+
     def install(self, files: Mapping[str, str], state: EnrollmentState) -> None:
         """Makes new credentials current in one atomic step."""
         previous = self.current()
@@ -113,21 +118,17 @@ class EnrolledDirectory:
                 for name, text in {**files, ENROLLMENT_STATE: state.to_json()}.items():
                     _write(issued / name, text.encode(), 0o644)
                 _sync(issued)
+                # Create the links first, so that a crash cannot leave an enrolled directory without them.
+                for name in _LINKED_FILES:
+                    with contextlib.suppress(FileExistsError):
+                        os.symlink(f"current/{name}", self.path / name)
                 os.symlink(issued.name, issued / "current")
                 os.replace(issued / "current", self.path / "current")
             except OSError:
                 shutil.rmtree(issued, ignore_errors=True)
                 raise
-        self.link_files()
-        self._delete_old(issued, previous)
-
-    def link_files(self) -> None:
-        """Creates the links into ``current`` that are missing, as they are after a crash during an enrollment."""
-        with self._writing():
-            for name in _LINKED_FILES:
-                with contextlib.suppress(FileExistsError):
-                    os.symlink(f"current/{name}", self.path / name)
             _sync(self.path)
+        self._delete_old(issued, previous)
 
     def _group_permission(self, permission: int) -> int:
         """Returns the permission if the directory is shared with its group and grants it, and otherwise 0."""

@@ -56,11 +56,10 @@ def enroll(
     issued = files.require_current()
     state = EnrollmentState.read(issued)
     _require_same_namespace(issued, state, token)
-    if files.is_writable():
-        files.link_files()
-        if pod_token and state.kubernetes_token_file not in (None, pod_token) and _node_key.IS_AVAILABLE:
-            # The pod now mounts its token elsewhere. A renewal stores the new path.
-            renew(files, replace(state, kubernetes_token_file=pod_token), MAX_REQUEST_TIMEOUT, threading.Event())
+    is_token_moved = pod_token and state.kubernetes_token_file not in (None, pod_token)
+    if is_token_moved and files.is_writable() and _node_key.IS_AVAILABLE:
+        # The pod now mounts its token elsewhere. A renewal stores the new path.
+        renew(files, replace(state, kubernetes_token_file=pod_token), MAX_REQUEST_TIMEOUT, threading.Event())
     return Credentials.from_directory(files.path)
 
 

@@ -33,6 +33,8 @@ class HeartbeatStream:
     def __init__(self, calls: Calls, connection: Connection, on_broken: Callable[["HeartbeatStream"], None]) -> None:
         self.response_count = 0
         self.failure: Optional[GatewayError] = None
+        self.is_canceled = False
+        """True if the client has ended the stream by replacing its connection, for example after a renewal."""
         self._calls = calls
         self._connection = connection
         self._on_broken = on_broken
@@ -84,6 +86,7 @@ class HeartbeatStream:
                 self._complete_pending(response)
             error = GatewayError(f"gateway {self._connection.target} closed the stream", "UNAVAILABLE")
         except grpc.RpcError as e:
+            self.is_canceled = self._connection.is_retired
             error = self._connection.failure(e) if self._is_closed else self._calls.record_failure(self._connection, e)
         finally:
             self._connection.untrack_stream(self._call)
@@ -184,7 +187,7 @@ class HeartbeatSender:
 
     def _on_stream_broken(self, stream: HeartbeatStream) -> None:
         if stream is self._stream and stream.failure is not None:
-            if stream.response_count < 2 and stream.failure.retry_after is None:
+            if stream.response_count < 2 and stream.failure.retry_after is None and not stream.is_canceled:
                 self._record_failed_stream(is_unsupported=False)
             self._on_broken(stream.failure)
 

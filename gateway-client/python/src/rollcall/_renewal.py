@@ -126,7 +126,7 @@ class Renewal:
         with self._changed:
             self._failure = error if isinstance(error, (GatewayError, CredentialsError)) else CredentialsError(error)
             self._attempts += 1
-            self._schedule.record_failure()
+            self._schedule.record_failure(isinstance(error, GatewayError) and error.is_transient)
             self._changed.notify_all()
 
     def close(self) -> None:

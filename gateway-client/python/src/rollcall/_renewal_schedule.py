@@ -24,11 +24,11 @@ class RenewalSchedule:
         self._monotonic = monotonic
         self._due_at = self._due_at_monotonic = self._expires_at = float("inf")
         self._failures = 0
-        self._failed_at = self._refused_at = float("-inf")
+        self._no_hurry_until = self._refused_at = float("-inf")
 
     def start(self, renew_at: float, validity: Validity) -> None:
         """Schedules the renewal of credentials that have just been read."""
-        self._failures = 0
+        self._failures, self._no_hurry_until = 0, float("-inf")
         self._expires_at = validity.expires_at.timestamp()
         now = self._wall_clock()
         is_clock_set_back = now < validity.not_before.timestamp()
@@ -37,19 +37,19 @@ class RenewalSchedule:
     def is_due(self) -> bool:
         return self._wall_clock() >= self._due_at or self._monotonic() >= self._due_at_monotonic
 
-    def record_failure(self) -> None:
+    def record_failure(self, is_transient: bool) -> None:
         """Schedules a retry. After the expiry, the client's calls cause further retries through :meth:`hurry`."""
         delay = min(_MAX_RETRY_DELAY, _MIN_RETRY_DELAY * 2 ** min(self._failures, 20))
         remaining = self._expires_at - self._wall_clock()
         if remaining > 0:
             delay = min(delay, max(_MIN_RETRY_DELAY, remaining / _MIN_RETRIES_BEFORE_EXPIRY))
         self._failures += 1
-        self._failed_at = self._monotonic()
+        self._no_hurry_until = self._monotonic() + (_MIN_RETRY_DELAY if is_transient else _MIN_REFUSAL_INTERVAL)
         self._schedule(delay * random.uniform(0.5, 1.0))
 
     def hurry(self) -> bool:
-        """Makes the renewal due and returns True, unless an attempt has failed within the last second."""
-        if self._monotonic() - self._failed_at < _MIN_RETRY_DELAY:
+        """Makes the renewal due and returns True, unless an attempt has failed too recently."""
+        if self._monotonic() < self._no_hurry_until:
             return False
         self._schedule(0.0)
         return True
