@@ -2,7 +2,6 @@ package io.rollcall.server.auth.expiry;
 
 import io.rollcall.server.auth.CredentialUse;
 import io.rollcall.server.auth.cert.Lifetime;
-import java.time.Instant;
 import java.util.Locale;
 
 /** The two credentials of a node. */
@@ -25,10 +24,11 @@ public enum CredentialType {
     }
 
     /**
-     * A stream keeps the token with which it was opened, so a token counts only if the node has presented it again
-     * after its renewal was due. A renewed certificate needs a new connection.
+     * A credential counts only if the node has used it after its renewal was due, because a node that has renewed
+     * presents the new credentials only with its next heartbeat. An open stream counts as a use of the certificate,
+     * whose renewal needs a new connection, but not of the token, because a stream keeps its first token.
      */
-    boolean isRenewalOverdue(CredentialUse use, Instant now) {
-        return lifetime(use).isRenewalOverdue(this == TOKEN ? use.presentedAt() : now);
+    boolean isRenewalOverdue(CredentialUse use) {
+        return lifetime(use).isRenewalOverdue(this == TOKEN ? use.presentedAt() : use.activeAt());
     }
 }

@@ -121,14 +121,14 @@ final class NamespaceCredentials {
             }
         }
         return Arrays.stream(CredentialType.values())
-                .map(type -> expiry(type, uses, now))
+                .map(type -> expiry(type, uses))
                 .toList();
     }
 
-    private NodeExpiry expiry(CredentialType type, Map<NodeId, CredentialUse> uses, Instant now) {
+    private NodeExpiry expiry(CredentialType type, Map<NodeId, CredentialUse> uses) {
         LikelyCause expired = type.expired();
         Stream<NodeId> late = uses.entrySet().stream()
-                .filter(use -> type.isRenewalOverdue(use.getValue(), now))
+                .filter(use -> type.isRenewalOverdue(use.getValue()))
                 .map(Map.Entry::getKey);
         Stream<NodeId> lockedOut = causes.entrySet().stream()
                 .filter(cause -> cause.getValue().equals(expired))

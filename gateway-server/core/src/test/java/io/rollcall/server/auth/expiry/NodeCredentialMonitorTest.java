@@ -293,6 +293,24 @@ class NodeCredentialMonitorTest {
     }
 
     @Test
+    void aCertificate_doesNotWarnBetweenTwoUnaryHeartbeats_becauseItMayHaveBeenRenewed() {
+        DevNamespace alpha = certs.namespace("alpha");
+        Client node = new Client(
+                ALPHA,
+                1,
+                alpha.issuer()
+                        .certificate(alpha.nodeSpec(1).validity(START, START.plusSeconds(30)))
+                        .certificate());
+        at(20);
+        node.call();
+        at(29);
+        assertThat(alarms.all()).isEmpty();
+        node.call();
+        at(40);
+        assertThat(problems(ALPHA)).containsExactly("the certificate of node 1 is overdue for renewal");
+    }
+
+    @Test
     void aToken_warnsOnlyIfItIsPresentedInItsLastTenth() {
         new Client(ALPHA, 1).openStream();
         Client late = new Client(ALPHA, 2);
