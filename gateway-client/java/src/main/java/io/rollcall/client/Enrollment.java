@@ -12,6 +12,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -37,7 +38,7 @@ public final class Enrollment {
         this.timeout = new CallLimits(timeout, CallLimits.DEFAULT.maxMessageBytes()).deadline();
         this.clock = clock;
         this.random = random;
-        this.writer = new EnrollmentWriter(this.directory.path(), clock);
+        this.writer = new EnrollmentWriter(this.directory.path());
         this.ports = new EnrollmentPorts(clock, random);
     }
 
@@ -187,13 +188,28 @@ public final class Enrollment {
      */
     public Renewal keepRenewed(RenewalListener listener) {
         writer.requireWritable();
-        Renewer renewer = renewer();
+        Renewer renewer = renewer(this::requireState);
         renewer.start(listener, true);
         return renewer;
     }
 
-    Renewer renewer() {
-        return new Renewer(this::requireState, this::isWritable, this::renew, clock, new SystemScheduler(), random);
+    /** Returns the renewer for a client, which cannot follow its directory to another identity. */
+    Renewer clientRenewer() {
+        EnrollmentState first = requireState();
+        return renewer(() -> {
+            EnrollmentState state = requireState();
+            if (!state.namespace().equals(first.namespace())
+                    || !state.identity().equals(first.identity())) {
+                throw new CredentialsException(directory.path() + " is now enrolled as " + state.identity()
+                        + " of namespace " + state.namespace()
+                        + ", but a running client cannot change its identity; restart this program");
+            }
+            return state;
+        });
+    }
+
+    private Renewer renewer(Supplier<EnrollmentState> states) {
+        return new Renewer(states, this::isWritable, this::renew, clock, new SystemScheduler(), random);
     }
 
     private EnrollmentState requireState() {

@@ -22,7 +22,7 @@ final class EnrollmentReply {
     private final Map<String, Object> state = new LinkedHashMap<>();
     private final String identity;
 
-    private EnrollmentReply(JsonFields reply, String namespace, Instant now) {
+    private EnrollmentReply(JsonFields reply, String namespace, X509Certificate certificate, Instant now) {
         identity = reply.text("identity");
         files.put(EnrollmentDirectory.CERTIFICATE, reply.text("certificate"));
         files.put(EnrollmentDirectory.TOKEN, reply.text("token") + "\n");
@@ -32,7 +32,10 @@ final class EnrollmentReply {
         state.put("identity", identity);
         state.put("targets", reply.addresses("targets"));
         state.put("enroll_addresses", reply.addresses("enroll_addresses"));
-        state.put("renew_at", now.getEpochSecond() + Math.max(1, reply.seconds("renew_after")));
+        // If this machine's clock is ahead, the credentials expire early here. The renewal must still come before that.
+        long remaining = certificate.getNotAfter().toInstant().getEpochSecond() - now.getEpochSecond();
+        long delay = Math.min(reply.seconds("renew_after"), remaining * 3 / 4);
+        state.put("renew_at", now.getEpochSecond() + Math.max(1, delay));
     }
 
     /** @throws EnrollmentException if the reply is malformed, or its credentials are not valid on this machine */
@@ -41,14 +44,14 @@ final class EnrollmentReply {
         EnrollmentReply parsed;
         try {
             JsonFields reply = JsonFields.parse(body);
-            parsed = new EnrollmentReply(reply, request.namespace(), now);
-            certificates(reply, "gateway_ca");
-            certificates(reply, "bundle");
             certificate = CertificateChain.of(
                             certificates(reply, "certificate"), request.key().getPrivate())
                     .orElseThrow(() -> new IllegalArgumentException("the certificate is for another key"))
                     .path()
                     .get(0);
+            certificates(reply, "gateway_ca");
+            certificates(reply, "bundle");
+            parsed = new EnrollmentReply(reply, request.namespace(), certificate, now);
             String uri = SpiffeId.of(certificate, Path.of("the certificate")).uri();
             if (!uri.endsWith("/ns/" + request.namespace() + "/" + parsed.identity)) {
                 throw new IllegalArgumentException("the certificate is for another identity");

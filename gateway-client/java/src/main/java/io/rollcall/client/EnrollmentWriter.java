@@ -23,7 +23,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -49,11 +48,9 @@ final class EnrollmentWriter {
     private static final int SHARED_WITH_GROUP = 02010;
 
     private final Path path;
-    private final Clock clock;
 
-    EnrollmentWriter(Path path, Clock clock) {
+    EnrollmentWriter(Path path) {
         this.path = path;
-        this.clock = clock;
     }
 
     /** Creates the directory and the key, unless they exist. */
@@ -120,7 +117,7 @@ final class EnrollmentWriter {
                 throw e;
             }
             sync(path);
-            deleteAllExcept(List.of(issued, previous, path.resolve(Files.readSymbolicLink(current))));
+            deleteOlderThan(issued, List.of(previous, path.resolve(Files.readSymbolicLink(current))));
         } catch (IOException | UnsupportedOperationException e) {
             throw unwritable(e);
         }
@@ -152,20 +149,22 @@ final class EnrollmentWriter {
         }
     }
 
-    private void deleteAllExcept(List<Path> kept) throws IOException {
+    private void deleteOlderThan(Path latest, List<Path> kept) throws IOException {
         try (var entries = Files.newDirectoryStream(path, ISSUED_PREFIX + "*")) {
             for (Path issued : entries) {
-                if (!kept.contains(issued) && isOld(issued)) {
+                if (!kept.contains(issued) && isOld(issued, latest)) {
                     delete(issued);
                 }
             }
         }
     }
 
-    private boolean isOld(Path issued) throws IOException {
+    /** Compares two modification times, because the clock of a file server can differ from this machine's. */
+    private static boolean isOld(Path issued, Path latest) throws IOException {
         try {
             Duration age = Duration.between(
-                    Files.getLastModifiedTime(issued, NOFOLLOW_LINKS).toInstant(), clock.instant());
+                    Files.getLastModifiedTime(issued, NOFOLLOW_LINKS).toInstant(),
+                    Files.getLastModifiedTime(latest).toInstant());
             return age.abs().compareTo(MIN_AGE) > 0;
         } catch (NoSuchFileException deletedByAnotherProcess) {
             return false;

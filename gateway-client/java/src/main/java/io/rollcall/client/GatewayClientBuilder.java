@@ -182,7 +182,7 @@ public final class GatewayClientBuilder {
     /** Builds a client that renews its directory. The certificate may have expired, because a renewal replaces it. */
     private GatewayClient renewing(
             EnrollmentDirectory directory, NodeCredentials files, Function<NodeCredentials, TlsDialer> reader) {
-        Renewer renewer = Enrollment.in(directory.path(), limits.deadline()).renewer();
+        Renewer renewer = Enrollment.in(directory.path(), limits.deadline()).clientRenewer();
         renewer.renewIfInvalid();
         SpiffeId identity = reader.apply(renewer.state().files()).identity();
         List<Target> addresses = targets.isEmpty() ? parse(renewer.state().targets()) : targets;
@@ -199,8 +199,8 @@ public final class GatewayClientBuilder {
                 new RenewalListener() {
                     @Override
                     public void renewed(EnrollmentState state) {
-                        pool.reconnectIfCredentialsChanged(); // A client with only an idle watch makes no call that
-                        // would.
+                        // A client with only an idle watch makes no call that would notice the new files.
+                        pool.reconnectIfCredentialsChanged();
                     }
                 },
                 false);

@@ -1,6 +1,7 @@
 package io.rollcall.client;
 
 import io.rollcall.join.JoinToken;
+import io.rollcall.join.KeyFingerprint;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,14 +23,18 @@ record JoinRequest(JoinToken token, Path directory, Optional<Path> kubernetesTok
     void enrollIfNeeded(Duration timeout) {
         Enrollment enrollment = Enrollment.in(directory, timeout);
         boolean isEnrolled = token.secret().isPresent()
-                && enrollment
-                        .state()
-                        .filter(state -> state.namespace().equals(token.namespace()))
-                        .isPresent();
+                && enrollment.state().filter(this::isInTokensNamespace).isPresent();
         if (isEnrolled) {
             log.info("{} is already enrolled, so the join token is not used", directory);
         } else {
             enrollment.enroll(token, kubernetesToken);
         }
+    }
+
+    /** A namespace of the same name at a gateway with another CA is a different namespace. */
+    private boolean isInTokensNamespace(EnrollmentState state) {
+        return state.namespace().equals(token.namespace())
+                && CredentialFile.certificates(state.files().caCertificates()).stream()
+                        .anyMatch(ca -> KeyFingerprint.of(ca.getPublicKey()).equals(token.pin()));
     }
 }

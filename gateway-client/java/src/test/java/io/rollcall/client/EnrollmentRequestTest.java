@@ -6,7 +6,6 @@ import com.nimbusds.jose.JWSObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
-import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class EnrollmentRequestTest {
     @Test
     void eachRenewalOfAPod_presentsItsCurrentServiceAccountToken_asTheOnlyProof(@TempDir Path dir) throws Exception {
-        new EnrollmentWriter(dir, Clock.systemUTC()).createKey();
+        new EnrollmentWriter(dir).createKey();
         KeyPair key = new EnrollmentDirectory(dir).key();
         Path file = dir.resolve("token");
         EnrollmentState state = new EnrollmentState(

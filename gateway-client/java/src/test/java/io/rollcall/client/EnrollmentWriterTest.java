@@ -6,9 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,8 +21,8 @@ class EnrollmentWriterTest {
     @TempDir
     private Path dir;
 
-    private EnrollmentWriter writer(Duration clockOffset) {
-        return new EnrollmentWriter(dir, Clock.offset(Clock.systemUTC(), clockOffset));
+    private EnrollmentWriter writer() {
+        return new EnrollmentWriter(dir);
     }
 
     private static Map<String, String> files(String content) {
@@ -45,8 +44,8 @@ class EnrollmentWriterTest {
     void theKey_isSharedWithTheGroup_onlyInASetgidDirectory(String directory, String key, String issued)
             throws IOException {
         Files.setAttribute(dir, "unix:mode", Integer.parseInt(directory, 8));
-        writer(Duration.ZERO).createKey();
-        writer(Duration.ZERO).publish(files("a"));
+        writer().createKey();
+        writer().publish(files("a"));
         assertThat(List.of(mode("key.pem"), mode("current"), mode("cert.pem")))
                 .containsExactly(key, issued, "rw-r--r--");
     }
@@ -54,12 +53,15 @@ class EnrollmentWriterTest {
     @Test
     void aRenewal_keepsThePreviousFiles_andThoseThatAnotherProcessMayBeWriting() throws IOException {
         for (String content : List.of("a", "b", "c")) {
-            writer(Duration.ZERO).publish(files(content));
+            writer().publish(files(content));
         }
         assertThat(names()).filteredOn(name -> name.startsWith("issued-")).hasSize(3);
         Path previous = dir.resolve("cert.pem").toRealPath();
 
-        writer(Duration.ofHours(1)).publish(files("d"));
+        for (String name : names()) {
+            Files.setLastModifiedTime(dir.resolve(name), FileTime.fromMillis(0));
+        }
+        writer().publish(files("d"));
 
         assertThat(names()).filteredOn(name -> name.startsWith("issued-")).hasSize(2);
         assertThat(previous).hasContent("c");
@@ -68,14 +70,14 @@ class EnrollmentWriterTest {
 
     @Test
     void concurrentWriters_shareOneKey_andAReaderAlwaysSeesMatchingFiles() throws IOException {
-        writer(Duration.ZERO).publish(files("first"));
+        writer().publish(files("first"));
         List<CompletableFuture<Object>> writers = Stream.of("a", "b", "c")
                 .map(name -> CompletableFuture.<Object>supplyAsync(
                         () -> {
-                            writer(Duration.ZERO).createKey();
+                            writer().createKey();
                             Object key = new EnrollmentDirectory(dir).key().getPublic();
                             for (int i = 0; i < 5; i++) {
-                                writer(Duration.ZERO).publish(files(name + i));
+                                writer().publish(files(name + i));
                             }
                             return key;
                         },
@@ -92,13 +94,13 @@ class EnrollmentWriterTest {
     @Test
     void aFailedWrite_leavesNothingBehind() throws IOException {
         Files.createFile(Files.createDirectory(dir.resolve("current")).resolve("obstacle"));
-        assertThatThrownBy(() -> writer(Duration.ZERO).publish(files("a"))).hasMessageContaining("cannot write to");
+        assertThatThrownBy(() -> writer().publish(files("a"))).hasMessageContaining("cannot write to");
         assertThat(names()).containsExactly("current");
     }
 
     @Test
     void aDirectoryThatHasLostItsState_isNotEnrolledAgain() throws IOException {
-        writer(Duration.ZERO).publish(files("a"));
+        writer().publish(files("a"));
         assertThat(new EnrollmentDirectory(dir).foreignFile()).isEmpty();
         Files.delete(dir.resolve("current/enrollment.json"));
         assertThat(new EnrollmentDirectory(dir).foreignFile()).contains(dir.resolve("current"));

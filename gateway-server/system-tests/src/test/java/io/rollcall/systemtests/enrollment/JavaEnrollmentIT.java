@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.client.Enrollment;
 import io.rollcall.client.EnrollmentException;
+import io.rollcall.client.EnrollmentState;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.GatewayException;
@@ -22,6 +23,7 @@ import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.Relay;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -105,10 +107,15 @@ class JavaEnrollmentIT {
                 assertThat(client.nodeId()).hasValue(1);
             }
         }
-        String foreign = admin.token(admin.newNamespace(), 1).format();
-        assertThatThrownBy(() -> GatewayClient.builder().enroll(foreign, dir).build())
-                .isInstanceOf(EnrollmentException.class)
-                .hasMessageContaining("already enrolled as node/1 of namespace " + namespace);
+        JoinToken otherNamespace = admin.token(admin.newNamespace(), 1);
+        JoinToken otherGateway = new JoinToken(token.addresses(), namespace, "A".repeat(43), otherNamespace.secret());
+        for (JoinToken foreign : List.of(otherNamespace, otherGateway)) {
+            assertThatThrownBy(() -> GatewayClient.builder()
+                            .enroll(foreign.format(), dir)
+                            .build())
+                    .isInstanceOf(EnrollmentException.class)
+                    .hasMessageContaining("already enrolled as node/1 of namespace " + namespace);
+        }
         assertThat(EnrolledFiles.current(dir)).isEqualTo(issued);
     }
 
@@ -189,6 +196,35 @@ class JavaEnrollmentIT {
         EnrolledFiles.reissueWithUnknownCa(dir, Instant.now().plusSeconds(3600));
         try (GatewayClient client = builder().build()) {
             assertThat(client.nodes().nodes()).isEmpty();
+        }
+    }
+
+    @Test
+    void aDirectoryThatIsEnrolledAgainAsAnotherNode_isReported_andNotRenewed(@TempDir Path trash) throws Exception {
+        enroll();
+        EnrolledFiles.reissueWithUnknownCa(dir, Instant.now().plusSeconds(3600));
+        try (GatewayClient client = builder().build()) {
+            Files.move(dir, trash.resolve("old"));
+            enroll();
+            Path issued = EnrolledFiles.current(dir);
+            // Under TLS 1.3, the connection can also close before the client has read the gateway's alert.
+            await().untilAsserted(() -> assertThatThrownBy(client::stats)
+                    .hasMessageContaining("is now enrolled as node/2")
+                    .matches(e -> !((GatewayException) e).isTransient()));
+            assertThat(EnrolledFiles.current(dir)).isEqualTo(issued);
+        }
+    }
+
+    @Test
+    void aClockThatIsAhead_stillRenewsBeforeTheExpiry() throws Exception {
+        namespace = admin.newNamespace(new NamespaceSettings(Duration.ofMinutes(6), false, null));
+        Duration skew = Duration.ofMinutes(4);
+        gateway.clock().stepWallClock(skew.negated());
+        try {
+            EnrollmentState state = enroll().state().orElseThrow();
+            assertThat(state.renewAt()).isBefore(state.expiresAt());
+        } finally {
+            gateway.clock().stepWallClock(skew);
         }
     }
 
