@@ -6,6 +6,7 @@ import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.EnrollmentState;
 import io.rollcall.client.Renewal;
 import io.rollcall.client.RenewalListener;
+import io.rollcall.join.JoinToken;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -86,7 +87,9 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
             throw new IllegalArgumentException("missing join token; to enroll " + directory
                     + ", pass the output of 'rollcall token create', or set ROLLCALL_JOIN_TOKEN");
         }
-        EnrollmentState state = token.isPresent() ? enroll(enrollment, token.get()) : before.orElseThrow();
+        EnrollmentState state = token.isEmpty() || isRestart(before, token.get())
+                ? before.orElseThrow()
+                : enroll(enrollment, token.get());
         if (before.isEmpty()) {
             printState("enrolled", "enrolled", state);
         } else if (!shouldKeep && (token.isEmpty() || !state.isValidAt(Instant.now()))) {
@@ -98,6 +101,14 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
             keep(enrollment);
         }
         return ExitCode.OK;
+    }
+
+    /** Like a client, a service with {@code --keep} must still start after its fleet was given a new join token. */
+    private boolean isRestart(Optional<EnrollmentState> before, String token) {
+        return shouldKeep
+                && kubernetesToken == null
+                && before.map(EnrollmentState::namespace)
+                        .equals(Optional.of(JoinToken.parse(token).namespace()));
     }
 
     private Optional<String> joinToken() throws IOException {

@@ -185,11 +185,22 @@ class EnrollCommandIT {
         }
     }
 
+    @Test
+    @Tag("long")
+    void keep_continuesWithTheEnrolledDirectory_afterARestartWithANewerToken() throws Exception {
+        run(OK, "enroll", token.format());
+        String newer = admin.token(namespace, 1).format();
+        try (ChildProcess keep = gateway.commandLine(node, "enroll", newer, "--keep")) {
+            awaitEvent(keep, "already enrolled node/1");
+        }
+    }
+
     private static void awaitEvent(ChildProcess keep, String text) {
         await().untilAsserted(() -> assertThat(keep.lines()).anyMatch(line -> line.contains("Z " + text)));
     }
 
     @Test
+    @Tag("long")
     void aWrongMasterKey_isReportedWithTheGatewaysMessage() throws Exception {
         try (ImpostorPort port = new ImpostorPort(gateway.certs().server(), realCa())) {
             port.respond(503, "{\"error\":\"wrong_master_key\",\"message\":\"restore the key\"}");
@@ -295,6 +306,7 @@ class EnrollCommandIT {
     }
 
     @Test
+    @Tag("long")
     void aServerThatNeverResponds_timesOut() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             String text = at(new HostPort("localhost", silent.getLocalPort())).format();

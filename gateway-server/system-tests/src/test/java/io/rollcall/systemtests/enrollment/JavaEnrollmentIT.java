@@ -33,6 +33,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +71,7 @@ class JavaEnrollmentIT {
     }
 
     @Test
+    @Tag("long")
     void oneMultiUseToken_enrollsTwentyNodes_whichRegister() throws Exception {
         String token = admin.token(namespace, 20).format();
         List<GatewayClient> clients = new ArrayList<>();
@@ -171,6 +173,7 @@ class JavaEnrollmentIT {
     }
 
     @Test
+    @Tag("long")
     void withExpiredCredentials_anOutageOfTheEnrollmentPortIsTransient() throws Exception {
         enroll();
         EnrolledFiles.expire(dir);
