@@ -9,9 +9,14 @@ import java.util.Objects;
  * revoked or replaced key from enrolling again (E4). It is stored as JSON, so renaming a component changes the format.
  *
  * @param key the key's fingerprint
+ * @param revoked whether the key's identity was revoked and then forgotten, in which case the record never expires
  */
-public record EnrolledKey(Ref namespace, String key, IdentityName identity, String joinToken) {
+public record EnrolledKey(Ref namespace, String key, IdentityName identity, String joinToken, boolean revoked) {
     public EnrolledKey {
         Objects.requireNonNull(namespace);
+    }
+
+    EnrolledKey asRevoked() {
+        return new EnrolledKey(namespace, key, identity, joinToken, true);
     }
 }

@@ -134,7 +134,7 @@ public final class Identities {
     public void enroll(JoinTokenRecord token, @Nullable EnrolledIdentity previous, EnrolledIdentity identity)
             throws IOException {
         Ref namespace = identity.namespace();
-        EnrolledKey key = new EnrolledKey(namespace, identity.key(), identity.name(), token.id());
+        EnrolledKey key = new EnrolledKey(namespace, identity.key(), identity.name(), token.id(), false);
         Change addKey = keys.change(namespace.key(key.key()), null, key);
         withToken(token, token.usedBy(identity.name()), previous, identity, List.of(addKey));
         keys.refresh(namespace.key(key.key()));
@@ -177,10 +177,18 @@ public final class Identities {
         });
     }
 
-    /** Deletes an identity. Its key remains unusable for as long as the join token that enrolled it is stored. */
+    /**
+     * Deletes an identity. Its key remains unusable for as long as the join token that enrolled it is stored. A revoked
+     * key remains so permanently, because enrolling the same directory again would also readmit a thief's copy (E4).
+     */
     public void forget(Administrator by, Ref namespace, IdentityName name) throws IOException, ChangeRefusedException {
         var unused = Conflicts.retry(() -> {
             EnrolledIdentity identity = require(namespace, name);
+            Optional<EnrolledKey> key =
+                    identity.revocation() == null ? Optional.empty() : findKey(namespace, identity.key());
+            if (key.isPresent()) {
+                keys.replace(namespace.key(identity.key()), key.get(), key.get().asRevoked(), by.conditions());
+            }
             records.replace(key(identity), identity, null, by.conditions());
             return identity;
         });
@@ -208,7 +216,7 @@ public final class Identities {
         }
     }
 
-    /** Deletes the records of deleted namespaces, and those of keys that have neither an identity nor a token. */
+    /** Deletes the records of deleted namespaces, and of unrevoked keys that have neither an identity nor a token. */
     void prune(RecordPruner.DeletedNamespaces deleted) throws IOException {
         for (EnrolledIdentity identity : records.all()) {
             if (deleted.contains(identity.namespace())) {
@@ -216,17 +224,20 @@ public final class Identities {
             }
         }
         for (EnrolledKey key : keys.all()) {
-            Ref namespace = key.namespace();
-            boolean isCurrent = find(namespace, key.identity())
-                    .filter(identity -> identity.key().equals(key.key()))
-                    .isPresent();
-            // The caches receive their changes independently, so only the store can confirm that the token is gone.
-            if (!isCurrent
-                    && !tokens.contains(namespace, key.joinToken())
-                    && tokens.findLatest(namespace, key.joinToken()).isEmpty()) {
-                keys.replace(namespace.key(key.key()), key, null, List.of());
+            if (key.revoked() ? deleted.contains(key.namespace()) : isUnused(key)) {
+                keys.replace(key.namespace().key(key.key()), key, null, List.of());
             }
         }
+    }
+
+    /** The caches receive their changes independently, so only the store can confirm that the token is gone. */
+    private boolean isUnused(EnrolledKey key) throws IOException {
+        Ref namespace = key.namespace();
+        return find(namespace, key.identity())
+                        .filter(identity -> identity.key().equals(key.key()))
+                        .isEmpty()
+                && !tokens.contains(namespace, key.joinToken())
+                && tokens.findLatest(namespace, key.joinToken()).isEmpty();
     }
 
     private static String key(EnrolledIdentity identity) {

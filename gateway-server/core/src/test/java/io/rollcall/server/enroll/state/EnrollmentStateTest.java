@@ -134,6 +134,23 @@ class EnrollmentStateTest {
     }
 
     @Test
+    void e4_aRevokedKey_isRememberedUntilItsNamespaceIsDeleted_evenIfItsIdentityIsForgotten() throws Exception {
+        ManagedNamespace alpha = create("alpha");
+        IdentityName name = enroll(alpha, "stolen").name();
+        clock.advance(Duration.ofDays(8));
+        state.prune();
+        var unused = state.identities().revoke(ADMIN, alpha.ref(), name, "stolen");
+
+        state.identities().forget(ADMIN, alpha.ref(), name);
+        state.prune();
+        assertThat(state.identities().findKey(alpha.ref(), "stolen")).isPresent();
+
+        state.namespaces().remove(alpha, List.of());
+        state.prune();
+        assertThat(stored(Kind.ENROLLED_KEY)).isEmpty();
+    }
+
+    @Test
     void theRecordsOfADeletedNamespace_areDeleted_butNotThoseOfItsSuccessor() throws Exception {
         ManagedNamespace deleted = create("alpha");
         enroll(deleted, "old");
