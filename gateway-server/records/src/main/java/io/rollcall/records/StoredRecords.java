@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +61,12 @@ public final class StoredRecords<T> {
     private final Map<String, Cached<T>> byKey = new ConcurrentHashMap<>();
 
     /**
+     * A lock is held while the store is accessed. With a single lock, a long series of writes, such as those for a
+     * deleted namespace, would delay another tenant's revocation (I2).
+     */
+    private final Object[] locks = Stream.generate(Object::new).limit(256).toArray();
+
+    /**
      * The keys whose cached value may be newer than the store's next notification. The set is bounded, because a store
      * that is not shared never sends the notification that removes a key.
      */
@@ -70,8 +77,8 @@ public final class StoredRecords<T> {
     private record Cached<T>(T value, @Nullable String json) {}
 
     /**
-     * Receives each change after it is visible, and before {@link #replace} returns. The listener may run on any thread
-     * and must not block or throw.
+     * Receives each change after it is visible, and before {@link #replace} returns. The listener may run on any
+     * thread, also concurrently for different records, and must not block or throw.
      */
     @FunctionalInterface
     public interface Listener<T> {
@@ -121,24 +128,27 @@ public final class StoredRecords<T> {
      * first write must not undo the second write in the cache, so the latest value is read from the store instead.
      */
     private synchronized void onStoreChange(String key, @Nullable String json) {
-        String latest = json;
-        if (Objects.equals(json, cachedJson(key))) {
-            aheadOfNotifications.remove(key);
-        } else if (aheadOfNotifications.contains(key)) {
-            try {
-                latest = store.get(kind, key);
-            } catch (IOException e) {
-                log.warn("Cannot read a console {} record; using the last reported value: {}", kind, e.getMessage());
+        synchronized (lockOf(key)) {
+            String latest = json;
+            if (Objects.equals(json, cachedJson(key))) {
+                aheadOfNotifications.remove(key);
+            } else if (aheadOfNotifications.contains(key)) {
+                try {
+                    latest = store.get(kind, key);
+                } catch (IOException e) {
+                    log.warn(
+                            "Cannot read a console {} record; using the last reported value: {}", kind, e.getMessage());
+                }
             }
-        }
-        try {
-            load(key, latest);
-        } catch (JsonProcessingException e) {
-            log.error(
-                    "Cannot parse the {} record '{}' that another gateway wrote; keeping the previous version",
-                    kind,
-                    key,
-                    e);
+            try {
+                load(key, latest);
+            } catch (JsonProcessingException e) {
+                log.error(
+                        "Cannot parse the {} record '{}' that another gateway wrote; keeping the previous version",
+                        kind,
+                        key,
+                        e);
+            }
         }
     }
 
@@ -178,20 +188,21 @@ public final class StoredRecords<T> {
      * @throws WriteConflictException if the record is no longer {@code expected}, or one of the other conditions fails;
      *     {@link #get} then returns the latest record
      */
-    public synchronized void replace(String key, @Nullable T expected, @Nullable T value, List<Change> others)
-            throws IOException {
-        if (!Objects.equals(expected, get(key).orElse(null))) {
-            throw new WriteConflictException();
+    public void replace(String key, @Nullable T expected, @Nullable T value, List<Change> others) throws IOException {
+        synchronized (lockOf(key)) {
+            if (!Objects.equals(expected, get(key).orElse(null))) {
+                throw new WriteConflictException();
+            }
+            String json = value == null ? null : toJson(value);
+            List<Change> changes = new ArrayList<>(others);
+            changes.add(new Change(kind, key, cachedJson(key), json));
+            if (!store.commit(changes)) {
+                refresh(key);
+                throw new WriteConflictException();
+            }
+            aheadOfNotifications.add(key);
+            cache(key, value, json);
         }
-        String json = value == null ? null : toJson(value);
-        List<Change> changes = new ArrayList<>(others);
-        changes.add(new Change(kind, key, cachedJson(key), json));
-        if (!store.commit(changes)) {
-            refresh(key);
-            throw new WriteConflictException();
-        }
-        aheadOfNotifications.add(key);
-        cache(key, value, json);
     }
 
     /** Removes the matching records, each in its own transaction with the given conditions. */
@@ -206,20 +217,21 @@ public final class StoredRecords<T> {
      *
      * @return false if the write was refused because of a conflict
      */
-    public synchronized boolean replaceBestEffort(
-            String key, @Nullable T expected, @Nullable T value, List<Change> others) {
-        try {
-            replace(key, expected, value, others);
-        } catch (WriteConflictException e) {
-            return false;
-        } catch (IOException e) {
-            log.warn(
-                    "Cannot store a change to a console {} record, so it will be lost when the gateway restarts: {}",
-                    kind,
-                    e.getMessage());
-            cache(key, value, cachedJson(key));
+    public boolean replaceBestEffort(String key, @Nullable T expected, @Nullable T value, List<Change> others) {
+        synchronized (lockOf(key)) {
+            try {
+                replace(key, expected, value, others);
+            } catch (WriteConflictException e) {
+                return false;
+            } catch (IOException e) {
+                log.warn(
+                        "Cannot store a change to a console {} record, so it will be lost when the gateway restarts: {}",
+                        kind,
+                        e.getMessage());
+                cache(key, value, cachedJson(key));
+            }
+            return true;
         }
-        return true;
     }
 
     /**
@@ -237,12 +249,18 @@ public final class StoredRecords<T> {
     }
 
     /** Reads a record from the store, without waiting for the notification of another gateway's change. */
-    public synchronized void refresh(String key) throws IOException {
-        String latest = store.get(kind, key);
-        if (!Objects.equals(latest, cachedJson(key))) {
-            aheadOfNotifications.add(key);
-            load(key, latest);
+    public void refresh(String key) throws IOException {
+        synchronized (lockOf(key)) {
+            String latest = store.get(kind, key);
+            if (!Objects.equals(latest, cachedJson(key))) {
+                aheadOfNotifications.add(key);
+                load(key, latest);
+            }
         }
+    }
+
+    private Object lockOf(String key) {
+        return locks[Math.floorMod(key.hashCode(), locks.length)];
     }
 
     private @Nullable String cachedJson(String key) {

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.records.ConsoleStore.Kind;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +32,7 @@ class StoredRecordsTest {
         private final List<Listener> listeners = new ArrayList<>();
         private final List<Consumer<Listener>> unreported = new ArrayList<>();
         private boolean isFailing;
+        private Runnable duringNextCommit = () -> {};
 
         @Override
         public Map<String, String> all(Kind kind, Listener listener) {
@@ -44,6 +47,9 @@ class StoredRecordsTest {
 
         @Override
         public boolean commit(List<Change> changes) throws IOException {
+            Runnable task = duringNextCommit;
+            duringNextCommit = () -> {};
+            task.run();
             if (isFailing) {
                 throw new IOException("disk full");
             }
@@ -105,6 +111,23 @@ class StoredRecordsTest {
         notifications.clear();
         store.notifyListeners();
         assertThat(notifications).containsOnly("new");
+    }
+
+    @Test
+    void i2_slowWrite_delaysNeitherWritesNorNotificationsOfOtherRecords() throws Exception {
+        store.put("b", "{\"text\": \"notified\"}");
+        FutureTask<Boolean> others = new FutureTask<>(() -> {
+            store.notifyListeners();
+            return local.replaceBestEffort("c", null, new Word("written"), List.of());
+        });
+        store.duringNextCommit = () -> {
+            new Thread(others).start();
+            assertThat(others).succeedsWithin(Duration.ofSeconds(30));
+        };
+
+        local.replace("a", null, new Word("slow"), List.of());
+
+        assertThat(local.all()).map(Word::text).containsExactlyInAnyOrder("slow", "notified", "written");
     }
 
     @Test
