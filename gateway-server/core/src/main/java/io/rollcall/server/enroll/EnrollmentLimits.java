@@ -60,11 +60,21 @@ final class EnrollmentLimits {
     /** Counts a request that is about to get credentials. */
     void countIssuance(Ref namespace, IdentityName identity) throws EnrollmentRefusedException {
         require(namespace.key(identity), PER_IDENTITY, identity + " has requested credentials too often");
+        requireWriteRate(namespace, "credentials");
+    }
+
+    /** Counts a pod's key before it is stored. No join token limits these keys, and a cluster can invent pods. */
+    void countPodKey(Ref namespace, IdentityName node) throws EnrollmentRefusedException {
+        require(namespace.key("key/" + node), PER_IDENTITY, node + " has enrolled a new key too often");
+        requireWriteRate(namespace, "new keys");
+    }
+
+    private void requireWriteRate(Ref namespace, String requested) throws EnrollmentRefusedException {
         long rate = quotasOf(namespace).writeRate();
         require(
-                namespace.key(""),
+                namespace.key(requested),
                 new Rate(rate * BURST_SECONDS, rate),
-                "the namespace has requested more credentials per second than its quota-write-rate");
+                "the namespace has requested more " + requested + " per second than its quota-write-rate");
     }
 
     void countTokenRequest(JoinTokenRecord token) throws EnrollmentRefusedException {

@@ -109,6 +109,7 @@ final class PodEnrollment {
             requireReplaceable(previous, pod);
             attempt.detail("replaced_key", previous.key());
         }
+        limits.countPodKey(namespace.ref(), name);
         Instant now = clock.instant();
         int authority = namespace.signing(now).generation();
         EnrolledIdentity identity =

@@ -230,6 +230,22 @@ class PodEnrollmentIT {
     }
 
     @Test
+    void i4_aClusterThatInventsPods_isLimitedBeforeTheirKeysAreStored() throws Exception {
+        assertRefused(newKey(), token("web-0", "u".repeat(129), 0), "uid is too long");
+
+        EnrollmentClient key;
+        Reply reply;
+        int age = 200;
+        do {
+            key = newKey();
+            reply = send(key, token("web-0", "uid-" + age, age));
+        } while (!reply.message().contains("node/10 has enrolled a new key too often") && --age > 0);
+
+        assertThat(reply.error()).isEqualTo("too_many_requests");
+        assertThat(admin.admin().identities(namespace).get(0).key()).isNotEqualTo(key.fingerprint());
+    }
+
+    @Test
     void e4_aRevokedId_staysBlockedForEveryPod_untilItIsForgotten() throws Exception {
         EnrollmentClient key = newKey();
         assertThat(send(key, token("web-0", "a", 60)).identity()).isEqualTo("node/10");

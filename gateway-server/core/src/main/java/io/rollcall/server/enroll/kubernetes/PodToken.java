@@ -25,6 +25,9 @@ public record PodToken(Pod pod, long ordinal) {
     private static final Duration MAX_LIFETIME = Duration.ofHours(1);
     private static final int MAX_QUOTED_LENGTH = 200;
 
+    /** The uid is stored and audited. Kubernetes uses a UUID, which has 36 characters. */
+    private static final int MAX_UID_LENGTH = 128;
+
     /** Kubernetes writes an ordinal without leading zeros, so {@code web-01} is not a pod of {@code web}. */
     private static final Pattern POD_NAME = Pattern.compile("(.+)-(0|[1-9][0-9]{0,9})");
 
@@ -63,6 +66,9 @@ public record PodToken(Pod pod, long ordinal) {
                 && binding.get("pod") instanceof Map<?, ?> pod
                 && pod.get("name") instanceof String name
                 && pod.get("uid") instanceof String uid) {
+            if (uid.length() > MAX_UID_LENGTH) {
+                throw refused("the pod's uid is too long");
+            }
             return new Pod(name, uid, claims.requiredTime("iat"));
         }
         throw refused("it is not bound to a pod; use a projected token from the pod's own volume");
