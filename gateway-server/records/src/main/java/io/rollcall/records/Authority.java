@@ -1,6 +1,7 @@
 package io.rollcall.records;
 
 import java.time.Instant;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,14 @@ public record Authority(
         String encryptedKeys,
         Instant signsFrom,
         @Nullable Instant retiresAt) {
+
+    /** Refuses a damaged record here, before it can keep the gateway from starting. */
+    public Authority {
+        Objects.requireNonNull(certificate);
+        Objects.requireNonNull(tokenKey);
+        Objects.requireNonNull(encryptedKeys);
+        Objects.requireNonNull(signsFrom);
+    }
 
     public boolean isRetired(Instant now) {
         return retiresAt != null && !now.isBefore(retiresAt);

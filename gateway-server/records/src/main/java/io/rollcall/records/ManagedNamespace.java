@@ -31,8 +31,10 @@ public record ManagedNamespace(
         Objects.requireNonNull(name);
         Objects.requireNonNull(id);
         Objects.requireNonNull(settings);
-        if (authorities.isEmpty()) {
-            throw new IllegalArgumentException("a managed namespace needs a CA");
+        Objects.requireNonNull(createdAt);
+        Objects.requireNonNull(longerCredentialsUntil);
+        if (authorities.stream().allMatch(ca -> ca.retiresAt() != null)) {
+            throw new IllegalArgumentException("a managed namespace needs a CA that does not retire");
         }
         authorities = List.copyOf(authorities);
     }

@@ -14,13 +14,11 @@ import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.IdentityConfig;
 import io.rollcall.server.config.KeySetConfig;
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.Settings;
 import io.rollcall.server.enroll.keys.CredentialSigner;
 import io.rollcall.server.enroll.state.EnrollmentState;
 import io.rollcall.server.limits.NamespaceQuotas;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
-import io.rollcall.server.ops.alarm.Alarm.Subject;
 import io.rollcall.server.ops.alarm.Alarms;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -53,8 +51,11 @@ final class ManagedPolicies {
     private final Map<String, Applied> applied = new ConcurrentHashMap<>();
     private volatile Predicate<NamespaceName> isDeferred = name -> false;
 
-    /** Everything from which a namespace's policy was built. Time changes the list of trusted CAs. */
-    private record Applied(ManagedNamespace namespace, List<Authority> trusted, Settings settings) {}
+    /**
+     * Everything from which a namespace's policy and quotas were built. Time changes the list of trusted CAs, and a
+     * changed configuration file may have set quotas under the same name.
+     */
+    private record Applied(ManagedNamespace namespace, List<Authority> trusted, GatewayConfig config) {}
 
     ManagedPolicies(
             EnrollmentState state,
@@ -97,9 +98,9 @@ final class ManagedPolicies {
             if (!isServed(namespace) && isDeferred.test(new NamespaceName(namespace.name()))) {
                 continue;
             }
-            Applied wanted = new Applied(namespace, namespace.trusted(clock.instant()), current.settings());
+            Applied wanted = new Applied(namespace, namespace.trusted(clock.instant()), current);
             if (!wanted.equals(applied.get(namespace.name()))) {
-                isChanged |= apply(wanted, current);
+                isChanged |= apply(wanted);
             }
         }
         if (isChanged) {
@@ -114,21 +115,19 @@ final class ManagedPolicies {
     }
 
     /** Returns false if the namespace's CAs are damaged, which must not affect other namespaces. */
-    private boolean apply(Applied wanted, GatewayConfig current) {
+    private boolean apply(Applied wanted) {
         NamespaceName name = new NamespaceName(wanted.namespace().name());
         TrustPolicy policy;
         try {
-            policy = policy(name, wanted, current.identity());
+            policy = policy(name, wanted, wanted.config().identity());
         } catch (RuntimeException e) {
-            alarms.raise(
-                    Subject.of(AlarmType.NAMESPACE_DAMAGED, name),
-                    "the namespace's stored CAs are damaged (" + e.getMessage() + ")",
-                    "the namespace is not served; other namespaces are not affected",
-                    "restore a backup with 'rollcall-gateway restore --replace', or run 'rollcall namespace delete "
-                            + name + "'");
+            if (!state.damaged().affects(name.value())) {
+                log.atError().addKeyValue("namespace", name).setCause(e).log("Cannot use the stored CAs of {}", name);
+                state.damaged().report(name, "its CAs cannot be parsed");
+            }
             return false;
         }
-        quotas.replace(Map.of(name, current.defaultQuotas()));
+        quotas.replace(Map.of(name, wanted.config().defaultQuotas()));
         policies.put(policy);
         applied.put(name.value(), wanted);
         return true;

@@ -1,6 +1,5 @@
 package io.rollcall.server.store;
 
-import com.google.common.collect.Maps;
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.text.Printable;
@@ -22,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class DamagedRecords implements ConsoleStore {
     private final ConsoleStore store;
     private final Map<NamespaceName, List<Change>> removals = new ConcurrentHashMap<>();
+    private final Map<NamespaceName, String> problems = new ConcurrentHashMap<>();
 
     public DamagedRecords(ConsoleStore store) {
         this.store = store;
@@ -31,25 +31,29 @@ public final class DamagedRecords implements ConsoleStore {
     public boolean quarantine(Kind kind, String key, String json) {
         Optional<NamespaceName> namespace =
                 NamespaceName.parse(key.split("/", 2)[0]).filter(name -> kind.belongsToNamespace());
-        namespace.ifPresent(name -> removals.computeIfAbsent(name, same -> new CopyOnWriteArrayList<>())
-                .add(new Change(kind, key, json, null)));
+        namespace.ifPresent(name -> {
+            removals.computeIfAbsent(name, same -> new CopyOnWriteArrayList<>()).add(new Change(kind, key, json, null));
+            report(name, "the " + kind + " record '" + Printable.line(key) + "' cannot be read");
+        });
         return namespace.isPresent();
+    }
+
+    /** Marks a namespace as damaged, which also covers a record that can be read but has unusable content. */
+    public void report(NamespaceName namespace, String problem) {
+        problems.putIfAbsent(namespace, problem);
     }
 
     /** Returns the namespaces that have a damaged record, each with a description of the first one. */
     public Map<NamespaceName, String> problems() {
-        return Map.copyOf(Maps.transformValues(
-                removals,
-                found -> "the " + found.get(0).kind() + " record '"
-                        + Printable.line(found.get(0).key()) + "' cannot be read"));
+        return Map.copyOf(problems);
     }
 
     public boolean affects(String namespace) {
-        return NamespaceName.parse(namespace).filter(removals::containsKey).isPresent();
+        return NamespaceName.parse(namespace).filter(problems::containsKey).isPresent();
     }
 
     public boolean isEmpty() {
-        return removals.isEmpty();
+        return problems.isEmpty();
     }
 
     /** Deletes a namespace's damaged records of the given kinds, unless they have changed. It stays affected. */
@@ -69,6 +73,7 @@ public final class DamagedRecords implements ConsoleStore {
     /** Ends the quarantine of a namespace that has been deleted. */
     public void forget(NamespaceName namespace) {
         removals.remove(namespace);
+        problems.remove(namespace);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.rollcall.systemtests.enrollment;
 import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import io.rollcall.records.ConsoleStore.Kind;
 import io.rollcall.records.IdentityName;
 import io.rollcall.records.ManagedNamespace.Ref;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starts a gateway after records of some namespaces were damaged in its store (D3). */
 class DamagedRecordsIT {
+    private static final List<String> DAMAGED = List.of("bad-ca", "bad-ca-field", "bad-definition", "bad-revocation");
+
     @TempDir
     private Path dir;
 
@@ -40,9 +43,14 @@ class DamagedRecordsIT {
     @Test
     void d3_onSqlite_aDamagedRecord_stopsOnlyItsNamespace_whichCanBeDeleted() throws Exception {
         damageAndDelete(GatewayBuilder.in(dir).options("--store", "sqlite"), (kind, key) -> {
-            // A changed field name still is valid JSON.
+            // Apart from the first kind of damage, the record is still valid JSON.
             String value =
-                    kind == Kind.MANAGED_NAMESPACE ? "'not JSON'" : "replace(json, '\"namespace\"', '\"namespacf\"')";
+                    switch (key) {
+                        case "bad-definition" -> "'not JSON'";
+                        case "bad-ca" -> "replace(json, 'MII', 'XII')";
+                        case "bad-ca-field" -> "replace(json, 'signs_from', 'signs_frpm')";
+                        default -> "replace(json, '\"namespace\"', '\"namespacf\"')";
+                    };
             try (Connection database = DriverManager.getConnection("jdbc:sqlite:" + dir.resolve("data/console.db"));
                     Statement statement = database.createStatement()) {
                 assertThat(statement.executeUpdate("UPDATE record SET json = " + value + " WHERE kind = '" + kind
@@ -68,7 +76,7 @@ class DamagedRecordsIT {
         DeletionAdmin admin;
         try (EnrollingGateway gateway = EnrollingGateway.start(builder)) {
             admin = DeletionAdmin.signIn(gateway.gateway());
-            for (String name : List.of("bad-definition", "bad-revocation", "intact")) {
+            for (String name : Iterables.concat(DAMAGED, List.of("intact"))) {
                 gateway.admin().createNamespace(ADMIN, name, NamespaceSettings.DEFAULT);
                 refs.put(name, gateway.admin().namespace(name).orElseThrow().ref());
                 nodes.put(name, new EnrollmentClient(name));
@@ -81,7 +89,9 @@ class DamagedRecordsIT {
                     .enroll(gateway.gateway(), gateway.token("bad-revocation", 1));
             var unused = gateway.admin().revoke(ADMIN, "bad-revocation", IdentityName.node(2), "stolen");
         }
-        damage.apply(Kind.MANAGED_NAMESPACE, "bad-definition");
+        for (String name : List.of("bad-ca", "bad-ca-field", "bad-definition")) {
+            damage.apply(Kind.MANAGED_NAMESPACE, name);
+        }
         damage.apply(Kind.ENROLLED_IDENTITY, refs.get("bad-revocation").key("node/2"));
 
         try (EnrollingGateway gateway = EnrollingGateway.start(builder);
@@ -91,8 +101,9 @@ class DamagedRecordsIT {
             admin = admin.at(gateway.gateway());
             assertThat(StatsCalls.refusal(intact.channel())).isEmpty();
             assertThat(StatsCalls.refusal(stolen.channel())).isNotEmpty();
-            assertThat(admin.unserved()).containsExactly("bad-definition damaged", "bad-revocation damaged");
-            for (String name : List.of("bad-definition", "bad-revocation")) {
+            assertThat(admin.unserved())
+                    .isEqualTo(DAMAGED.stream().map(name -> name + " damaged").toList());
+            for (String name : DAMAGED) {
                 gateway.gateway().awaitLogged(name + ": the namespace's stored data is damaged");
                 assertThat(nodes.get(name).renew(gateway.gateway(), "node/1").message())
                         .contains("damaged");
