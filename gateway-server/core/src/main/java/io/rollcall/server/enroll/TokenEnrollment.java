@@ -112,7 +112,7 @@ final class TokenEnrollment {
         IdentityRules.requireRenewable(identity, clock.instant());
         if (!key.joinToken().equals(token.id()) && !token.options().permits(identity.name())) {
             throw Reason.KEY_IN_USE.because(
-                    "this key is already enrolled as " + identity.name() + ", but the join token" + " is for "
+                    "this key is already enrolled as " + identity.name() + ", but the join token is for "
                             + token.options().describe() + "; enroll in an empty credentials directory");
         }
         return identity;

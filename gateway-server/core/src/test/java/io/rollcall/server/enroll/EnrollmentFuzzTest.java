@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 
 /**
  * Fuzzes the parsers of enrollment requests and join tokens. Any input must either parse or get one of Rollcall's own
- * errors. A normal run tries only the empty input. Set {@code JAZZER_FUZZ=1} to generate inputs.
+ * errors. A normal run replays the stored inputs. Set {@code JAZZER_FUZZ=1} to generate new ones.
  */
 @Tag("fuzz")
 class EnrollmentFuzzTest {

@@ -18,6 +18,7 @@ import io.rollcall.records.JoinTokenOptions;
 import io.rollcall.records.NamespaceSettings;
 import io.rollcall.records.NodeIdRange;
 import io.rollcall.systemtests.harness.AuditLines;
+import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
@@ -28,6 +29,7 @@ import io.rollcall.systemtests.harness.LongLivedClient;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.StatsCalls;
+import io.rollcall.systemtests.harness.TenantFiles;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.WatchNodesRequest;
@@ -36,6 +38,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -190,6 +193,21 @@ class JoinTokenIT {
     }
 
     @Test
+    void i1_aKeyOfAnotherTenant_renewsNothingHere_andItsRevocationThereHasNoEffectHere() throws Exception {
+        String other = admin.newNamespace();
+        EnrollmentClient own = newKey();
+        EnrollmentClient foreign = new EnrollmentClient(other);
+        var unused = own.enroll(gateway, admin.token(namespace, "node/1")).identity();
+        unused = foreign.enroll(gateway, admin.token(other, "node/1")).identity();
+
+        assertThat(foreign.in(namespace).renew(gateway, "node/1").error()).isEqualTo("not_enrolled");
+
+        unused = own.in(other).enroll(gateway, admin.token(other, "node/1")).identity();
+        var revoked = admin.admin().revoke(ADMIN, other, IdentityName.node(1), "a test");
+        assertThat(own.renew(gateway, "node/1").identity()).isEqualTo("node/1");
+    }
+
+    @Test
     void aRequest_mustBeRecent() throws Exception {
         EnrollmentClient key = newKey();
         var unused = key.enroll(gateway, admin.token(namespace, 1)).identity();
@@ -330,6 +348,47 @@ class JoinTokenIT {
                 .until(() -> greedy.renew(gateway, "node/1").status() == 429);
 
         assertThat(newKey().enroll(gateway, token).identity()).isEqualTo("node/2");
+    }
+
+    @Test
+    void theMetric_countsRequestsByResult() throws Exception {
+        JoinToken token = admin.token(namespace, 1);
+        String before = ConsoleHttp.scrape(gateway);
+        EnrollmentClient key = newKey();
+        var unused = key.renew(gateway, key.enroll(gateway, token).identity());
+        unused = newKey().enroll(gateway, token);
+
+        String after = ConsoleHttp.scrape(gateway);
+        assertThat(List.of("issued", "join_token_used", "join_token_expired"))
+                .map(result -> requests(after, result) - requests(before, result))
+                .containsExactly(2.0, 1.0, 0.0);
+    }
+
+    private static double requests(String metrics, String result) {
+        String series = "rollcall_enrollment_requests_total{result=\"" + result + "\"} ";
+        return metrics.lines()
+                .filter(line -> line.startsWith(series))
+                .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
+                .findAny()
+                .orElseThrow();
+    }
+
+    @Test
+    void i3_anUnusableTlsCa_raisesAnAlarm_andNodesReceiveThePreviousCertificates() throws Exception {
+        Path file = gateway.certs().dir().resolve("gateway/ca.pem");
+        String original = Files.readString(file);
+        EnrollmentClient key = newKey();
+        String identity = key.enroll(gateway, admin.token(namespace, 1)).identity();
+        try {
+            TenantFiles.write(file, "not a certificate");
+            gateway.sendSighup();
+            gateway.awaitLogged("the changed tls-ca file cannot be used");
+            assertThat(key.renew(gateway, identity).field("gateway_ca")).isEqualTo(original);
+        } finally {
+            TenantFiles.write(file, original);
+        }
+        gateway.sendSighup();
+        gateway.awaitLogged("alarm cleared (was: the changed tls-ca file");
     }
 
     @Test

@@ -47,11 +47,21 @@ public final class EnrollmentClient {
     /** One HTTP client per CA, so that the keys of a test share connections and threads. */
     private static final Map<Path, HttpClient> HTTP = new ConcurrentHashMap<>();
 
-    private final KeyPair key = Keys.generate();
+    private final KeyPair key;
     private final String namespace;
 
     public EnrollmentClient(String namespace) {
+        this(namespace, Keys.generate());
+    }
+
+    private EnrollmentClient(String namespace, KeyPair key) {
         this.namespace = namespace;
+        this.key = key;
+    }
+
+    /** Returns a client that uses the same key in another namespace. */
+    public EnrollmentClient in(String other) {
+        return new EnrollmentClient(other, key);
     }
 
     /** A response of the enrollment port. */
