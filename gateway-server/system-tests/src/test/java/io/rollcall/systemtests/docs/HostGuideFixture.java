@@ -117,7 +117,7 @@ abstract class HostGuideFixture {
         gateway.awaitLine("Gateway ready:");
         assertThat(gateway.lines())
                 .filteredOn(line -> line.contains(" WARN ") || line.contains(" ERROR "))
-                .allMatch(line -> nodes.isEmpty() && line.contains("create one with 'rollcall namespace create'"));
+                .allMatch(line -> nodes.isEmpty() && line.contains("no namespace is served"));
         nodes.forEach(node -> node.awaitHeartbeat(node.client()));
     }
 
