@@ -2,8 +2,9 @@ Third-party software in Rollcall
 ================================
 
 The directory lib/ holds unmodified copies of the libraries below. The archive of the command-line client holds only
-some of them. The directory licenses/ has the text of each license. Where a library offers a choice, Rollcall uses it
-under a license that is in that directory. For a library's source code, see the address of its project.
+some of them. The directory licenses/ has the text of each license, except that the Bouncy Castle jars carry theirs in
+META-INF/LICENSE.md. Where a library offers a choice, Rollcall uses it under a license that is in that directory. For a
+library's source code, see the address of its project.
 
 Copyright notices
 -----------------

@@ -10,6 +10,8 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.systemtests.harness.ChildProcess;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -117,10 +119,23 @@ class ReleaseFilesIT {
                     String name = library.get("name").asText();
                     assertThat(attributions)
                             .contains(name + ":" + library.get("version").asText());
+                    if (library.get("group").asText().equals("org.bouncycastle")) {
+                        // This license is not on the SPDX list.
+                        assertThat(licenseInJar(
+                                        name + "-" + library.get("version").asText()))
+                                .contains("The Legion of the Bouncy Castle", "Permission is hereby granted");
+                        return;
+                    }
                     assertThat(library.get("licenses").findValuesAsText("id"))
                             .as("the licenses of %s", name)
                             .anyMatch(id -> Files.exists(full.resolve("licenses/" + id + ".txt")));
                 });
+    }
+
+    private String licenseInJar(String library) throws IOException {
+        try (FileSystem jar = FileSystems.newFileSystem(full.resolve("lib/" + library + ".jar"))) {
+            return Files.readString(jar.getPath("META-INF/LICENSE.md"));
+        }
     }
 
     @Test
