@@ -35,6 +35,7 @@ heartbeat-interval: restart
 node-timeout: restart
 suspect-after: restart
 failed-retention: restart
+bootstrap-policy: reload
 stream-grace: restart
 tls-certificate: reload
 tls-key: reload

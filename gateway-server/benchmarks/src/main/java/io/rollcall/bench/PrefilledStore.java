@@ -9,6 +9,7 @@ import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
@@ -133,6 +134,6 @@ final class PrefilledStore {
                 List.of("raft", "gossip"),
                 Map.of("zone", "eu-1a", "version", "1.4.2", "rack", "r" + id % 40));
         Instant now = Instant.now();
-        return new Node(session, details, NodeStatus.ACTIVE, now, 1, now, id);
+        return new Node(session, details, NodeStatus.ACTIVE, now, 1, now, id, NodeRole.MEMBER);
     }
 }

@@ -8,6 +8,7 @@ import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import java.time.Instant;
 import java.util.List;
@@ -30,7 +31,8 @@ final class TestNamespace {
     }
 
     TestNamespace join(int id, NodeDetails details, NodeStatus status) {
-        Node node = new Node(session(id), details, status, Instant.EPOCH, 1, Instant.EPOCH, state.revision() + 1);
+        Node node = new Node(
+                session(id), details, status, Instant.EPOCH, 1, Instant.EPOCH, state.revision() + 1, NodeRole.MEMBER);
         return apply(new Change.NodeChanged(node, Optional.empty()));
     }
 

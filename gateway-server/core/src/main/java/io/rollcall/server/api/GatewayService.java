@@ -7,6 +7,7 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.rollcall.server.api.heartbeat.HeartbeatService;
+import io.rollcall.server.api.registry.ClusterChecks;
 import io.rollcall.server.api.registry.EncodedReplies;
 import io.rollcall.server.api.registry.LeaderService;
 import io.rollcall.server.api.registry.RegistryService;
@@ -25,6 +26,7 @@ import io.rollcall.server.ops.watchdog.SharedExecutors;
 import io.rollcall.server.registry.LeaderClaims;
 import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.SplitDetector;
 import io.rollcall.server.watch.Feed;
 import io.rollcall.v1.GatewayServiceGrpc;
 import java.time.Clock;
@@ -57,7 +59,7 @@ public final class GatewayService implements BindableService {
         this.renewer = renewer;
     }
 
-    /** Creates the implementations of the methods, and schedules the checks of their alarms. */
+    /** Creates the implementations of the methods, and schedules their periodic checks. */
     public static GatewayService create(
             LeaseSettings settings,
             Registry registry,
@@ -77,10 +79,12 @@ public final class GatewayService implements BindableService {
         registry.onDeleted(lostBranches::forget);
         threads.repeat(lostBranches::expire, Duration.ofSeconds(5));
         threads.repeat(duplicates::check, Duration.ofSeconds(2));
+        SplitDetector splits = new SplitDetector(settings.heartbeatInterval(), ticker);
+        threads.repeat(new ClusterChecks(registry, quotas, splits, clock)::run, ClusterChecks.INTERVAL);
         return new GatewayService(
                 new RegistryService(
                         registry, leases, renewer, settings, quotas, lostBranches, threads.lists, clock, ticker),
-                new LeaderService(registry, leases, claims, threads.lists, clock),
+                new LeaderService(registry, leases, claims, splits, threads.lists, clock),
                 new HeartbeatService(registry, renewer, forwarding.noOwnerRetry(), duplicates, threads.lists),
                 new WatchService(registry, feed, lostBranches, leases, clock, ticker),
                 new HealthService(registry, readiness, clock),
@@ -110,6 +114,7 @@ public final class GatewayService implements BindableService {
     public ServerServiceDefinition bindService() {
         return EncodedReplies.of(GatewayServiceGrpc.getServiceDescriptor())
                 .unary(GatewayServiceGrpc.getRegisterNodeMethod(), registry::registerNode)
+                .plain(GatewayServiceGrpc.getReportReadyMethod(), asyncUnaryCall(registry::reportReady))
                 .plain(GatewayServiceGrpc.getRemoveNodeMethod(), asyncUnaryCall(registry::removeNode))
                 .unary(GatewayServiceGrpc.getGetNodesMethod(), registry::getNodes)
                 .plain(GatewayServiceGrpc.getGetStatsMethod(), asyncUnaryCall(registry::getStats))

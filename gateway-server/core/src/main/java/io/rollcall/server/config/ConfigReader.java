@@ -274,8 +274,9 @@ public final class ConfigReader {
 
     private Optional<NamespaceConfig> namespace(String name, JsonNode tree) {
         ConfigSection keys = new ConfigSection(tree, NAMESPACES + "." + name + ".", file.directory(), problems);
-        // Read the "quotas" key so that it is not reported as unknown. Its content is parsed later, in quotas().
+        // Read these keys so that they are not reported as unknown. They are parsed later, in quotas().
         var unused = keys.get(QUOTAS);
+        unused = keys.get(Setting.BOOTSTRAP_POLICY.name());
         try {
             return new NamespaceReader(keys).read(name);
         } catch (IllegalArgumentException e) {
@@ -287,32 +288,36 @@ public final class ConfigReader {
     private Map<NamespaceName, Settings> quotas(List<NamespaceConfig> namespaces, Settings defaults) {
         Map<NamespaceName, Settings> found = new TreeMap<>();
         for (NamespaceConfig namespace : namespaces) {
-            String keyPrefix = NAMESPACES + "." + namespace.name() + "." + QUOTAS + ".";
-            JsonNode overrides =
-                    file.root().path(NAMESPACES).path(namespace.name().value()).path(QUOTAS);
+            String sectionPrefix = NAMESPACES + "." + namespace.name() + ".";
+            String keyPrefix = sectionPrefix + QUOTAS + ".";
+            JsonNode section =
+                    file.root().path(NAMESPACES).path(namespace.name().value());
+            JsonNode overrides = section.path(QUOTAS);
             ConfigSection.rejectUnknownKeys(
                     overrides,
                     keyPrefix,
                     Setting.quotas().stream().<String>map(Setting::quotaKey).toList(),
                     problems);
-            Settings quotas = defaults;
+            Settings quotas = withOverride(
+                    defaults, Setting.BOOTSTRAP_POLICY, Setting.BOOTSTRAP_POLICY.name(), section, sectionPrefix);
             for (Setting<?> quota : Setting.quotas()) {
-                quotas = withOverride(quotas, quota, overrides, keyPrefix);
+                quotas = withOverride(quotas, quota, quota.quotaKey(), overrides, keyPrefix);
             }
             found.put(namespace.name(), quotas);
         }
         return found;
     }
 
-    private Settings withOverride(Settings defaults, Setting<?> quota, JsonNode overrides, String keyPrefix) {
-        JsonNode value = overrides.path(quota.quotaKey());
+    private Settings withOverride(
+            Settings defaults, Setting<?> setting, String key, JsonNode overrides, String keyPrefix) {
+        JsonNode value = overrides.path(key);
         if (value.isMissingNode()) {
             return defaults;
         }
         try {
-            return defaults.withText(quota, value.asText());
+            return defaults.withText(setting, value.asText());
         } catch (IllegalArgumentException e) {
-            problems.add(keyPrefix + quota.quotaKey() + ": '" + value.asText() + "' (" + e.getMessage() + ")");
+            problems.add(keyPrefix + key + ": '" + value.asText() + "' (" + e.getMessage() + ")");
             return defaults;
         }
     }

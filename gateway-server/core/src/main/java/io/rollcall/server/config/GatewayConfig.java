@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * The complete configuration of a gateway.
  *
  * @param settings the gateway-wide settings
- * @param quotas the quotas of each namespace
+ * @param quotas the quotas and the bootstrap policy of each namespace
  */
 public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces, Map<NamespaceName, Settings> quotas) {
     /** The names of the files in the data directory that each hold an issued certificate together with its key. */
@@ -104,7 +104,7 @@ public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces,
         for (Setting<?> setting : Setting.all()) {
             if (setting.isClusterWide()) {
                 common.put(setting.name(), String.valueOf((setting.isReloadable() ? reloaded : this).get(setting)));
-            } else if (setting.isQuota()) {
+            } else if (setting.isPerNamespace()) {
                 common.put(setting.name(), reloaded.hash(quotas -> quotas.get(setting)));
             }
         }

@@ -286,6 +286,14 @@ public final class Setting<T> {
                     "30d",
                     "How long a failed node remains listed before it is removed.")
             .clusterWide();
+    public static final Setting<String> BOOTSTRAP_POLICY = oneOf(
+            "bootstrap-policy",
+            ReloadMode.LIVE,
+            "once",
+            List.of("once", "when-empty"),
+            "When a namespace's cluster may be bootstrapped again: only after an operator's reset, or, for clusters that"
+                    + " keep their state in memory, also when a node waits and no ready member is left. A namespace can"
+                    + " override this setting.");
     public static final Setting<Duration> STREAM_GRACE = duration(
                     "stream-grace",
                     ReloadMode.AT_START,
@@ -915,6 +923,11 @@ public final class Setting<T> {
     /** Returns the key of this quota in a namespace's {@code quotas} section. */
     String quotaKey() {
         return name.substring(QUOTA_PREFIX.length());
+    }
+
+    /** Returns whether each namespace has its own value. */
+    boolean isPerNamespace() {
+        return isQuota() || equals(BOOTSTRAP_POLICY);
     }
 
     boolean isQuota() {

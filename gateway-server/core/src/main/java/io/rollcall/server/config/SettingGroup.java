@@ -37,7 +37,8 @@ public enum SettingGroup {
             Setting.NODE_TIMEOUT,
             Setting.SUSPECT_AFTER,
             Setting.STREAM_GRACE,
-            Setting.FAILED_RETENTION),
+            Setting.FAILED_RETENTION,
+            Setting.BOOTSTRAP_POLICY),
     QUOTAS("Namespace quotas", Setting.quotas().toArray(Setting<?>[]::new)),
     CONNECTIONS(
             "Connection limits",

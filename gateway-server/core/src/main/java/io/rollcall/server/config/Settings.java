@@ -67,11 +67,11 @@ public final class Settings {
                 get(Setting.FAILED_RETENTION));
     }
 
-    /** Returns a copy that contains only the quota settings. */
+    /** Returns a copy that contains only the settings that a namespace can override. */
     Settings quotas() {
         @Nullable Object[] filtered = values.clone();
         for (Setting<?> setting : Setting.all()) {
-            if (!setting.isQuota()) {
+            if (!setting.isPerNamespace()) {
                 filtered[setting.index()] = null;
             }
         }

@@ -81,6 +81,18 @@ public enum Refusal {
      */
     EPOCH_MISMATCH(Code.FAILED_PRECONDITION),
     /**
+     * The cluster that the node has created or joined is no longer the namespace's cluster. A node that has never been
+     * ready discards its storage and registers as a new node; any other node stops and keeps its storage.
+     */
+    EPOCH_ENDED(Code.FAILED_PRECONDITION),
+    /**
+     * The node is a member of a higher epoch than the cluster that the gateway has recorded. Keep the node's storage,
+     * and ask the administrator whether the gateway has lost its data.
+     */
+    EPOCH_UNKNOWN(Code.FAILED_PRECONDITION),
+    /** A node reported ready before the bootstrap node did. Wait until the bootstrap is confirmed, and then join. */
+    BOOTSTRAP_PENDING(Code.FAILED_PRECONDITION),
+    /**
      * The namespace has reached its limit of live nodes. Remove unused nodes, or ask the administrator to raise
      * quota-nodes.
      */

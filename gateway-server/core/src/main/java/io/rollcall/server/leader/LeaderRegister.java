@@ -54,13 +54,22 @@ public record LeaderRegister(
 
     /** Returns a copy without a leader, for use when the leader's session has ended (L3). */
     public LeaderRegister vacated(Instant at) {
-        return new LeaderRegister(term, elected, null, at, conflict);
+        return new LeaderRegister(term, elected, null, at, term == 0 ? null : conflict);
+    }
+
+    public LeaderRegister withoutConflict() {
+        return new LeaderRegister(term, elected, leader, since, null);
+    }
+
+    /** Returns the node with which the claimant of a {@link #conflict} disagrees, or null if there is none. */
+    public @Nullable NodeId incumbent() {
+        return elected != null || leader == null ? elected : leader.node();
     }
 
     public LeaderVerdict evaluate(LeaderClaim claim) {
         if (claim.term() == 0) {
             // Accept a report without a term only if no node has reported a term yet (L4).
-            return term == 0 ? accept(claim) : refuse("none", "> " + term, null);
+            return term == 0 ? evaluateWithoutTerm(claim) : refuse("none", "> " + term, null);
         }
         if (claim.term() > term) {
             return accept(claim);
@@ -83,14 +92,36 @@ public record LeaderRegister(
                 null);
     }
 
+    /** Without terms, the latest report wins, unless two nodes keep reporting themselves (L5). */
+    private LeaderVerdict evaluateWithoutTerm(LeaderClaim claim) {
+        if (claim.leader().equals(leader)) {
+            boolean concedes = conflict != null && conflict.claimant().equals(claim.reporter());
+            return new LeaderVerdict(true, concedes ? withoutConflict() : this, "");
+        }
+        if (leader == null || leader.node().equals(claim.reporter()) || (conflict == null && !claim.isContested())) {
+            return new LeaderVerdict(true, new LeaderRegister(0, null, claim.leader(), claim.at(), null), "");
+        }
+        if (claim.leader().incarnation().implicit()) {
+            // A legacy client reports a new leader only once, so its report must win.
+            Instant conflictSince = conflict == null ? claim.at() : conflict.since();
+            LeaderConflict swapped = new LeaderConflict(0, leader.node(), leader.node(), conflictSince);
+            return new LeaderVerdict(true, new LeaderRegister(0, null, claim.leader(), claim.at(), swapped), "");
+        }
+        return new LeaderVerdict(
+                false,
+                conflict != null ? this : new LeaderRegister(0, null, leader, since, conflictWith(claim)),
+                "node " + leader.node() + " keeps reporting itself as the leader; the cluster may have split");
+    }
+
     private LeaderVerdict accept(LeaderClaim claim) {
         if (claim.leader().equals(leader) && claim.term() == term) {
             return new LeaderVerdict(true, this, "");
         }
-        NodeId winner = claim.term() == 0 ? null : claim.leader().node();
         LeaderConflict retainedConflict = claim.term() == term ? conflict : null;
         return new LeaderVerdict(
-                true, new LeaderRegister(claim.term(), winner, claim.leader(), claim.at(), retainedConflict), "");
+                true,
+                new LeaderRegister(claim.term(), claim.leader().node(), claim.leader(), claim.at(), retainedConflict),
+                "");
     }
 
     private LeaderVerdict refuse(Object reportedTerm, String expected, @Nullable LeaderConflict newConflict) {

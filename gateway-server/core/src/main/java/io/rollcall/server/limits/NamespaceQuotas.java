@@ -2,6 +2,7 @@ package io.rollcall.server.limits;
 
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.BootstrapPolicy;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +84,11 @@ public final class NamespaceQuotas {
     /** Returns the same values as {@link #of} by setting, for the console's quota editor. */
     public Settings effective(NamespaceName namespace) {
         return require(effective.get(namespace), namespace);
+    }
+
+    /** Returns the namespace's bootstrap policy, which is configured and overridden in the same way as a quota. */
+    public BootstrapPolicy bootstrapPolicy(NamespaceName namespace) {
+        return of(namespace).bootstrapPolicy();
     }
 
     /** Returns the namespace's effective limit on open connections. */

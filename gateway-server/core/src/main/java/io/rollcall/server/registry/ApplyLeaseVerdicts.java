@@ -52,10 +52,7 @@ public record ApplyLeaseVerdicts(List<LeaseVerdict> verdicts, Instant now) imple
                 if (!node.isLive()) {
                     return false;
                 }
-                draft.put(
-                        node.with(NodeStatus.FAILED, now),
-                        new SessionEnd(node.session().incarnation(), SessionEnd.Reason.EXPIRED));
-                draft.vacateLeaderOf(node, now);
+                draft.expire(node, now);
                 return true;
             }
             case FORGET -> {

@@ -5,16 +5,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The bootstrap state of a cluster. In each epoch, one node receives the bootstrap grant, which is the permission to
- * create the cluster. {@link RegisterNode} decides which node that is.
+ * create the cluster. {@link BootstrapDecision} decides which node that is.
  *
  * <p>The state is open (no node has the grant), granted, or confirmed. The transitions are:
  *
  * <pre>
- *   open    → granted:    the first node registers and receives the grant
- *   open    → confirmed:  a node registers as a member of a cluster that already exists
- *   granted → granted:    the holder's session has ended, and a new session receives the grant in the next epoch
- *   granted → confirmed:  a leader is reported, or a second node joins
- *   any     → open:       an operator resets the bootstrap state, which starts the next epoch
+ *   open      → granted:    the first leader-eligible node registers and receives the grant
+ *   granted   → confirmed:  a joining holder reports ready; any other holder is confirmed by a leader report, or by
+ *                           the registration of a second node
+ *   granted   → open:       a joining holder's session ends, which starts the next epoch
+ *   granted   → granted:    another holder's session has ended, and a new session receives the grant in the next epoch
+ *   open      → confirmed:  a node registers as a member of a cluster that already exists
+ *   granted   → confirmed:  likewise, which voids the grant
+ *   confirmed → open:       under when-empty, a node waits and no ready member is left, which starts the next epoch
+ *   any       → open:       an operator resets the bootstrap state, which starts the next epoch
  * </pre>
  *
  * @param epoch the number of this bootstrap attempt, starting at 1
@@ -46,13 +50,13 @@ public record Bootstrap(long epoch, @Nullable Session bootstrapNode, boolean con
         return new Bootstrap(epoch, bootstrapNode, true);
     }
 
-    /**
-     * Returns a confirmed state without a bootstrap node. Used when a registering node reports that its cluster was
-     * bootstrapped before this registry existed.
-     *
-     * @param reportedEpoch the epoch in which the cluster was bootstrapped, according to that node
-     */
-    Bootstrap bootstrappedEarlier(long reportedEpoch) {
-        return new Bootstrap(Math.max(epoch, reportedEpoch), null, true);
+    /** Returns the open state of the following epoch. */
+    Bootstrap next() {
+        return open(Math.addExact(epoch, 1));
+    }
+
+    /** Returns the state of a cluster that was bootstrapped before this registry existed, by an unknown node. */
+    static Bootstrap adopted(long epoch) {
+        return new Bootstrap(epoch, null, true);
     }
 }

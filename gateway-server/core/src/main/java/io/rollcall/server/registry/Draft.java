@@ -32,10 +32,6 @@ public final class Draft {
         add(new Change.NodeChanged(node.at(nextRevision()), Optional.empty()));
     }
 
-    void put(Node node, SessionEnd ended) {
-        add(new Change.NodeChanged(node.at(nextRevision()), Optional.of(ended)));
-    }
-
     void drop(NodeId node, Optional<SessionEnd> ended) {
         add(new Change.NodeRemoved(nextRevision(), node, ended));
     }
@@ -46,17 +42,87 @@ public final class Draft {
         }
     }
 
-    void set(Bootstrap bootstrap) {
+    /** Changes the bootstrap state. A new epoch has no leader, and its terms start over. */
+    void set(Bootstrap bootstrap, Instant now) {
+        boolean isNewEpoch = bootstrap.epoch() != state.bootstrap().epoch();
         if (!bootstrap.equals(state.bootstrap())) {
             add(new Change.BootstrapChanged(nextRevision(), bootstrap));
         }
+        if (isNewEpoch && (state.leader().term() != 0 || state.leader().leader() != null)) {
+            set(LeaderRegister.empty(now));
+        }
+    }
+
+    /** Lists a node. If the node has another live session, that session is replaced. */
+    void register(Node node, Instant now) {
+        Optional<Node> replaced =
+                state.live(node.id()).filter(live -> !live.session().equals(node.session()));
+        if (replaced.isPresent()) {
+            add(new Change.NodeChanged(node.at(nextRevision()), end(replaced.get(), SessionEnd.Reason.REPLACED)));
+            vacateLeaderOf(replaced.get(), now);
+        } else {
+            put(node);
+        }
+    }
+
+    /** Removes a live node at its own or an operator's request. */
+    void remove(Node node, Instant now) {
+        endSession(node, () -> drop(node.id(), end(node, SessionEnd.Reason.REMOVED)), now);
+    }
+
+    /** Marks a live node as failed. */
+    void expire(Node node, Instant now) {
+        endSession(
+                node,
+                () -> add(new Change.NodeChanged(
+                        node.with(NodeStatus.FAILED, now).at(nextRevision()), end(node, SessionEnd.Reason.EXPIRED))),
+                now);
+    }
+
+    /** If the node is a joining holder of the grant, also opens the next epoch for the nodes that wait (B3). */
+    private void endSession(Node node, Runnable nodeChange, Instant now) {
+        boolean endsEpoch = state.joiningBootstrapNode().filter(node::equals).isPresent();
+        if (endsEpoch) {
+            removeLegacyNodes(now);
+        }
+        nodeChange.run();
+        vacateLeaderOf(node, now);
+        if (endsEpoch) {
+            set(state.bootstrap().next(), now);
+        }
+    }
+
+    void openNextEpoch(Instant now) {
+        removeLegacyNodes(now);
+        set(state.bootstrap().next(), now);
     }
 
     /**
-     * If the given node is the namespace's leader, records that there is no leader. Called when that node's session
-     * ends (L3).
+     * Prepares a change of the epoch. Other clients notice the higher epoch and register again (B5), but a legacy
+     * client does so only after its session has ended.
+     *
+     * <p>Call this method before the command's other changes. A large command is split into several commits at node
+     * changes, and the new epoch must be in the same commit as the node change that causes it.
      */
-    void vacateLeaderOf(Node ended, Instant now) {
+    void removeLegacyNodes(Instant now) {
+        List<Node> legacyNodes = state.liveNodes()
+                .filter(node -> node.isLegacy() && node.role().isLeaderEligible())
+                .toList();
+        legacyNodes.forEach(node -> reset(node, now));
+    }
+
+    /** Removes a live node in a way that makes its client register again. */
+    void reset(Node node, Instant now) {
+        drop(node.id(), end(node, SessionEnd.Reason.RESET));
+        vacateLeaderOf(node, now);
+    }
+
+    private static Optional<SessionEnd> end(Node node, SessionEnd.Reason reason) {
+        return Optional.of(new SessionEnd(node.session().incarnation(), reason));
+    }
+
+    /** Records that there is no leader if the ended session was the leader's (L3). */
+    private void vacateLeaderOf(Node ended, Instant now) {
         if (ended.session().equals(state.leader().leader())) {
             set(state.leader().vacated(now));
         }

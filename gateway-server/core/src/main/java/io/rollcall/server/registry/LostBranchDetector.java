@@ -58,6 +58,18 @@ public final class LostBranchDetector {
         return false;
     }
 
+    /** Raises the alarm because a node is a member of a higher epoch than the registry's confirmed one (B7). */
+    public void reportUnknownEpoch(NamespaceName namespace, long memberOfEpoch, Caller caller) {
+        if (lastDetectedNanos.put(namespace, ticker.read()) == null) {
+            alarms.raise(
+                    subject(namespace),
+                    caller + " is a member of epoch " + memberOfEpoch + ", which this registry has not reached",
+                    "the members of that epoch are refused, and the namespace may have two clusters",
+                    "if the store was lost or restored, stop the nodes of the recorded cluster and reset the bootstrap"
+                            + " state; otherwise, check that the node's storage belongs to this namespace");
+        }
+    }
+
     /**
      * Clears the alarm of each namespace in which no client has presented an unknown revision for an hour. Must be
      * called periodically.

@@ -156,6 +156,43 @@ public record NamespaceState(
         return leader.current().flatMap(this::live);
     }
 
+    /** Returns the bootstrap node if it uses the ready step and has not reported ready yet. */
+    public Optional<Node> joiningBootstrapNode() {
+        return bootstrap.confirmed()
+                ? Optional.empty()
+                : Optional.ofNullable(bootstrap.bootstrapNode())
+                        .flatMap(this::live)
+                        .filter(node -> node.role().isJoining());
+    }
+
+    /**
+     * Returns whether a live node may receive traffic. No leader-eligible node is ready before the bootstrap node (B3).
+     */
+    public boolean isReady(Node node) {
+        return node.role() == NodeRole.INELIGIBLE
+                || (node.role() == NodeRole.MEMBER && joiningBootstrapNode().isEmpty());
+    }
+
+    /** Returns whether the cluster of the current epoch was bootstrapped, but no ready member holds a lease (B4). */
+    public boolean isClusterGone() {
+        return bootstrap.confirmed() && !hasLiveNode(NodeRole.MEMBER);
+    }
+
+    /** Returns whether a node of the current epoch has this role and holds a lease. */
+    boolean hasLiveNode(NodeRole role) {
+        for (Node node : nodes.values()) {
+            if (node.role() == role && node.isLive() && node.epoch() == bootstrap.epoch()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the state as it would be without the node, for a decision about that node's next session. */
+    NamespaceState withoutSessionOf(NodeId id) {
+        return live(id).isPresent() ? without(id, revision) : this;
+    }
+
     NamespaceState with(Node node) {
         Node before = nodes.get(node.id());
         return withNodeChange(before, node, nodes.plus(node), node.revision());

@@ -8,7 +8,7 @@ import java.time.Instant;
  * A node's entry in the registry.
  *
  * @param statusSince the wall-clock time at which the node entered {@code status}; for display only
- * @param epoch the bootstrap epoch in which the node's session began
+ * @param epoch the bootstrap epoch in which the node last registered
  * @param joinedAt the wall-clock time at which this session began; for display only
  * @param revision the revision at which this entry last changed
  */
@@ -19,7 +19,8 @@ public record Node(
         Instant statusSince,
         long epoch,
         Instant joinedAt,
-        long revision) {
+        long revision,
+        NodeRole role) {
 
     public Node {
         // Most nodes never change status, so statusSince equals joinedAt. Reusing one Instant for both saves memory
@@ -35,11 +36,20 @@ public record Node(
         return status.isLive();
     }
 
+    /** Returns whether the node sent no incarnation. Such a client does not notice when the epoch changes. */
+    boolean isLegacy() {
+        return session.incarnation().implicit();
+    }
+
     Node with(NodeStatus newStatus, Instant now) {
-        return new Node(session, details, newStatus, now, epoch, joinedAt, revision);
+        return new Node(session, details, newStatus, now, epoch, joinedAt, revision, role);
+    }
+
+    Node asReady() {
+        return new Node(session, details, status, statusSince, epoch, joinedAt, revision, role.asReady());
     }
 
     Node at(long newRevision) {
-        return new Node(session, details, status, statusSince, epoch, joinedAt, newRevision);
+        return new Node(session, details, status, statusSince, epoch, joinedAt, newRevision, role);
     }
 }

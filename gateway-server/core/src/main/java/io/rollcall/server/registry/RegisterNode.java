@@ -5,6 +5,7 @@ import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
+import io.rollcall.server.registry.BootstrapDecision.Outcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
@@ -12,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Registers a node, or handles the retry of a registration whose reply was lost. Also decides which node receives the
- * bootstrap grant, which is the permission to create the cluster (B1, B3, B4).
+ * Registers a node, or handles the retry of a registration whose reply was lost. {@link BootstrapDecision} decides
+ * whether the node receives the bootstrap grant, which is the permission to create the cluster.
  *
  * @param incarnationNumber the incarnation (session id) chosen by the client, or 0 if the client sent none
  * @param memberOfEpoch the bootstrap epoch of the cluster that the node already belongs to, or 0 if there is no such
@@ -22,7 +23,14 @@ import java.util.Optional;
  * @param now the wall-clock time, for display
  */
 public record RegisterNode(
-        NodeId id, NodeDetails details, long incarnationNumber, long memberOfEpoch, NodeQuotas quotas, Instant now)
+        NodeId id,
+        NodeDetails details,
+        long incarnationNumber,
+        long memberOfEpoch,
+        NodeQuotas quotas,
+        Instant now,
+        NodeRole role,
+        BootstrapPolicy policy)
         implements Command<RegisterNode.Registration> {
 
     /**
@@ -72,30 +80,57 @@ public record RegisterNode(
         Optional<Node> existing = before.live(id);
         checkMetadataQuota(before);
         Optional<Node> repeated = existing.filter(this::isSameSession);
-        if (repeated.isPresent()) {
+        if (repeated.isEmpty()) {
+            checkSessionNotEnded(before);
+            checkNodeQuotas(before);
+        } else if (repeated.get().role().isLeaderEligible() != role.isLeaderEligible()) {
+            throw Refusal.BAD_FIELD.because(
+                    "leader_ineligible: cannot change during a session; register with a new incarnation");
+        }
+        BootstrapDecision.checkEpoch(memberOfEpoch, before.bootstrap());
+        // If the epoch has changed since a session registered, a repeated registration is its first one in the new
+        // epoch (B5). Otherwise the client would take the new epoch from the reply, and never register in it.
+        if (repeated.isPresent() && repeated.get().epoch() == before.bootstrap().epoch()) {
             return handleRetry(draft, repeated.get());
         }
-        checkSessionNotEnded(before);
-        checkNodeQuotas(before);
-        Session session = new Session(id, incarnation(before));
-        Bootstrap bootstrap = before.bootstrap();
-        boolean isBootstrapNode = memberOfEpoch == 0 && canReceiveGrant(bootstrap, before);
-        Bootstrap after = isBootstrapNode ? bootstrap.grantedTo(session) : afterJoin(bootstrap);
-
-        Node node = new Node(session, details, NodeStatus.ACTIVE, now, after.epoch(), now, 0);
-        if (existing.isPresent()) {
-            draft.put(node, new SessionEnd(existing.get().session().incarnation(), SessionEnd.Reason.REPLACED));
-            draft.vacateLeaderOf(existing.get(), now);
-        } else {
-            draft.put(node);
-        }
-        draft.set(after);
-        if (isBootstrapNode) {
-            draft.set(draft.state().leader().withBootstrapNode(session, now));
-        }
+        Session session = repeated.map(Node::session).orElseGet(() -> new Session(id, incarnation(before)));
+        BootstrapDecision decision = BootstrapDecision.of(this, session, before);
+        Instant joinedAt = repeated.map(Node::joinedAt).orElse(now);
+        apply(
+                draft,
+                decision,
+                new Node(
+                        session,
+                        details,
+                        NodeStatus.ACTIVE,
+                        now,
+                        decision.after().epoch(),
+                        joinedAt,
+                        0,
+                        role));
         boolean isIncarnationOnly = draft.entries().size() == 1
                 && existing.filter(this::isUnchanged).isPresent();
-        return registered(draft, true, isBootstrapNode, isIncarnationOnly);
+        return registered(draft, repeated.isEmpty(), decision.outcome() == Outcome.GRANT, isIncarnationOnly);
+    }
+
+    private void apply(Draft draft, BootstrapDecision decision, Node node) {
+        Bootstrap before = draft.state().bootstrap();
+        if (decision.after().epoch() > before.epoch()) {
+            draft.removeLegacyNodes(now);
+        }
+        if (decision.outcome() == Outcome.ADOPT) {
+            // The holder may already have created a second cluster. The epoch may stay the same, so only the end of its
+            // session can notify the holder.
+            Optional.ofNullable(before.bootstrapNode())
+                    .flatMap(draft.state()::live)
+                    .filter(holder -> !holder.id().equals(id))
+                    .ifPresent(holder -> draft.reset(holder, now));
+        }
+        draft.register(node, now);
+        draft.set(decision.after(), now);
+        if (decision.outcome() == Outcome.GRANT && !role.isJoining()) {
+            draft.set(draft.state().leader().withBootstrapNode(node.session(), now)); // B6
+        }
     }
 
     private Registration handleRetry(Draft draft, Node node) {
@@ -107,7 +142,8 @@ public record RegisterNode(
                 activeSince,
                 node.epoch(),
                 node.joinedAt(),
-                node.revision());
+                node.revision(),
+                node.role());
         if (!updated.equals(node)) {
             draft.put(updated);
         }
@@ -123,7 +159,7 @@ public record RegisterNode(
     }
 
     private boolean isUnchanged(Node node) {
-        return node.status() == NodeStatus.ACTIVE && node.details().equals(details);
+        return node.status() == NodeStatus.ACTIVE && node.details().equals(details) && node.role() == role;
     }
 
     private Registration registered(Draft draft, boolean isNew, boolean isBootstrapNode, boolean isIncarnationOnly) {
@@ -184,38 +220,5 @@ public record RegisterNode(
         return incarnationNumber == 0
                 ? new Incarnation(state.revision() + 1, true)
                 : new Incarnation(incarnationNumber, false);
-    }
-
-    /**
-     * Returns whether this node may receive the bootstrap grant. A confirmed grant is never reassigned. An unconfirmed
-     * grant is available if it has no holder, if the holder is this node's previous session, or if the holder's session
-     * has ended.
-     */
-    private boolean canReceiveGrant(Bootstrap bootstrap, NamespaceState state) {
-        if (bootstrap.confirmed()) {
-            return false;
-        }
-        Session bootstrapNode = bootstrap.bootstrapNode();
-        return bootstrapNode == null
-                || bootstrapNode.node().equals(id)
-                || state.live(bootstrapNode).isEmpty();
-    }
-
-    /**
-     * Returns the bootstrap state after this node registers without receiving the grant. If another node holds the
-     * grant, this registration confirms the bootstrap. If no other node holds the grant, the result depends on whether
-     * this node reports that it already belongs to a cluster. If that cluster's epoch is at least the current epoch,
-     * the cluster is recorded as already bootstrapped.
-     */
-    private Bootstrap afterJoin(Bootstrap bootstrap) {
-        if (bootstrap.confirmed()) {
-            return bootstrap;
-        }
-        Session bootstrapNode = bootstrap.bootstrapNode();
-        boolean joinsAnother = bootstrapNode != null && !bootstrapNode.node().equals(id);
-        if (joinsAnother) {
-            return bootstrap.asConfirmed();
-        }
-        return memberOfEpoch >= bootstrap.epoch() ? bootstrap.bootstrappedEarlier(memberOfEpoch) : bootstrap;
     }
 }

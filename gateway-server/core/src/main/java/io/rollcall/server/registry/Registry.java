@@ -446,6 +446,11 @@ public final class Registry implements AutoCloseable {
         return Refusal.NOT_PERMITTED.because("the namespace is not served by this gateway");
     }
 
+    /** See {@link RegistryStore#acceptsRoles}. */
+    public boolean acceptsRoles() {
+        return store.acceptsRoles();
+    }
+
     /** See {@link RegistryStore#acceptsNodeZeroAndReaders}. */
     public boolean acceptsNodeZeroAndReaders() {
         return store.acceptsNodeZeroAndReaders();

@@ -54,6 +54,11 @@ public interface RegistryStore extends AutoCloseable {
         return true;
     }
 
+    /** Like {@link #acceptsNodeZeroAndReaders}, for nodes whose {@link NodeRole} is not {@link NodeRole#MEMBER}. */
+    default boolean acceptsRoles() {
+        return true;
+    }
+
     /** Returns the maximum size of a single commit. */
     default Limits limits() {
         return Limits.NONE;

@@ -34,12 +34,11 @@ public record RemoveNode(NodeId id, long incarnationNumber, boolean byOperator, 
     public Removal decide(Draft draft) {
         Optional<Node> found = draft.state().node(id).filter(this::isTarget);
         found.ifPresent(node -> {
-            draft.drop(
-                    id,
-                    node.isLive()
-                            ? Optional.of(new SessionEnd(node.session().incarnation(), SessionEnd.Reason.REMOVED))
-                            : Optional.empty());
-            draft.vacateLeaderOf(node, now);
+            if (node.isLive()) {
+                draft.remove(node, now);
+            } else {
+                draft.drop(id, Optional.empty());
+            }
         });
         return new Removal(found.isPresent(), draft.state());
     }

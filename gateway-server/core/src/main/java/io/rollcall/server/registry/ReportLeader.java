@@ -5,19 +5,22 @@ import io.rollcall.server.leader.LeaderVerdict;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NodeId;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Handles a node's report of which node is the leader (L1 to L4). The first accepted report also confirms that the
+ * Handles a node's report of which node is the leader (L1 to L5). The first accepted report also confirms that the
  * cluster has been bootstrapped (B3). A report is refused if its sender registered in an earlier bootstrap epoch,
  * because such a report describes a previous cluster.
  *
  * @param incarnationNumber the incarnation (session id) of the reporting node, or 0 if the request had none
  * @param term the Raft term, 1 or more, or 0 if the report has none
  * @param now the wall-clock time, for display
+ * @param isContested the result of {@link SplitDetector#record} for this report
  */
-public record ReportLeader(NodeId reporter, long incarnationNumber, NodeId leader, long term, Instant now)
+public record ReportLeader(
+        NodeId reporter, long incarnationNumber, NodeId leader, long term, Instant now, boolean isContested)
         implements Command<ReportLeader.Report> {
 
     /** @param message the reason why the report was refused, or empty if the report was accepted */
@@ -59,15 +62,24 @@ public record ReportLeader(NodeId reporter, long incarnationNumber, NodeId leade
         if (reportingNode.get().epoch() != epoch || reportedLeader.get().epoch() != epoch) {
             return new Report(
                     false,
-                    "either the reporting node or the reported leader registered before the last bootstrap reset;"
+                    "either the reporting node or the reported leader registered in an earlier epoch;"
                             + " whichever node did so must register again in the current epoch (" + epoch + ")",
                     before);
         }
+        for (Node node : List.of(reportingNode.get(), reportedLeader.get())) {
+            if (!node.role().isLeaderEligible() || !before.isReady(node)) {
+                String problem = node.role().isLeaderEligible() ? "is not ready yet" : "is not leader-eligible";
+                return new Report(
+                        false,
+                        "node " + node.id() + " " + problem + ", so it can neither be nor report the leader",
+                        before);
+            }
+        }
         LeaderVerdict verdict = before.leader()
-                .evaluate(new LeaderClaim(reporter, reportedLeader.get().session(), term, now));
+                .evaluate(new LeaderClaim(reporter, reportedLeader.get().session(), term, now, isContested));
         draft.set(verdict.after());
         if (verdict.accepted()) {
-            draft.set(before.bootstrap().asConfirmed());
+            draft.set(before.bootstrap().asConfirmed(), now);
         }
         return new Report(verdict.accepted(), verdict.message(), draft.state());
     }

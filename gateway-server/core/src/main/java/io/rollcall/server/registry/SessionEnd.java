@@ -15,7 +15,7 @@ public record SessionEnd(Incarnation incarnation, Reason reason) {
         EXPIRED,
         /** The node deregistered, or an operator removed it. */
         REMOVED,
-        /** An operator reset the namespace's bootstrap state. */
+        /** The epoch of a legacy client ended, or the session's bootstrap grant became void. */
         RESET
     }
 }

@@ -26,6 +26,7 @@ import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeMap;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.SessionEnd;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * per record component, for example:
  *
  * <pre>
- *   {"session":{"node":7,"incarnation":{"number":71,"implicit":false}},"details":{"host":"10.0.0.7", …},"status":"ACTIVE", …}
+ *   {"session":{"node":7,"incarnation":{"number":71,"implicit":false}},"details":{"host":"10.0.0.7",
+ *   …},"status":"ACTIVE", …}
  * </pre>
  *
  * Decoding is strict: a missing or unknown field is treated as corruption, because every intended format change comes
@@ -57,7 +59,9 @@ public final class Row<T> {
             .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             .addMixIn(NodeId.class, NodeIdMixin.class)
             .addMixIn(Bootstrap.class, BootstrapMixin.class)
+            .addMixIn(Node.class, NodeMixin.class)
             .addModule(new SimpleModule()
+                    .addDeserializer(NodeRole.class, new RoleDeserializer())
                     .addSerializer(Instant.class, ToStringSerializer.instance)
                     .addDeserializer(Instant.class, new InstantDeserializer()))
             .build();
@@ -239,6 +243,44 @@ public final class Row<T> {
         // This is the stored name. Changing it would make existing stores unreadable.
         @JsonProperty("founder")
         abstract @Nullable Session bootstrapNode();
+    }
+
+    /** A Jackson mixin that omits the default role, so that such a node keeps the format of earlier versions. */
+    private abstract static class NodeMixin {
+        @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = DefaultRoleFilter.class)
+        @JsonProperty
+        abstract NodeRole role();
+    }
+
+    /** Jackson omits a value that its filter equals. */
+    private static final class DefaultRoleFilter {
+        @Override
+        public boolean equals(@Nullable Object role) {
+            return role == NodeRole.MEMBER;
+        }
+
+        @Override
+        public int hashCode() {
+            return 0;
+        }
+    }
+
+    private static final class RoleDeserializer extends FromStringDeserializer<NodeRole> {
+        private static final long serialVersionUID = 1;
+
+        RoleDeserializer() {
+            super(NodeRole.class);
+        }
+
+        @Override
+        protected NodeRole _deserialize(String text, DeserializationContext context) {
+            return NodeRole.valueOf(text);
+        }
+
+        @Override
+        public NodeRole getAbsentValue(DeserializationContext context) {
+            return NodeRole.MEMBER;
+        }
     }
 
     /**

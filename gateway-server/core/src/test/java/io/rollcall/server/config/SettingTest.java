@@ -39,6 +39,7 @@ class SettingTest {
                 .containsExactlyInAnyOrder(
                         "dev",
                         "log-level",
+                        "bootstrap-policy",
                         "tls-certificate",
                         "tls-key",
                         "trust-domain",

@@ -14,6 +14,7 @@ import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.SessionEnd;
 import java.time.Clock;
@@ -47,7 +48,8 @@ class DuplicateNodeDetectorTest {
                 AT,
                 1,
                 AT,
-                incarnation);
+                incarnation,
+                NodeRole.MEMBER);
         SessionEnd displaced = new SessionEnd(new Incarnation(incarnation - 1, false), SessionEnd.Reason.REPLACED);
         duplicates.committed(
                 ALPHA,

@@ -13,6 +13,7 @@ import io.rollcall.server.registry.LeaseVerdict;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -171,7 +172,8 @@ class LeaseRulesTest {
                 Instant.EPOCH,
                 1,
                 Instant.EPOCH,
-                1);
+                1,
+                NodeRole.MEMBER);
         return rules.evaluate(node, lease).map(LeaseVerdict::kind);
     }
 }

@@ -11,6 +11,7 @@ import io.rollcall.server.namespace.Session;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.SynchronousNamespace;
@@ -159,7 +160,8 @@ class LeasesTest {
                 now.minusSeconds(30),
                 1,
                 active.joinedAt(),
-                active.revision());
+                active.revision(),
+                NodeRole.MEMBER);
         assertThat(leases.lastSeen(ALPHA, suspected, now)).isEqualTo(now.minusSeconds(30));
 
         leases.remoteAges().update(ALPHA, Map.of(NODE_1, Duration.ofSeconds(45)));

@@ -18,8 +18,15 @@ class CommandAuditTest {
     @Test
     void aRegistration_logsItsSessionAndEpoch() {
         NodeDetails details = new NodeDetails("10.0.0.3", 5000, List.of(), Map.of("token", "secret"));
-        RegisterNode registration =
-                new RegisterNode(NodeId.of(3), details, 33, 2, Registrations.UNBOUNDED, SynchronousNamespace.NOW);
+        RegisterNode registration = new RegisterNode(
+                NodeId.of(3),
+                details,
+                33,
+                2,
+                Registrations.UNBOUNDED,
+                SynchronousNamespace.NOW,
+                NodeRole.MEMBER,
+                BootstrapPolicy.ONCE);
         assertThat(registration.name()).isEqualTo("RegisterNode");
         assertThat(registration.parameters()).isEqualTo(Map.of("node", 3, "incarnation", 33L, "member_of_epoch", 2L));
     }
@@ -56,7 +63,7 @@ class CommandAuditTest {
 
     @Test
     void aCommand_isNotAggregatedByDefault_whetherAcceptedOrRefused() {
-        ReportLeader report = new ReportLeader(NodeId.of(1), 11, NodeId.of(2), 7, SynchronousNamespace.NOW);
+        ReportLeader report = new ReportLeader(NodeId.of(1), 11, NodeId.of(2), 7, SynchronousNamespace.NOW, false);
         NamespaceState state = new SynchronousNamespace().state();
         assertThat(report.isAggregated(new ReportLeader.Report(true, "", state)))
                 .isFalse();
@@ -66,7 +73,7 @@ class CommandAuditTest {
 
     @Test
     void aRateLimitedCommand_isLoggedAsTheWrappedCommand_andAggregatedOnlyIfMinor() {
-        ReportLeader report = new ReportLeader(NodeId.of(1), 11, NodeId.of(2), 7, SynchronousNamespace.NOW);
+        ReportLeader report = new ReportLeader(NodeId.of(1), 11, NodeId.of(2), 7, SynchronousNamespace.NOW, false);
         Command<ReportLeader.Report> limited =
                 RateLimitedCommand.wrapIfLimited(Optional.of(RATE_REFUSAL), report, ReportLeader.Report::accepted);
         assertThat(limited).isInstanceOf(RateLimitedCommand.class);

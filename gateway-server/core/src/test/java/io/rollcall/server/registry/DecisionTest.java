@@ -34,10 +34,12 @@ class DecisionTest {
             new RegisterNode(
                             NodeId.of(node),
                             new NodeDetails("10.0.0.1", 5000, List.of(), Map.of()),
-                            0,
+                            node == 1 ? 11 : 0, // The leader keeps its session, so that the reset must clear it.
                             0,
                             Registrations.UNBOUNDED,
-                            Instant.EPOCH)
+                            Instant.EPOCH,
+                            NodeRole.MEMBER,
+                            BootstrapPolicy.ONCE)
                     .decide(draft);
             state = draft.state();
         }

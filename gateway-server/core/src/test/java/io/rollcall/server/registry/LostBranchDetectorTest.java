@@ -8,6 +8,7 @@ import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.alarm.Alarms;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class LostBranchDetectorTest {
         NamespaceState state = NamespaceState.empty(SynchronousNamespace.NOW).startedAs(7);
         while (state.revision() < revision) {
             Draft draft = new Draft(state);
-            draft.set(Bootstrap.open(state.bootstrap().epoch() + 1));
+            draft.set(Bootstrap.open(state.bootstrap().epoch() + 1), Instant.EPOCH);
             state = draft.state();
         }
         return state;

@@ -31,7 +31,9 @@ interface ModelCommand {
                         incarnation,
                         memberOfEpoch,
                         Registrations.UNBOUNDED,
-                        Instant.ofEpochSecond(now)));
+                        Instant.ofEpochSecond(now),
+                        NodeRole.MEMBER,
+                        BootstrapPolicy.ONCE));
                 return (registration.isNew() ? "registered" : "updated")
                         + (registration.isBootstrapNode() ? ", bootstrap" : ", join");
             } catch (RefusedException e) {
@@ -65,7 +67,7 @@ interface ModelCommand {
         @Override
         public String runOn(SynchronousNamespace server, long now) {
             ReportLeader.Report report = server.decide(new ReportLeader(
-                    NodeId.of(reporter), incarnation, NodeId.of(leader), term, Instant.ofEpochSecond(now)));
+                    NodeId.of(reporter), incarnation, NodeId.of(leader), term, Instant.ofEpochSecond(now), false));
             return report.accepted() ? "accepted" : "failed";
         }
 

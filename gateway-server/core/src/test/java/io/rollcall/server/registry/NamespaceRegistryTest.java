@@ -69,7 +69,16 @@ class NamespaceRegistryTest {
     private CompletableFuture<?> submit(CallIdentity identity) {
         NodeDetails details = new NodeDetails("10.0.0.1", 5000, List.of(), Map.of("note", "x".repeat(NODE_BYTES)));
         return alpha.submit(
-                identity, new RegisterNode(NodeId.of(1), details, 1, 0, Registrations.UNBOUNDED, Instant.EPOCH));
+                identity,
+                new RegisterNode(
+                        NodeId.of(1),
+                        details,
+                        1,
+                        0,
+                        Registrations.UNBOUNDED,
+                        Instant.EPOCH,
+                        NodeRole.MEMBER,
+                        BootstrapPolicy.ONCE));
     }
 
     @Test
@@ -112,7 +121,8 @@ class NamespaceRegistryTest {
 
     private static RegisterNode registration(int port, long incarnation, NodeQuotas quotas) {
         NodeDetails details = new NodeDetails("10.0.0.1", port, List.of(), Map.of("port", "" + port));
-        return new RegisterNode(NodeId.of(1), details, incarnation, 0, quotas, Instant.EPOCH);
+        return new RegisterNode(
+                NodeId.of(1), details, incarnation, 0, quotas, Instant.EPOCH, NodeRole.MEMBER, BootstrapPolicy.ONCE);
     }
 
     @Test

@@ -24,7 +24,8 @@ class NodeMapTest {
                 Instant.EPOCH,
                 1,
                 Instant.EPOCH,
-                revision);
+                revision,
+                NodeRole.MEMBER);
     }
 
     /**

@@ -27,7 +27,9 @@ class NodeQueryTest {
                             id,
                             0,
                             Registrations.UNBOUNDED,
-                            Instant.EPOCH)
+                            Instant.EPOCH,
+                            NodeRole.MEMBER,
+                            BootstrapPolicy.ONCE)
                     .decide(draft);
             state = draft.state();
         }

@@ -35,8 +35,15 @@ class NodeQuotaTest {
     private RegisterNode.Registration register(
             int node, long incarnation, Map<String, String> metadata, NodeQuotas quotas) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), metadata);
-        return alpha.decide(
-                new RegisterNode(NodeId.of(node), details, incarnation, 0, quotas, SynchronousNamespace.NOW));
+        return alpha.decide(new RegisterNode(
+                NodeId.of(node),
+                details,
+                incarnation,
+                0,
+                quotas,
+                SynchronousNamespace.NOW,
+                NodeRole.MEMBER,
+                BootstrapPolicy.ONCE));
     }
 
     @Test

@@ -24,7 +24,15 @@ public final class Registrations {
             NamespaceRegistry namespace, int node, long incarnation, Map<String, String> metadata) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), metadata);
         return namespace
-                .submit(new RegisterNode(NodeId.of(node), details, incarnation, 0, UNBOUNDED, Instant.EPOCH))
+                .submit(new RegisterNode(
+                        NodeId.of(node),
+                        details,
+                        incarnation,
+                        0,
+                        UNBOUNDED,
+                        Instant.EPOCH,
+                        NodeRole.MEMBER,
+                        BootstrapPolicy.ONCE))
                 .join()
                 .isBootstrapNode();
     }
@@ -32,12 +40,20 @@ public final class Registrations {
     /** Returns a command that registers a node. */
     public static Command<?> command(int node, long incarnation) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), Map.of());
-        return new RegisterNode(NodeId.of(node), details, incarnation, 0, UNBOUNDED, Instant.EPOCH);
+        return new RegisterNode(
+                NodeId.of(node),
+                details,
+                incarnation,
+                0,
+                UNBOUNDED,
+                Instant.EPOCH,
+                NodeRole.MEMBER,
+                BootstrapPolicy.ONCE);
     }
 
     /** Returns a command in which a node reports itself as leader for a term. */
     public static Command<?> report(int node, long incarnation, long term) {
-        return new ReportLeader(NodeId.of(node), incarnation, NodeId.of(node), term, Instant.EPOCH);
+        return new ReportLeader(NodeId.of(node), incarnation, NodeId.of(node), term, Instant.EPOCH, false);
     }
 
     /** Returns a command in which a node removes itself. */
@@ -49,7 +65,17 @@ public final class Registrations {
     public static boolean register(NamespaceRegistry namespace, CallIdentity identity, int node, long incarnation) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), Map.of());
         return namespace
-                .submit(identity, new RegisterNode(NodeId.of(node), details, incarnation, 0, UNBOUNDED, Instant.EPOCH))
+                .submit(
+                        identity,
+                        new RegisterNode(
+                                NodeId.of(node),
+                                details,
+                                incarnation,
+                                0,
+                                UNBOUNDED,
+                                Instant.EPOCH,
+                                NodeRole.MEMBER,
+                                BootstrapPolicy.ONCE))
                 .join()
                 .isBootstrapNode();
     }
@@ -65,7 +91,15 @@ public final class Registrations {
                 .submit(
                         identity,
                         new RateLimitedCommand<>(
-                                new RegisterNode(NodeId.of(node), details, incarnation, 0, UNBOUNDED, Instant.EPOCH),
+                                new RegisterNode(
+                                        NodeId.of(node),
+                                        details,
+                                        incarnation,
+                                        0,
+                                        UNBOUNDED,
+                                        Instant.EPOCH,
+                                        NodeRole.MEMBER,
+                                        BootstrapPolicy.ONCE),
                                 Refusal.RATE_EXCEEDED.because("write rate exceeded"),
                                 RegisterNode.Registration::isIncarnationOnly))
                 .join()
@@ -86,7 +120,7 @@ public final class Registrations {
      */
     public static boolean report(NamespaceRegistry namespace, int node, long incarnation, long term) {
         return namespace
-                .submit(new ReportLeader(NodeId.of(node), incarnation, NodeId.of(node), term, Instant.EPOCH))
+                .submit(new ReportLeader(NodeId.of(node), incarnation, NodeId.of(node), term, Instant.EPOCH, false))
                 .join()
                 .accepted();
     }

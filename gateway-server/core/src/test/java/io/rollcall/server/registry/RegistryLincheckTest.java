@@ -60,8 +60,15 @@ public class RegistryLincheckTest {
     public String register(@Param(name = "node") int node, @Param(name = "incarnation") int incarnation) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), Map.of());
         try {
-            RegisterNode.Registration registration = execute(
-                    new RegisterNode(NodeId.of(node), details, incarnation, 0, Registrations.UNBOUNDED, Instant.EPOCH));
+            RegisterNode.Registration registration = execute(new RegisterNode(
+                    NodeId.of(node),
+                    details,
+                    incarnation,
+                    0,
+                    Registrations.UNBOUNDED,
+                    Instant.EPOCH,
+                    NodeRole.MEMBER,
+                    BootstrapPolicy.ONCE));
             return (registration.isNew() ? "registered" : "updated")
                     + (registration.isBootstrapNode() ? ", bootstrap" : ", join");
         } catch (CompletionException e) {
@@ -83,7 +90,8 @@ public class RegistryLincheckTest {
             @Param(name = "incarnation") int incarnation,
             @Param(name = "node") int leader,
             @Param(name = "term") int term) {
-        return execute(new ReportLeader(NodeId.of(reporter), incarnation, NodeId.of(leader), term, Instant.EPOCH))
+        return execute(new ReportLeader(
+                                NodeId.of(reporter), incarnation, NodeId.of(leader), term, Instant.EPOCH, false))
                         .accepted()
                 ? "accepted"
                 : "failed";

@@ -47,12 +47,19 @@ class ResetBootstrapTest {
     void b5_sessionsOfTheOldEpoch_stayLive_butCannotAffectTheNewCluster() {
         alpha.reset(true, 1);
         assertThat(alpha.state().live(SynchronousNamespace.session(1, 11))).isPresent();
-        assertThat(alpha.register(1, 11).isBootstrapNode()).isFalse();
         assertThat(alpha.report(1, 11, 1, 51).accepted()).isFalse();
         assertThat(alpha.leader()).isZero();
         assertThat(alpha.register(2, 23).isBootstrapNode()).isTrue();
         assertThat(alpha.report(2, 23, 1, 1).accepted()).isFalse();
         assertThat(alpha.report(1, 11, 2, 1).accepted()).isFalse();
+    }
+
+    /** The reply has the new epoch, so the client would never register again. */
+    @Test
+    void b5_aRegistrationThatIsRepeatedAfterAReset_countsInTheNewEpoch() {
+        alpha.reset(true, 1);
+        assertThat(alpha.register(1, 11).isBootstrapNode()).isTrue();
+        assertThat(alpha.report(1, 11, 1, 1).accepted()).isTrue();
     }
 
     @Test
@@ -66,7 +73,7 @@ class ResetBootstrapTest {
     @Test
     void aMemberOfTheOldEpoch_neitherGetsNorBlocksTheNewGrant() {
         alpha.reset(true, 1);
-        assertThat(alpha.register(1, 12, 1).isBootstrapNode()).isFalse();
+        assertThatThrownBy(() -> alpha.register(1, 12, 1)).hasMessageContaining("epoch 1 has ended");
         assertThat(alpha.state().bootstrap().isOpen()).isTrue();
         assertThat(alpha.register(2, 23).isBootstrapNode()).isTrue();
     }

@@ -74,7 +74,14 @@ class SessionsTest {
     private boolean isIncarnationOnly(long incarnation, String metadata) {
         NodeDetails details = new NodeDetails("10.0.0.2", 5000, List.of("raft"), Map.of("zone", metadata));
         return alpha.decide(new RegisterNode(
-                        NodeId.of(2), details, incarnation, 0, Registrations.UNBOUNDED, SynchronousNamespace.NOW))
+                        NodeId.of(2),
+                        details,
+                        incarnation,
+                        0,
+                        Registrations.UNBOUNDED,
+                        SynchronousNamespace.NOW,
+                        NodeRole.MEMBER,
+                        BootstrapPolicy.ONCE))
                 .isIncarnationOnly();
     }
 

@@ -102,7 +102,14 @@ class SharedStoreTest {
                 .submit(
                         CALLER,
                         new RegisterNode(
-                                NodeId.of(node), details, incarnation, 0, Registrations.UNBOUNDED, Instant.EPOCH));
+                                NodeId.of(node),
+                                details,
+                                incarnation,
+                                0,
+                                Registrations.UNBOUNDED,
+                                Instant.EPOCH,
+                                NodeRole.MEMBER,
+                                BootstrapPolicy.ONCE));
     }
 
     private static Refusal refusalOf(CompletableFuture<?> reply) throws InterruptedException {
@@ -133,7 +140,9 @@ class SharedStoreTest {
                             1,
                             0,
                             Registrations.UNBOUNDED,
-                            Instant.EPOCH)
+                            Instant.EPOCH,
+                            NodeRole.MEMBER,
+                            BootstrapPolicy.ONCE)
                     .decide(draft);
             entries.addAll(draft.entries());
             state = draft.state();
@@ -313,8 +322,8 @@ class SharedStoreTest {
         int before = ownership.confirmCalls();
         CompletableFuture<?> retry = register(1, 11);
         await().until(() -> ownership.confirmCalls() > before);
-        CompletableFuture<?> refused =
-                registry.of(ALPHA).submit(CALLER, new ReportLeader(NodeId.of(2), 21, NodeId.of(2), 1, Instant.EPOCH));
+        CompletableFuture<?> refused = registry.of(ALPHA)
+                .submit(CALLER, new ReportLeader(NodeId.of(2), 21, NodeId.of(2), 1, Instant.EPOCH, false));
         await().until(() -> ownership.confirmCalls() > before + 1);
         assertThat(retry).isNotDone();
         assertThat(refused).isNotDone();

@@ -38,8 +38,15 @@ public final class SynchronousNamespace {
 
     RegisterNode.Registration register(int node, long incarnation, long memberOfEpoch) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of("raft"), Map.of());
-        return decide(
-                new RegisterNode(NodeId.of(node), details, incarnation, memberOfEpoch, Registrations.UNBOUNDED, NOW));
+        return decide(new RegisterNode(
+                NodeId.of(node),
+                details,
+                incarnation,
+                memberOfEpoch,
+                Registrations.UNBOUNDED,
+                NOW,
+                NodeRole.MEMBER,
+                BootstrapPolicy.ONCE));
     }
 
     RemoveNode.Removal remove(int node, long incarnation) {
@@ -51,7 +58,7 @@ public final class SynchronousNamespace {
     }
 
     public ReportLeader.Report report(int reporter, long incarnation, int leader, long term) {
-        return decide(new ReportLeader(NodeId.of(reporter), incarnation, NodeId.of(leader), term, NOW));
+        return decide(new ReportLeader(NodeId.of(reporter), incarnation, NodeId.of(leader), term, NOW, false));
     }
 
     NamespaceState reset(boolean force, long epoch) {

@@ -10,6 +10,7 @@ import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,7 +61,8 @@ final class FeedNamespaceFixture {
                         Instant.EPOCH,
                         state.bootstrap().epoch(),
                         Instant.EPOCH,
-                        state.revision() + 1),
+                        state.revision() + 1,
+                        NodeRole.MEMBER),
                 Optional.empty()));
     }
 

@@ -9,6 +9,7 @@ import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
@@ -73,6 +74,6 @@ final class StoredNodes {
         NodeDetails details =
                 new NodeDetails("10.1." + id / 256 + "." + id % 256, 5000, List.of("raft", "gossip"), metadata);
         Session session = new Session(NodeId.of(id), new Incarnation(id, false));
-        return new Node(session, details, NodeStatus.ACTIVE, now, 1, now, id);
+        return new Node(session, details, NodeStatus.ACTIVE, now, 1, now, id, NodeRole.MEMBER);
     }
 }

@@ -15,6 +15,7 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RateLimitedCommand;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.ReportLeader;
+import io.rollcall.server.registry.SplitDetector;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetLeaderResponse;
 import io.rollcall.v1.UpdateLeaderRequest;
@@ -26,6 +27,7 @@ import java.util.concurrent.Executor;
 public final class LeaderService {
     private final Registry registry;
     private final LeaderClaims claims;
+    private final SplitDetector splits;
     private final RegistryMessages messages;
     private final ReplyEnvelope envelope;
     private final Executor deferredExecutor;
@@ -36,10 +38,16 @@ public final class LeaderService {
      * @param deferredExecutor sends the replies of reads that had to wait for a revision
      */
     public LeaderService(
-            Registry registry, Leases leases, LeaderClaims claims, Executor deferredExecutor, Clock clock) {
+            Registry registry,
+            Leases leases,
+            LeaderClaims claims,
+            SplitDetector splits,
+            Executor deferredExecutor,
+            Clock clock) {
         this.deferredExecutor = deferredExecutor;
         this.registry = registry;
         this.claims = claims;
+        this.splits = splits;
         this.messages = new RegistryMessages(leases, clock);
         this.envelope = new ReplyEnvelope(registry.id(), registry.freshness());
         this.clock = clock;
@@ -62,10 +70,12 @@ public final class LeaderService {
         Caller.NodeCaller caller = CurrentCall.node();
         NodeId leader = NodeFields.nodeId("leader_id", request.getLeaderId());
         long term = request.hasTerm() ? NodeFields.atLeast("term", request.getTerm(), 1) : 0;
-        ReportLeader report = new ReportLeader(caller.node(), request.getIncarnation(), leader, term, clock.instant());
+        NamespaceRegistry namespace = registry.of(caller.namespace());
+        boolean isContested = splits.record(namespace, caller.node(), request.getIncarnation(), leader, term);
+        ReportLeader report =
+                new ReportLeader(caller.node(), request.getIncarnation(), leader, term, clock.instant(), isContested);
         Command<ReportLeader.Report> command =
                 RateLimitedCommand.wrapIfLimited(DeferredRefusal.current(), report, result -> false);
-        NamespaceRegistry namespace = registry.of(caller.namespace());
         Replies.send(reply, namespace.submit(CurrentCall.identity(), command), result -> {
             claims.recordReport(namespace, report, result);
             return toResponse(result);

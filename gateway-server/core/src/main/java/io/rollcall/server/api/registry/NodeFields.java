@@ -7,6 +7,7 @@ import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeQuery;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -20,6 +21,7 @@ import java.util.Set;
  * malicious.
  */
 final class NodeFields {
+    static final long MAX_MEMBER_OF_EPOCH = 1L << 52;
     static final int MAX_CAPABILITIES = 64;
     static final int MAX_METADATA_ENTRIES = 64;
     static final int MAX_METADATA_BYTES = 16 << 10;
@@ -96,6 +98,21 @@ final class NodeFields {
     static String reason(String text) {
         checkText("reason", text, 1, MAX_REASON_LENGTH);
         return text;
+    }
+
+    /** The upper bound leaves the namespace room for further epochs, and keeps the number exact in JSON. */
+    static long memberOfEpoch(long value) {
+        if (value < 0 || value > MAX_MEMBER_OF_EPOCH) {
+            throw invalid("member_of_epoch: " + value + " (expected: 0 to " + MAX_MEMBER_OF_EPOCH + ")");
+        }
+        return value;
+    }
+
+    static NodeRole role(boolean isJoining, boolean isIneligible, long incarnation) {
+        if (isJoining && incarnation == 0) {
+            throw invalid("incarnation: not set (expected: a nonzero number, because the node registers as joining)");
+        }
+        return NodeRole.of(isJoining, !isIneligible);
     }
 
     static long atLeast(String field, long value, long min) {

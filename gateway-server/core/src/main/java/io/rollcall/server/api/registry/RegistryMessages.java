@@ -55,10 +55,10 @@ public final class RegistryMessages {
     }
 
     private static Optional<LeaderConflict> conflict(LeaderRegister leader) {
-        NodeId elected = leader.elected();
+        NodeId incumbent = leader.incumbent();
         return Optional.ofNullable(leader.conflict()).map(conflict -> LeaderConflict.newBuilder()
                 .setTerm(conflict.term())
-                .setLeaderId(elected == null ? 0 : elected.value())
+                .setLeaderId(incumbent == null ? 0 : incumbent.value())
                 .setClaimantId(conflict.claimant().value())
                 .setReportedBy(conflict.reporter().value())
                 .build());
@@ -134,7 +134,10 @@ public final class RegistryMessages {
                 .setJoinTimestamp(seconds(node.joinedAt()))
                 .putAllMetadata(node.details().metadata())
                 .setIncarnation(node.session().incarnation().number())
-                .setRevision(node.revision());
+                .setRevision(node.revision())
+                .setJoining(node.role().isJoining())
+                .setLeaderIneligible(!node.role().isLeaderEligible())
+                .setEpoch(node.epoch());
     }
 
     private static double seconds(Instant instant) {

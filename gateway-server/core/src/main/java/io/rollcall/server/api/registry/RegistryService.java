@@ -7,6 +7,7 @@ import io.rollcall.server.auth.grpc.CurrentCall;
 import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.error.DeferredRefusal;
 import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.error.Replies;
 import io.rollcall.server.limits.NamespaceQuotas;
 import io.rollcall.server.limits.admission.ReadCost;
@@ -15,15 +16,18 @@ import io.rollcall.server.liveness.LeaseSettings;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeQuery;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.RateLimitedCommand;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RemoveNode;
+import io.rollcall.server.registry.ReportReady;
 import io.rollcall.server.registry.ResetBootstrap;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetNodesResponse;
@@ -33,6 +37,8 @@ import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RegisterNodeResponse;
 import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.v1.RemoveNodeResponse;
+import io.rollcall.v1.ReportReadyRequest;
+import io.rollcall.v1.ReportReadyResponse;
 import io.rollcall.v1.ResetBootstrapRequest;
 import io.rollcall.v1.ResetBootstrapResponse;
 import java.time.Clock;
@@ -46,8 +52,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements RegisterNode, RemoveNode, GetNodes, GetStats and ResetBootstrap. The caller's identity comes from the
- * current gRPC context. Thread-safe.
+ * Implements RegisterNode, ReportReady, RemoveNode, GetNodes, GetStats and ResetBootstrap. The caller's identity comes
+ * from the current gRPC context. Thread-safe.
  */
 public final class RegistryService {
     private static final Logger log = LoggerFactory.getLogger(RegistryService.class);
@@ -104,7 +110,12 @@ public final class RegistryService {
         NamespaceName namespace = caller.namespace();
         NodeDetails details = NodeFields.details(
                 request.getIpAddress(), request.getPort(), request.getCapabilitiesList(), request.getMetadataMap());
-        long memberOfEpoch = NodeFields.atLeast("member_of_epoch", request.getMemberOfEpoch(), 0);
+        long memberOfEpoch = NodeFields.memberOfEpoch(request.getMemberOfEpoch());
+        NodeRole role = NodeFields.role(request.getJoining(), request.getLeaderIneligible(), request.getIncarnation());
+        if (role != NodeRole.MEMBER && !registry.acceptsRoles()) {
+            throw Refusal.NOT_READY.because("joining and leader_ineligible cannot be used until shortly after all"
+                    + " gateways have been upgraded; try again later");
+        }
         long limit = request.hasNodesLimit()
                 ? NodeFields.atLeast("nodes_limit", request.getNodesLimit(), 0)
                 : Long.MAX_VALUE;
@@ -116,10 +127,17 @@ public final class RegistryService {
                         request.getIncarnation(),
                         memberOfEpoch,
                         quotas.of(namespace).registry(),
-                        clock.instant()),
+                        clock.instant(),
+                        role,
+                        quotas.bootstrapPolicy(namespace)),
                 RegisterNode.Registration::isIncarnationOnly);
         CompletableFuture<RegisterNode.Registration> registered = registry.of(namespace)
                 .submit(CurrentCall.identity(), command)
+                .whenComplete((registration, failure) -> {
+                    if (failure instanceof RefusedException e && e.refusal() == Refusal.EPOCH_UNKNOWN) {
+                        lostBranches.reportUnknownEpoch(namespace, memberOfEpoch, caller);
+                    }
+                })
                 // Renew the lease explicitly: a repeated registration counts as a heartbeat even if it changes nothing.
                 .thenCompose(registration -> renewer.renewAsOwner(namespace, id, request.getIncarnation())
                         .thenApply(renewal -> requireLive(registration, renewal.isPresent())));
@@ -163,6 +181,20 @@ public final class RegistryService {
         messages.leader(namespace, state).ifPresent(response::setLeader);
         return EncodedReply.of(
                 response.build(), lists.entries(RegisterNodeResponse.NODES_FIELD_NUMBER, namespace, others));
+    }
+
+    public void reportReady(ReportReadyRequest request, StreamObserver<ReportReadyResponse> reply) {
+        Caller.NodeCaller caller = CurrentCall.node();
+        long epoch = NodeFields.atLeast("epoch", request.getEpoch(), 1);
+        Command<NamespaceState> command = RateLimitedCommand.wrapIfLimited(
+                DeferredRefusal.current(),
+                new ReportReady(
+                        caller.node(), request.getIncarnation(), epoch, request.getBootstrapped(), clock.instant()),
+                state -> false);
+        Replies.send(
+                reply,
+                registry.of(caller.namespace()).submit(CurrentCall.identity(), command),
+                state -> envelope.stamp(ReportReadyResponse.newBuilder(), state).build());
     }
 
     public void removeNode(RemoveNodeRequest request, StreamObserver<RemoveNodeResponse> reply) {
@@ -267,16 +299,18 @@ public final class RegistryService {
     }
 
     public void getStats(GetStatsRequest request, StreamObserver<GetStatsResponse> reply) {
-        ReadService.reply(registry, request.getNotBefore(), reply, this::stats, listExecutor);
+        BootstrapPolicy policy = quotas.bootstrapPolicy(CurrentCall.caller().namespace());
+        ReadService.reply(registry, request.getNotBefore(), reply, state -> stats(state, policy), listExecutor);
     }
 
-    private GetStatsResponse stats(NamespaceState state) {
+    private GetStatsResponse stats(NamespaceState state, BootstrapPolicy policy) {
         GetStatsResponse.Builder response = envelope.stamp(GetStatsResponse.newBuilder(), state)
                 .setTotalNodes(state.nodes().size())
                 .setActiveNodes(state.liveCount())
                 .setSuspectedNodes(state.suspected())
                 .setFailedNodes(state.failed())
                 .setBootstrapInitiated(state.bootstrap().isInitiated())
+                .setBootstrapPolicy(policy.wireName())
                 .setUptime(Duration.between(startedAt, clock.instant()).toMillis() / MILLIS_PER_SECOND);
         RegistryMessages.leaderId(state)
                 .ifPresent(id -> response.setLeaderId(id).setLeaderNodeId(id));

@@ -126,7 +126,7 @@ public final class Membership implements KeyListener {
             // Quota settings are compared by hash, and each hash includes the names of the configured namespaces. If
             // two gateways have different namespaces, all quota hashes therefore differ too. Report only the difference
             // in namespaces.
-            differing.removeIf(name -> name.startsWith("quota-"));
+            differing.removeIf(name -> name.startsWith("quota-") || name.equals("bootstrap-policy"));
         }
         return differing;
     }

@@ -115,8 +115,8 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         NAMESPACE_DAMAGED,
         /**
-         * A client reported a revision that the registry never had. The store may have been restored to an earlier
-         * state, in which case acknowledged changes were lost.
+         * A client reported a revision or an epoch that the registry never had. The store may have been restored to an
+         * earlier state, in which case acknowledged changes were lost.
          */
         ROLLED_BACK,
         /**

@@ -168,6 +168,11 @@ public final class EtcdStore implements RegistryStore {
         return format.written() >= StoredFormat.WITH_NODE_ZERO_AND_READERS;
     }
 
+    @Override
+    public boolean acceptsRoles() {
+        return format.written() >= StoredFormat.WITH_ROLES;
+    }
+
     /** Returns the negotiation of the format in which gateways write the registry. */
     public StoredFormat format() {
         return format;

@@ -31,7 +31,10 @@ public final class StoredFormat {
     /** The first format that may contain node 0, and blocks of the certificates of node 0 or of a reader. */
     static final int WITH_NODE_ZERO_AND_READERS = 2;
 
-    private static final int NEWEST = 2;
+    /** The first format that may contain nodes that are joining or not leader-eligible. */
+    static final int WITH_ROLES = 3;
+
+    private static final int NEWEST = 3;
 
     private final Etcd etcd;
     private final ByteString key;

@@ -85,10 +85,14 @@ final class Schema {
     /** Changes no table. An earlier gateway then refuses the database as too new, not node 0 as corrupt. */
     private static final List<String> NODE_ZERO = List.of();
 
+    /** Changes no table, for the same reason: a node's body may now have a role. */
+    private static final List<String> ROLES = List.of();
+
     /** The first schema version that has the table named {@code branch}. */
     static final int WITH_BRANCHES = 2;
 
-    static final List<List<String>> STEPS = List.of(FIRST, BRANCHES, AUDIT_HEAD, AUDIT_LINES, AUDIT_TABLES, NODE_ZERO);
+    static final List<List<String>> STEPS =
+            List.of(FIRST, BRANCHES, AUDIT_HEAD, AUDIT_LINES, AUDIT_TABLES, NODE_ZERO, ROLES);
 
     private final List<List<String>> steps;
 

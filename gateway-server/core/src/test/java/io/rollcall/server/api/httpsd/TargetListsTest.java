@@ -14,6 +14,7 @@ import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,7 +41,7 @@ class TargetListsTest {
 
     private static Node node(int id, NodeStatus status, NodeDetails details) {
         Session session = new Session(NodeId.of(id), new Incarnation(id, false));
-        return new Node(session, details, status, Instant.EPOCH, 1, Instant.EPOCH, id);
+        return new Node(session, details, status, Instant.EPOCH, 1, Instant.EPOCH, id, NodeRole.MEMBER);
     }
 
     private static Node node(int id, String host, List<String> capabilities, Map<String, String> metadata) {

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.alarm.Alarm;
+import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
 import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.v1.GetNodesRequest;
@@ -35,7 +37,15 @@ class GetNodesTest {
             List<String> capabilities = id % 2 == 0 ? List.of("raft", "gossip") : List.of("raft");
             NodeDetails details = new NodeDetails("10.0.0." + id, 5000, capabilities, Map.of());
             alpha.namespace()
-                    .submit(new RegisterNode(NodeId.of(id), details, id, 0, Registrations.UNBOUNDED, Instant.EPOCH))
+                    .submit(new RegisterNode(
+                            NodeId.of(id),
+                            details,
+                            id,
+                            0,
+                            Registrations.UNBOUNDED,
+                            Instant.EPOCH,
+                            NodeRole.MEMBER,
+                            BootstrapPolicy.ONCE))
                     .join();
         }
         alpha.applyVerdict(Kind.SUSPECT, 4);

@@ -13,6 +13,7 @@ import io.rollcall.server.namespace.Session;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.SynchronousNamespace;
@@ -131,7 +132,8 @@ class RegistryMessagesTest {
                 Instant.EPOCH,
                 1,
                 Instant.ofEpochSecond(1_000, 500_000_000),
-                3);
+                3,
+                NodeRole.MEMBER);
         leases.promoted(ALPHA, alpha.state(), Ownership.PERMANENT);
         ticker.advance(Duration.ofSeconds(2));
         NodeInfo info = messages.node(ALPHA, node);

@@ -110,6 +110,6 @@ class ReplyEnvelopeTest {
     void aMessageThatIsNotAReply_causesAnInternalError() {
         assertThatThrownBy(() -> envelope.stamp(NodeInfo.newBuilder(), state()))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage("rollcall.v1.NodeInfo has no field epoch");
+                .hasMessage("rollcall.v1.NodeInfo has no field registry_id");
     }
 }

@@ -27,6 +27,7 @@ import io.rollcall.server.registry.LeaseVerdict.Kind;
 import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.SplitDetector;
 import io.rollcall.server.store.memory.InMemoryStore;
 import io.rollcall.server.testing.DiscardingAuditSink;
 import io.rollcall.v1.GetNodesRequest;
@@ -63,6 +64,7 @@ final class ServedNamespace implements AutoCloseable {
     final TestTicker ticker = new TestTicker();
     final Leases leases = new Leases(ticker);
     final LeaderClaims claims = new LeaderClaims();
+    final SplitDetector splits = new SplitDetector(SETTINGS.leases().heartbeatInterval(), ticker);
     final Alarms alarms = new Alarms(Clock.systemUTC(), subject -> {});
     /** The number of node lists that were built on the list executor instead of the calling thread. */
     final AtomicInteger offloadedLists = new AtomicInteger();
@@ -96,7 +98,7 @@ final class ServedNamespace implements AutoCloseable {
                 },
                 clock,
                 ticker);
-        leaders = new LeaderService(registry, leases, claims, Runnable::run, clock);
+        leaders = new LeaderService(registry, leases, claims, splits, Runnable::run, clock);
     }
 
     NamespaceRegistry namespace() {

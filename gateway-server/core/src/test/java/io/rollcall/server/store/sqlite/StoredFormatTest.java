@@ -14,6 +14,7 @@ import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeMap;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.store.Row;
@@ -42,7 +43,8 @@ class StoredFormatTest {
             AT,
             2,
             AT,
-            9);
+            9,
+            NodeRole.MEMBER);
     private static final LeaderRegister LEADER =
             new LeaderRegister(3, NodeId.of(7), SESSION, AT, new LeaderConflict(3, NodeId.of(8), NodeId.of(9), AT));
     private static final SessionEnd ENDING = new SessionEnd(new Incarnation(5, true), SessionEnd.Reason.REPLACED);

@@ -15,6 +15,7 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeMap;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RegistryStore.Limits;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
@@ -158,7 +159,8 @@ public final class ScriptedNamespace {
         Optional<SessionEnd> ended = state.node(session.node())
                 .map(node -> new SessionEnd(node.session().incarnation(), SessionEnd.Reason.REPLACED));
         long epoch = state.bootstrap().epoch();
-        return add(new Change.NodeChanged(new Node(session, details, status, NOW, epoch, NOW, next()), ended));
+        return add(new Change.NodeChanged(
+                new Node(session, details, status, NOW, epoch, NOW, next(), NodeRole.MEMBER), ended));
     }
 
     private long next() {

@@ -1,0 +1,79 @@
+package io.rollcall.server.api.registry;
+
+import io.rollcall.server.limits.NamespaceQuotas;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.registry.BootstrapPolicy;
+import io.rollcall.server.registry.ClearConflict;
+import io.rollcall.server.registry.Command;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.OpenEpochIfEmpty;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.SplitDetector;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the changes that no request causes: a new epoch under the policy {@code when-empty} (B4), and the end of a
+ * conflict without terms (L5). Must be used by one thread at a time.
+ */
+public final class ClusterChecks {
+    public static final Duration INTERVAL = Duration.ofMillis(250);
+
+    private static final Logger log = LoggerFactory.getLogger(ClusterChecks.class);
+
+    private final Registry registry;
+    private final NamespaceQuotas quotas;
+    private final SplitDetector splits;
+    private final Clock clock;
+
+    /** The namespaces whose change is still being committed. Skipping them avoids adding load to a slow store. */
+    private final Set<NamespaceName> pending = ConcurrentHashMap.newKeySet();
+
+    public ClusterChecks(Registry registry, NamespaceQuotas quotas, SplitDetector splits, Clock clock) {
+        this.registry = registry;
+        this.quotas = quotas;
+        this.splits = splits;
+        this.clock = clock;
+    }
+
+    /** Checks every namespace that this gateway owns. Does not wait for the changes to be committed. */
+    public void run() {
+        splits.expire();
+        for (NamespaceRegistry namespace : registry.all()) {
+            if (namespace.isOwner() && quotas.isKnown(namespace.name())) {
+                check(namespace);
+            }
+        }
+    }
+
+    private void check(NamespaceRegistry namespace) {
+        NamespaceState state = namespace.state();
+        if (quotas.bootstrapPolicy(namespace.name()) == BootstrapPolicy.WHEN_EMPTY
+                && OpenEpochIfEmpty.appliesTo(state)) {
+            submit(namespace, new OpenEpochIfEmpty(clock.instant()));
+        } else if (splits.hasConflictEnded(namespace, state.leader())) {
+            submit(namespace, new ClearConflict(state.leader()));
+        }
+    }
+
+    private void submit(NamespaceRegistry namespace, Command<Boolean> command) {
+        if (!pending.add(namespace.name())) {
+            return;
+        }
+        var unused = namespace.submit(command).whenComplete((applied, failure) -> {
+            pending.remove(namespace.name());
+            if (failure != null) {
+                // The store raises its own alarm, so a warning four times per second would add nothing.
+                log.atDebug()
+                        .addKeyValue("namespace", namespace.name())
+                        .setCause(failure)
+                        .log("{}: failed to commit {}; the next check will retry", namespace.name(), command.name());
+            }
+        });
+    }
+}

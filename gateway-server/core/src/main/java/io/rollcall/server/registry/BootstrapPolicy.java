@@ -1,0 +1,30 @@
+package io.rollcall.server.registry;
+
+import java.util.Arrays;
+
+/** Specifies whether a namespace is bootstrapped again after its cluster is gone (B4). */
+public enum BootstrapPolicy {
+    /** Only an operator's reset ends a confirmed epoch. For clusters that keep their state on disk. */
+    ONCE("once"),
+    /** A confirmed epoch ends when a node waits to join and no ready member is left. For in-memory clusters. */
+    WHEN_EMPTY("when-empty");
+
+    private final String wireName;
+
+    BootstrapPolicy(String wireName) {
+        this.wireName = wireName;
+    }
+
+    /** @throws IllegalArgumentException if no policy has this name */
+    public static BootstrapPolicy fromWireName(String wireName) {
+        return Arrays.stream(values())
+                .filter(policy -> policy.wireName.equals(wireName))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("unknown bootstrap policy: " + wireName));
+    }
+
+    /** Returns the name in the configuration and in the protocol. */
+    public String wireName() {
+        return wireName;
+    }
+}

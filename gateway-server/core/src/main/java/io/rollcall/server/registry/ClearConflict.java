@@ -1,0 +1,30 @@
+package io.rollcall.server.registry;
+
+import io.rollcall.server.leader.LeaderRegister;
+import java.util.Map;
+
+/**
+ * Clears a conflict without terms after one of its two nodes has stopped reporting itself as the leader (L5).
+ *
+ * @param expected the leader state in which the conflict was found to be over. If it has changed, nothing happens.
+ */
+public record ClearConflict(LeaderRegister expected) implements Command<Boolean> {
+    @Override
+    public String name() {
+        return "ClearConflict";
+    }
+
+    @Override
+    public Map<String, Object> parameters() {
+        return Map.of();
+    }
+
+    @Override
+    public Boolean decide(Draft draft) {
+        boolean applies = draft.state().leader().equals(expected);
+        if (applies) {
+            draft.set(expected.withoutConflict());
+        }
+        return applies;
+    }
+}

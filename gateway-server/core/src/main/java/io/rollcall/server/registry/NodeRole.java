@@ -1,0 +1,32 @@
+package io.rollcall.server.registry;
+
+/** The part that a session plays in its cluster. The names of the constants are stored. */
+public enum NodeRole {
+    /** A leader-eligible node that has reported ready, or that does not use the ready step. */
+    MEMBER,
+    /** A leader-eligible node that has not reported ready yet (B3). */
+    JOINING,
+    /** A node that takes no part in the bootstrap and is never the leader (B8). */
+    INELIGIBLE,
+    /** A node that is not leader-eligible and has not reported ready yet. */
+    JOINING_INELIGIBLE;
+
+    public static NodeRole of(boolean isJoining, boolean isLeaderEligible) {
+        if (isLeaderEligible) {
+            return isJoining ? JOINING : MEMBER;
+        }
+        return isJoining ? JOINING_INELIGIBLE : INELIGIBLE;
+    }
+
+    public boolean isJoining() {
+        return this == JOINING || this == JOINING_INELIGIBLE;
+    }
+
+    public boolean isLeaderEligible() {
+        return this == MEMBER || this == JOINING;
+    }
+
+    NodeRole asReady() {
+        return of(false, isLeaderEligible());
+    }
+}

@@ -1,0 +1,62 @@
+package io.rollcall.server.registry;
+
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.namespace.Incarnation;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.namespace.Session;
+import java.time.Instant;
+import java.util.Map;
+
+/**
+ * Handles a joining node's report that it has created or joined the cluster. The report of the bootstrap node confirms
+ * the bootstrap (B3). A repeated report changes nothing.
+ *
+ * @param epoch the epoch of the cluster that the node has created or joined
+ * @param bootstrapped whether the node created that cluster and has not received an acknowledgment yet
+ * @param now the wall-clock time, for display
+ */
+public record ReportReady(NodeId id, long incarnationNumber, long epoch, boolean bootstrapped, Instant now)
+        implements Command<NamespaceState> {
+    @Override
+    public String name() {
+        return "ReportReady";
+    }
+
+    @Override
+    public Map<String, Object> parameters() {
+        return Map.of("node", id.value(), "incarnation", Incarnation.unsigned(incarnationNumber), "epoch", epoch);
+    }
+
+    @Override
+    public NamespaceState decide(Draft draft) {
+        NamespaceState before = draft.state();
+        Bootstrap bootstrap = before.bootstrap();
+        Node node = before.live(id)
+                .filter(live -> live.session().incarnation().matches(incarnationNumber))
+                .orElseThrow(() -> Refusal.SESSION_ENDED.because(
+                        "incarnation: this session is not registered; register again, and then repeat the report"));
+        if (epoch != bootstrap.epoch() || epoch != node.epoch()) {
+            throw Refusal.EPOCH_ENDED.because("epoch: " + epoch + " (the current epoch is " + bootstrap.epoch()
+                    + ", and the session registered in epoch " + node.epoch()
+                    + "); discard the cluster that this node has created or joined");
+        }
+        // The epoch does not identify the grant, because a registry can adopt an older cluster with the same number.
+        Session holder = bootstrap.bootstrapNode();
+        if (bootstrapped && (holder == null || !holder.node().equals(id))) {
+            throw Refusal.EPOCH_ENDED.because("epoch: another cluster exists in epoch " + epoch
+                    + ", so this node's bootstrap grant is void; discard the cluster that this node has created");
+        }
+        boolean isHolder = node.session().equals(holder);
+        if (node.role().isLeaderEligible() && !bootstrap.confirmed() && !isHolder) {
+            throw Refusal.BOOTSTRAP_PENDING.because(
+                    "the bootstrap node has not reported ready yet, so there is no cluster to join");
+        }
+        if (node.role().isJoining()) {
+            draft.put(node.asReady());
+        }
+        if (isHolder) {
+            draft.set(bootstrap.asConfirmed(), now);
+        }
+        return draft.state();
+    }
+}

@@ -1,0 +1,97 @@
+package io.rollcall.server.registry;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.leader.LeaderConflict;
+import io.rollcall.server.leader.LeaderRegister;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.namespace.Session;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Detects two nodes that both keep reporting themselves as the leader without a term (L5). Without terms, only the
+ * order of the reports distinguishes a split from a change of leader:
+ *
+ * <pre>
+ *   1 1 2 2 2     node 2 has taken over
+ *   1 1 2 1 1     node 1 has taken over again
+ *   1 2 1 2       both keep reporting: a conflict
+ * </pre>
+ *
+ * <p>The times of the reports are held only in the memory of the namespace's owner. After a restart or failover, a
+ * conflict clears and is detected again within two heartbeat intervals. Thread-safe.
+ */
+public final class SplitDetector {
+    /** A node has stopped reporting if it has skipped this many heartbeat intervals. */
+    private static final int MAX_MISSED_REPORTS = 3;
+
+    private final long timeoutNanos;
+    private final Ticker ticker;
+    private final Map<Key, Reports> reports = new ConcurrentHashMap<>();
+
+    private record Key(NamespaceName namespace, NodeId node) {}
+
+    /** The monotonic times of the first and the latest report in an uninterrupted series. */
+    private record Reports(Session session, long first, long latest) {}
+
+    public SplitDetector(Duration heartbeatInterval, Ticker ticker) {
+        this.timeoutNanos = heartbeatInterval.multipliedBy(MAX_MISSED_REPORTS).toNanos();
+        this.ticker = ticker;
+    }
+
+    /**
+     * Records a leader report, and returns whether the recorded leader has reported itself both before and after the
+     * reporter's previous report of itself.
+     */
+    public boolean record(
+            NamespaceRegistry namespace, NodeId reporter, long incarnationNumber, NodeId leader, long term) {
+        NamespaceState state = namespace.state();
+        Optional<Session> session = state.live(reporter).map(Node::session).filter(live -> live.incarnation()
+                .matches(incarnationNumber));
+        if (session.isEmpty()) {
+            return false;
+        }
+        Key key = new Key(namespace.name(), reporter);
+        if (term != 0 || !leader.equals(reporter)) {
+            reports.remove(key);
+            return false;
+        }
+        long now = ticker.read();
+        Optional<Reports> own = ongoing(namespace, reporter);
+        Optional<Reports> rival = state.leader().current().flatMap(current -> ongoing(namespace, current.node()));
+        reports.put(key, new Reports(session.get(), own.map(Reports::first).orElse(now), now));
+        return own.isPresent()
+                && rival.isPresent()
+                && rival.get().first() - own.get().latest() < 0
+                && own.get().latest() - rival.get().latest() < 0;
+    }
+
+    /** Returns whether the namespace has a conflict without terms in which one node no longer reports itself. */
+    public boolean hasConflictEnded(NamespaceRegistry namespace, LeaderRegister leader) {
+        LeaderConflict conflict = leader.conflict();
+        return conflict != null
+                && conflict.term() == 0
+                && (ongoing(namespace, conflict.claimant()).isEmpty()
+                        || leader.current()
+                                .flatMap(current -> ongoing(namespace, current.node()))
+                                .isEmpty());
+    }
+
+    private Optional<Reports> ongoing(NamespaceRegistry namespace, NodeId node) {
+        return Optional.ofNullable(reports.get(new Key(namespace.name(), node)))
+                .filter(found -> !hasExpired(found)
+                        && namespace.state().live(found.session()).isPresent());
+    }
+
+    private boolean hasExpired(Reports found) {
+        return ticker.read() - found.latest() > timeoutNanos;
+    }
+
+    /** Discards the records of nodes that have stopped reporting. Must be called periodically. */
+    public void expire() {
+        reports.values().removeIf(this::hasExpired);
+    }
+}
