@@ -40,7 +40,19 @@ class FormatsTest {
     @Test
     void aNodesMetadata_cannotAddLinesOrColumnsToATemplate() {
         Map<String, String> metadata = Map.of("zone", "a\n2\tb");
-        Node node = new Node(1, "10.0.0.1", 5000, List.of(), metadata, NodeStatus.ACTIVE, Instant.EPOCH, Instant.EPOCH);
+        Node node = new Node(
+                1,
+                "10.0.0.1",
+                5000,
+                List.of(),
+                metadata,
+                NodeStatus.ACTIVE,
+                Instant.EPOCH,
+                Instant.EPOCH,
+                1,
+                1,
+                false,
+                true);
 
         assertThat(new NodeFormat("{node}\t{metadata.zone}").line(node)).contains("1\ta?2?b");
     }

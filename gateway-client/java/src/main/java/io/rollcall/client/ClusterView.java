@@ -1,6 +1,7 @@
 package io.rollcall.client;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,6 +28,20 @@ public record ClusterView(
         SortedMap<Integer, Node> live = new TreeMap<>(allNodes);
         live.values().removeIf(node -> !node.isLive());
         return Collections.unmodifiableSortedMap(live);
+    }
+
+    /**
+     * Returns the nodes through which a new node may join the cluster, ordered by id. These are the leader-eligible
+     * nodes of the current epoch that are ready and not suspected. The list is empty until the bootstrap is confirmed.
+     */
+    public List<Node> readyMembers() {
+        if (!bootstrap.confirmed()) {
+            return List.of();
+        }
+        return allNodes.values().stream()
+                .filter(node -> node.status() == NodeStatus.ACTIVE && node.epoch() == bootstrap.epoch())
+                .filter(node -> node.leaderEligible() && !node.joining())
+                .toList();
     }
 
     /** Returns the live node with the given id, or empty if there is none. */

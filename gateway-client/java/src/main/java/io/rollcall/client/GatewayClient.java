@@ -9,6 +9,7 @@ import io.rollcall.v1.HealthCheckRequest;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.v1.ResetBootstrapRequest;
+import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -50,6 +51,7 @@ public final class GatewayClient implements AutoCloseable {
     private final Runnable stopRenewals;
     private final CopyOnWriteArrayList<NodeSession> sessions = new CopyOnWriteArrayList<>();
 
+    private final CopyOnWriteArrayList<ClusterMember> members = new CopyOnWriteArrayList<>();
     private final CopyOnWriteArrayList<ClusterWatch> watches = new CopyOnWriteArrayList<>();
 
     GatewayClient(SpiffeId identity, ChannelPool pool, CallLimits limits) {
@@ -120,6 +122,34 @@ public final class GatewayClient implements AutoCloseable {
         sessions.removeIf(earlier -> earlier.state().isTerminal());
         sessions.add(session);
         return session;
+    }
+
+    /**
+     * Starts to register this node as a joining member of a cluster that keeps its state in memory. Returns
+     * immediately. The namespace should have {@code bootstrap-policy: when-empty}.
+     *
+     * @throws IllegalStateException if the client's certificate does not belong to a node
+     */
+    public ClusterMember join(NodeDescription description, SessionListener listener) {
+        return start(new ClusterMember(this, calls, requireNodeId(), description, null, listener));
+    }
+
+    /**
+     * Starts to register this node as a joining member of a cluster that keeps its state on disk. Returns immediately.
+     * The namespace must have {@code bootstrap-policy: once}.
+     *
+     * @throws UncheckedIOException if the epoch file is unreadable or damaged
+     * @throws IllegalStateException if the client's certificate does not belong to a node
+     */
+    public ClusterMember join(NodeDescription description, EpochFile epochFile, SessionListener listener) {
+        return start(new ClusterMember(this, calls, requireNodeId(), description, epochFile, listener));
+    }
+
+    private ClusterMember start(ClusterMember member) {
+        members.removeIf(earlier -> earlier.state() == SessionState.CLOSED);
+        members.add(member);
+        member.start();
+        return member;
     }
 
     private int requireNodeId() {
@@ -239,9 +269,12 @@ public final class GatewayClient implements AutoCloseable {
         return new GatewayChannel(calls);
     }
 
-    /** Closes the watches and sessions, and then the connections. Calls in flight are canceled. Never throws. */
+    /**
+     * Closes the members, watches and sessions, and then the connections. Calls in flight are canceled. Never throws.
+     */
     @Override
     public void close() {
+        List.copyOf(members).forEach(ClusterMember::close);
         List.copyOf(watches).forEach(ClusterWatch::close);
         List.copyOf(sessions).forEach(NodeSession::close);
         stopRenewals.run();

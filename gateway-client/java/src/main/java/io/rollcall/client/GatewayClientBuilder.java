@@ -77,6 +77,38 @@ public final class GatewayClientBuilder {
     }
 
     /**
+     * Applies settings from a framework's configuration. A blank value counts as absent.
+     *
+     * <ul>
+     *   <li>{@code credentials}: the credentials directory. Required.
+     *   <li>{@code targets}: the gateway addresses, separated by commas. Optional for an enrolled directory.
+     *   <li>{@code server-name}: see {@link #serverName}.
+     *   <li>{@code join-token} and {@code kubernetes-token}: see {@link #enroll(String, Path, Path)}.
+     * </ul>
+     *
+     * @param settings returns the value of a setting by its name, or null if it is not set
+     * @throws IllegalArgumentException if a setting is missing or invalid
+     */
+    public GatewayClientBuilder settings(Function<String, @Nullable String> settings) {
+        Function<String, Optional<String>> find = name ->
+                Optional.ofNullable(settings.apply(name)).map(String::strip).filter(value -> !value.isEmpty());
+        Path directory = find.apply("credentials")
+                .map(Path::of)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "credentials: missing (expected: the directory with the node's Rollcall credentials)"));
+        find.apply("targets").ifPresent(list -> targets(List.of(list.split("\\s*,\\s*", -1))));
+        find.apply("server-name").ifPresent(this::serverName);
+        Optional<Path> kubernetesToken = find.apply("kubernetes-token").map(Path::of);
+        Optional<String> joinToken = find.apply("join-token");
+        if (joinToken.isEmpty() && kubernetesToken.isPresent()) {
+            throw new IllegalArgumentException("join-token: missing (kubernetes-token is set, which requires it)");
+        }
+        return joinToken.isPresent()
+                ? enroll(JoinRequest.of(joinToken.get(), directory, kubernetesToken))
+                : credentials(NodeCredentials.fromDirectory(directory));
+    }
+
+    /**
      * Sets the client's credential files. If they belong to an enrolled directory, the client renews them
      * automatically, and the targets default to those that the gateway announced at the latest renewal.
      */

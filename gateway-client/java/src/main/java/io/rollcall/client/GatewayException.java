@@ -123,7 +123,8 @@ public final class GatewayException extends RuntimeException {
      * gateway's configuration.
      */
     boolean needsIntervention() {
-        return !isTransient && (PERMANENT.contains(code) || code == Status.Code.UNAVAILABLE);
+        return !isTransient
+                && (PERMANENT.contains(code) || code == Status.Code.UNAVAILABLE || hasReason("EPOCH_UNKNOWN"));
     }
 
     /**
@@ -165,6 +166,10 @@ public final class GatewayException extends RuntimeException {
                 new GatewayException(String.valueOf(getMessage()), null, code, reason, retryAfter, isTransient);
         copy.setStackTrace(getStackTrace());
         return copy;
+    }
+
+    boolean hasReason(String other) {
+        return other.equals(reason);
     }
 
     boolean hasCode(Status.Code other) {

@@ -12,6 +12,10 @@ import java.util.Map;
  * @param host a host name or an IP address (IPv6 without brackets)
  * @param lastSeen when the gateway last received a heartbeat or registration from the node, on the gateway's wall clock
  * @param joinedAt when the node's current session began, on the gateway's wall clock
+ * @param incarnation the number that identifies the node's current session
+ * @param epoch the bootstrap epoch in which the node registered
+ * @param joining whether the node has not reported ready yet; see {@link ClusterMember}
+ * @param leaderEligible whether the node can bootstrap or lead the cluster
  */
 public record Node(
         int id,
@@ -21,7 +25,11 @@ public record Node(
         Map<String, String> metadata,
         NodeStatus status,
         Instant lastSeen,
-        Instant joinedAt) {
+        Instant joinedAt,
+        long incarnation,
+        long epoch,
+        boolean joining,
+        boolean leaderEligible) {
 
     public Node {
         capabilities = List.copyOf(capabilities);
@@ -42,7 +50,11 @@ public record Node(
                 info.getMetadataMap(),
                 NodeStatus.of(info.getStatus()),
                 WireTime.instant(info.getLastSeen()),
-                WireTime.instant(info.getJoinTimestamp()));
+                WireTime.instant(info.getJoinTimestamp()),
+                info.getIncarnation(),
+                info.getEpoch(),
+                info.getJoining(),
+                !info.getLeaderIneligible());
     }
 
     static List<Node> listOf(List<NodeInfo> infos) {

@@ -13,9 +13,15 @@ import java.util.Map;
  * @param port the port at which other nodes reach this node, 1 to 65535
  * @param memberOfEpoch the epoch of the cluster that the node already belongs to, or 0 if it belongs to no cluster. A
  *     node with a nonzero value is never chosen to bootstrap a new cluster.
+ * @param leaderEligible whether the node can bootstrap or lead the cluster
  */
 public record NodeDescription(
-        String host, int port, List<String> capabilities, Map<String, String> metadata, long memberOfEpoch) {
+        String host,
+        int port,
+        List<String> capabilities,
+        Map<String, String> metadata,
+        long memberOfEpoch,
+        boolean leaderEligible) {
 
     public NodeDescription {
         try {
@@ -35,17 +41,17 @@ public record NodeDescription(
 
     /** Returns a description without capabilities or metadata, for a node that does not belong to a cluster yet. */
     public static NodeDescription of(String host, int port) {
-        return new NodeDescription(host, port, List.of(), Map.of(), 0);
+        return new NodeDescription(host, port, List.of(), Map.of(), 0, true);
     }
 
     /** Returns a copy with these capabilities. */
     public NodeDescription capabilities(String... capabilities) {
-        return new NodeDescription(host, port, List.of(capabilities), metadata, memberOfEpoch);
+        return new NodeDescription(host, port, List.of(capabilities), metadata, memberOfEpoch, leaderEligible);
     }
 
     /** Returns a copy with this metadata. */
     public NodeDescription metadata(Map<String, String> metadata) {
-        return new NodeDescription(host, port, capabilities, metadata, memberOfEpoch);
+        return new NodeDescription(host, port, capabilities, metadata, memberOfEpoch, leaderEligible);
     }
 
     /**
@@ -53,6 +59,14 @@ public record NodeDescription(
      * {@code epoch}. Use this, for example, when a node restarts and still has its Raft log.
      */
     public NodeDescription memberOfEpoch(long epoch) {
-        return new NodeDescription(host, port, capabilities, metadata, epoch);
+        return new NodeDescription(host, port, capabilities, metadata, epoch, leaderEligible);
+    }
+
+    /**
+     * Returns a copy for a node that is only listed, such as a client or an HTTP service. Such a node never bootstraps
+     * the cluster, is never its leader, and does not count as a member (B8).
+     */
+    public NodeDescription notLeaderEligible() {
+        return new NodeDescription(host, port, capabilities, metadata, memberOfEpoch, false);
     }
 }

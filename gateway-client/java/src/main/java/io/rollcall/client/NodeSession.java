@@ -2,27 +2,22 @@ package io.rollcall.client;
 
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.UpdateLeaderResponse;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a node registered with the gateway by sending heartbeats. The session registers again if its lease expires, the
  * gateway loses its state, or an operator resets the namespace's bootstrap state. The session ends if another process
- * registers as the same node, or if the node is removed.
+ * registers as the same node, if the node is removed, or if it is a {@linkplain #markJoined member} of an epoch that
+ * has ended. To run a cluster that must be created exactly once, prefer {@link ClusterMember}.
  *
  * <p>This class is thread-safe. Heartbeats and {@link SessionListener} callbacks run on daemon threads that all
  * sessions in the JVM share.
  */
 public final class NodeSession implements AutoCloseable {
-
-    private static final Logger log = LoggerFactory.getLogger(NodeSession.class);
-    private static final Duration LEAVE_DEADLINE = Duration.ofSeconds(3);
 
     private final RetryingCalls calls;
     private final SessionLoop loop;
@@ -127,8 +122,8 @@ public final class NodeSession implements AutoCloseable {
     /**
      * Records that this node has bootstrapped or joined the cluster in the current epoch. If the session later has to
      * register again, it declares that the node already belongs to a cluster. This prevents the node from being chosen
-     * to bootstrap a second cluster, even if the gateway has lost its state. The recorded membership is cleared when an
-     * operator resets the namespace's bootstrap state.
+     * to bootstrap a second cluster, even if the gateway has lost its state. If the epoch ends, so does the session;
+     * see {@link SessionListener#epochEnded}.
      */
     public void markJoined() {
         loop.setMemberOfEpoch(epoch());
@@ -142,23 +137,6 @@ public final class NodeSession implements AutoCloseable {
     @Override
     public void close() {
         calls.removeObserver(observer);
-        if (!loop.close()) {
-            return;
-        }
-        // Clear the interrupt flag temporarily, because a pending interrupt would cancel the RemoveNode call
-        // immediately.
-        boolean interrupted = Thread.interrupted();
-        try {
-            loop.leave(LEAVE_DEADLINE);
-        } catch (Throwable e) { // The application's interceptors can throw anything.
-            log.warn(
-                    "Node {} could not deregister, so it stays registered until its lease expires: {}",
-                    nodeId(),
-                    e.getMessage());
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        loop.closeAndLeave();
     }
 }

@@ -56,4 +56,10 @@ public interface SessionListener {
 
     /** Called when the node has been removed from the namespace. The session has ended and does not register again. */
     default void removed() {}
+
+    /**
+     * Called when the cluster that this node is a member of is no longer the namespace's cluster (B5, B7). The session
+     * has ended. The application must leave that cluster before it registers as a new node.
+     */
+    default void epochEnded() {}
 }

@@ -23,11 +23,12 @@ import org.slf4j.LoggerFactory;
  * The state machine that keeps one node registered.
  *
  * <pre>
- *   (start)    → REGISTERED   join() succeeds
+ *   (start)    → REGISTERED   join() succeeds; startJoining() begins in REJOINING instead
  *   REGISTERED → REGISTERED   a heartbeat is acknowledged in the same epoch
  *   REGISTERED → REJOINING    a heartbeat is acknowledged, but with a higher epoch
  *   REGISTERED → REJOINING    a heartbeat returns not_found with the reason EXPIRED, UNKNOWN or RESET
  *   REJOINING  → REGISTERED   the node registers again, with a new session id (incarnation)
+ *   REJOINING  → EPOCH_ENDED  the gateway refuses a member of an earlier epoch; the loop stops
  *   REGISTERED → REPLACED     a heartbeat returns not_found with the reason REPLACED; the loop stops
  *   REGISTERED → REMOVED      a heartbeat returns not_found with the reason REMOVED; the loop stops
  * </pre>
@@ -40,6 +41,7 @@ final class SessionLoop {
 
     private static final Logger log = LoggerFactory.getLogger(SessionLoop.class);
     private static final Duration MAX_JOIN_BACKOFF = Duration.ofSeconds(5);
+    private static final Duration LEAVE_DEADLINE = Duration.ofSeconds(3);
     private static final Duration MIN_DEADLINE = Duration.ofSeconds(1);
     private static final Duration MIN_INTERVAL = Duration.ofMillis(20);
 
@@ -66,11 +68,15 @@ final class SessionLoop {
     private volatile @Nullable Registration registration;
     private volatile long incarnation;
     private volatile long memberOfEpoch;
+    private volatile boolean isJoining;
     /**
      * The earliest time at which the next call may be made, as a {@link SessionScheduler#nanoTime} value. It is set
      * when the gateway requests a retry delay. Guarded by {@code this}.
      */
     private long retryNotBefore;
+
+    /** The revision with the highest epoch since the last heartbeat was scheduled. Guarded by {@code this}. */
+    private @Nullable Revision lastSeen;
 
     SessionLoop(
             RetryingCalls calls,
@@ -92,6 +98,12 @@ final class SessionLoop {
         this.longBackoff = new LongBackoff(scheduler, random, calls::credentialStamps);
         this.memberOfEpoch = description.memberOfEpoch();
         this.incarnation = freshIncarnation();
+    }
+
+    /** Performs the first registration in the background, as a joining node (B3). Retries until the loop is closed. */
+    void startJoining() {
+        isJoining = true;
+        scheduleStep(Duration.ZERO);
     }
 
     /** Performs the first registration, retrying for up to {@code timeout}, and then schedules the first heartbeat. */
@@ -141,14 +153,18 @@ final class SessionLoop {
                 rejoin();
             }
         } catch (GatewayException e) {
-            if (!state.isTerminal()) {
+            if (e.hasReason("EPOCH_ENDED")) {
+                endWithEpoch();
+            } else if (!state.isTerminal()) {
                 if (state == SessionState.REGISTERED) {
                     notifier.heartbeatLost(e);
                 }
                 notifier.recordFailure(e);
                 applyRetryDelay(e);
                 if (e.needsIntervention()) {
-                    longBackoff.schedule(LongBackoff.maxDelay(current().nodeTimeout()), e, stamps, this::step);
+                    Duration maxDelay = latest().map(known -> LongBackoff.maxDelay(known.nodeTimeout()))
+                            .orElse(LongBackoff.MAX_DELAY);
+                    longBackoff.schedule(maxDelay, e, stamps, this::step);
                 } else {
                     scheduleStep(backoff.next(e, interval()));
                 }
@@ -188,6 +204,14 @@ final class SessionLoop {
      * a retry delay. May be called from any thread.
      */
     void onRevision(Revision revision) {
+        synchronized (this) {
+            Revision seen = lastSeen;
+            if (seen == null
+                    || revision.epoch() > seen.epoch()
+                    || !revision.registryId().equals(seen.registryId())) {
+                lastSeen = revision;
+            }
+        }
         Registration latest = registration;
         if (state == SessionState.REGISTERED && latest != null && revision.epoch() > latest.epoch()) {
             scheduleStep(Duration.ZERO);
@@ -212,9 +236,9 @@ final class SessionLoop {
         if (!reply.getStatus().equals("acknowledged")) {
             handleNotFound(reply);
         } else if (reply.getEpoch() > latest.epoch()) {
-            registerAgain(hasEpochEnded(Revision.of(reply)));
+            registerAgain();
         } else {
-            scheduleStep(jittered(interval()));
+            scheduleHeartbeat();
         }
     }
 
@@ -233,18 +257,19 @@ final class SessionLoop {
         switch (reply.getEnded()) {
             case REPLACED -> end(SessionState.REPLACED);
             case REMOVED -> end(SessionState.REMOVED);
-            default -> registerAgain(isMembershipVoid(reply));
+            // RESET voids a bootstrap grant even if the epoch stays the same, so the gateway would not refuse a member.
+            case RESET -> {
+                if (memberOfEpoch != 0) {
+                    end(SessionState.EPOCH_ENDED);
+                } else {
+                    registerAgain();
+                }
+            }
+            default -> registerAgain();
         }
     }
 
-    private boolean isMembershipVoid(HeartbeatResponse notFound) {
-        return notFound.getEnded() == SessionEnd.RESET || hasEpochEnded(Revision.of(notFound));
-    }
-
-    private void registerAgain(boolean membershipIsVoid) {
-        if (membershipIsVoid) {
-            memberOfEpoch = 0;
-        }
+    private void registerAgain() {
         incarnation = freshIncarnation();
         if (transitionTo(SessionState.REJOINING)) {
             log.info("The registration of node {} is no longer valid; registering again", nodeId);
@@ -272,11 +297,22 @@ final class SessionLoop {
         try {
             return sendRegistration(timeout);
         } catch (GatewayException e) {
-            if (e.hasCode(Status.Code.FAILED_PRECONDITION)) {
+            if (e.hasCode(Status.Code.FAILED_PRECONDITION)
+                    && !e.hasReason("EPOCH_ENDED")
+                    && !e.hasReason("EPOCH_UNKNOWN")) {
                 return resolveInDoubt(e, timeout);
             }
             throw e;
         }
+    }
+
+    /** Ends the session of a member that the gateway has refused, and removes its entry of the old epoch (B7). */
+    private void endWithEpoch() {
+        Registration latest = registration;
+        if (latest != null) {
+            leave(latest.incarnation());
+        }
+        end(SessionState.EPOCH_ENDED);
     }
 
     private Registration sendRegistration(Duration timeout) {
@@ -297,12 +333,11 @@ final class SessionLoop {
     private Registration resolveInDoubt(GatewayException refusal, Duration timeout) {
         HeartbeatResponse reply = calls.call(GatewayServiceGrpc.getHeartbeatMethod(), heartbeatRequest(), deadline());
         SessionEnd cause = reply.getEnded();
-        if (cause == SessionEnd.REPLACED || cause == SessionEnd.REMOVED) {
+        if (cause == SessionEnd.REPLACED
+                || cause == SessionEnd.REMOVED
+                || (cause == SessionEnd.RESET && memberOfEpoch != 0)) {
             handleNotFound(reply);
             throw refusal;
-        }
-        if (isMembershipVoid(reply)) {
-            memberOfEpoch = 0;
         }
         incarnation = freshIncarnation();
         return sendRegistration(timeout);
@@ -318,6 +353,8 @@ final class SessionLoop {
                 .putAllMetadata(details.metadata())
                 .setIncarnation(incarnation)
                 .setMemberOfEpoch(memberOfEpoch)
+                .setJoining(isJoining)
+                .setLeaderIneligible(!details.leaderEligible())
                 .build();
     }
 
@@ -338,6 +375,9 @@ final class SessionLoop {
                 return sendUpdate();
             } catch (GatewayException e) {
                 description = e.isTransient() && !e.refusesDescription() ? changed : before;
+                if (e.hasReason("EPOCH_ENDED")) {
+                    scheduleStep(Duration.ZERO); // The heartbeat notices the new epoch, and ends the session.
+                }
                 throw e;
             }
         } finally {
@@ -363,21 +403,20 @@ final class SessionLoop {
     }
 
     private void onRegistered(Registration newRegistration) {
-        boolean epochEnded = memberOfEpoch != 0 && hasEpochEnded(newRegistration.revision());
         registration = newRegistration;
-        if (epochEnded) {
-            // The node registered as a member of a cluster that has since been reset. Existing members are never chosen
-            // as the bootstrap node, so register again as a new node. If every node kept its old membership, none could
-            // bootstrap the next cluster.
-            registerAgain(true);
-            return;
-        }
         if (!transitionTo(SessionState.REGISTERED)) {
             return;
         }
         recordResponse();
         notifier.registered(newRegistration);
-        scheduleStep(jittered(interval()));
+        scheduleHeartbeat();
+    }
+
+    /** The next heartbeat is due immediately if another thread has seen a higher epoch during the last call. */
+    private synchronized void scheduleHeartbeat() {
+        Revision seen = lastSeen;
+        lastSeen = null;
+        scheduleStep(seen != null && hasEpochEnded(seen) ? Duration.ZERO : jittered(interval()));
     }
 
     private void end(SessionState finalState) {
@@ -411,20 +450,43 @@ final class SessionLoop {
         return wasOpen;
     }
 
+    /** Stops the loop, and deregisters the node unless the session had already ended. Never throws. */
+    void closeAndLeave() {
+        if (close()) {
+            leave(incarnation);
+        }
+    }
+
     /**
      * Deregisters the node and then closes the heartbeat stream. If the stream were closed first, the gateway would
      * suspect that the node had failed.
      */
-    void leave(Duration timeout) {
+    private void leave(long sessionToEnd) {
         RemoveNodeRequest request = RemoveNodeRequest.newBuilder()
                 .setNodeId(nodeId)
-                .setIncarnation(incarnation)
+                .setIncarnation(sessionToEnd)
                 .build();
+        // Clear the interrupt flag temporarily, because a pending interrupt would cancel the call immediately.
+        boolean interrupted = Thread.interrupted();
         try {
-            calls.call(GatewayServiceGrpc.getRemoveNodeMethod(), request, timeout);
+            calls.call(GatewayServiceGrpc.getRemoveNodeMethod(), request, LEAVE_DEADLINE);
+        } catch (Throwable e) { // The application's interceptors can throw anything.
+            log.warn(
+                    "Node {} could not deregister, so it stays registered until its lease expires: {}",
+                    nodeId,
+                    e.getMessage());
         } finally {
             heartbeats.close();
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
+    }
+
+    /** Makes later registrations declare that the node is a ready member of the given epoch. */
+    void setReady(long epoch) {
+        memberOfEpoch = epoch;
+        isJoining = false;
     }
 
     void setMemberOfEpoch(long epoch) {
@@ -454,7 +516,12 @@ final class SessionLoop {
         return Objects.requireNonNull(registration, "not registered yet");
     }
 
-    private Duration interval() {
+    /** Like {@link #current}, but returns empty before the first registration. */
+    Optional<Registration> latest() {
+        return Optional.ofNullable(registration);
+    }
+
+    Duration interval() {
         Registration latest = registration;
         Duration requested = latest == null ? MAX_JOIN_BACKOFF : latest.heartbeatInterval();
         return requested.compareTo(MIN_INTERVAL) > 0 ? requested : MIN_INTERVAL;

@@ -92,12 +92,16 @@ final class SessionNotifier {
     }
 
     /**
-     * Notifies the listener that the session ended because the node was replaced or removed. Not called when the
-     * application closes the session.
+     * Notifies the listener that the session has ended. Not called when the application closes the session.
      */
     void sessionEnded(SessionState finalState) {
         log.warn("The session of node {} has ended with state {}", nodeId, finalState);
-        invokeListener(finalState == SessionState.REPLACED ? listener::replaced : listener::removed);
+        invokeListener(
+                switch (finalState) {
+                    case REPLACED -> listener::replaced;
+                    case EPOCH_ENDED -> listener::epochEnded;
+                    default -> listener::removed;
+                });
     }
 
     private void invokeListener(Runnable callback) {

@@ -15,11 +15,16 @@ public enum SessionState {
     REPLACED,
     /** The node was removed from the namespace. This state is terminal. */
     REMOVED,
+    /**
+     * The node is a member of a cluster whose epoch has ended, usually because an operator reset the namespace. This
+     * state is terminal.
+     */
+    EPOCH_ENDED,
     /** The application closed the session. This state is terminal. */
     CLOSED;
 
     /** Returns whether the session has ended permanently. */
     public boolean isTerminal() {
-        return this == REPLACED || this == REMOVED || this == CLOSED;
+        return this == REPLACED || this == REMOVED || this == EPOCH_ENDED || this == CLOSED;
     }
 }

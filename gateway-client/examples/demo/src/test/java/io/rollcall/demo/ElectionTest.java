@@ -20,7 +20,8 @@ class ElectionTest {
             List.of(node(1, NodeStatus.ACTIVE), node(2, NodeStatus.ACTIVE), node(3, NodeStatus.ACTIVE));
 
     private static Node node(int id, NodeStatus status) {
-        return new Node(id, "127.0.0.1", 5000, List.of(), Map.of(), status, Instant.EPOCH, Instant.EPOCH);
+        return new Node(
+                id, "127.0.0.1", 5000, List.of(), Map.of(), status, Instant.EPOCH, Instant.EPOCH, 1, 1, false, true);
     }
 
     private static Leadership noLeader(long term) {

@@ -1,0 +1,112 @@
+package io.rollcall.client;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.SYNC;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A file that records which cluster a node's storage belongs to, such as {@code epoch=3 state=ready}. Keep the file
+ * on the same disk as the storage, so that both are lost together. A {@link ClusterMember} reads and writes the file.
+ * Every write is atomic and durable. Only one process may use a file at a time.
+ */
+public final class EpochFile {
+    private static final Pattern FORMAT =
+            Pattern.compile("epoch=([1-9][0-9]{0,17}) state=(bootstrapping|joining|ready)\\s*");
+
+    private final Path file;
+
+    /** How far the node has come in the recorded epoch. */
+    enum State {
+        BOOTSTRAPPING,
+        JOINING,
+        READY
+    }
+
+    record Content(long epoch, State state) {}
+
+    private EpochFile(Path file) {
+        this.file = file;
+    }
+
+    /** Uses the file {@code rollcall-epoch} in the given directory. Both are created when they are first needed. */
+    public static EpochFile in(Path directory) {
+        return new EpochFile(directory.toAbsolutePath().resolve("rollcall-epoch"));
+    }
+
+    /**
+     * Returns the recorded epoch, or empty if the node has not created or joined a cluster yet.
+     *
+     * @throws UncheckedIOException if the file is unreadable or damaged
+     */
+    public OptionalLong epoch() {
+        return read().map(content -> OptionalLong.of(content.epoch())).orElse(OptionalLong.empty());
+    }
+
+    /**
+     * Makes the node a new node. Call this method only after the storage itself has been deleted.
+     *
+     * @throws UncheckedIOException if the file cannot be deleted
+     */
+    public void delete() {
+        try {
+            if (Files.deleteIfExists(file)) {
+                syncDirectory();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete " + file + ": " + e, e);
+        }
+    }
+
+    Optional<Content> read() {
+        try {
+            Matcher matcher = FORMAT.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+            if (!matcher.matches()) {
+                throw new IOException("the file is damaged (expected: a line such as 'epoch=3 state=ready')");
+            }
+            return Optional.of(new Content(
+                    Long.parseLong(matcher.group(1)),
+                    State.valueOf(matcher.group(2).toUpperCase(Locale.ROOT))));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file + ": " + e, e);
+        }
+    }
+
+    void write(Content content) {
+        String line =
+                "epoch=" + content.epoch() + " state=" + content.state().name().toLowerCase(Locale.ROOT) + "\n";
+        Path temporary = file.resolveSibling(file.getFileName() + ".new");
+        try {
+            Files.createDirectories(file.getParent());
+            Files.writeString(temporary, line, CREATE, TRUNCATE_EXISTING, WRITE, SYNC);
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            syncDirectory();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write " + file + ": " + e, e);
+        }
+    }
+
+    private void syncDirectory() throws IOException {
+        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) { // Windows cannot open a directory.
+            try (FileChannel directory = FileChannel.open(file.getParent())) {
+                directory.force(true);
+            }
+        }
+    }
+}

@@ -1,0 +1,179 @@
+package io.rollcall.client;
+
+import io.grpc.Status;
+import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.ReportReadyRequest;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends a {@link ClusterMember}'s ready report, and after that its leader report, in the background. Both are retried
+ * until the gateway has answered them. Thread-safe; the mutable state is guarded by {@code this}, which is never held
+ * during a call.
+ */
+final class MemberReports {
+    private static final Logger log = LoggerFactory.getLogger(MemberReports.class);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+
+    private final RetryingCalls calls;
+    private final SessionLoop loop;
+    private final SessionScheduler scheduler;
+    private final Backoff backoff;
+
+    private @Nullable Ready ready;
+    private @Nullable Leader leader;
+    private boolean isLeaderDue;
+    /** Whether a report or a registration has arrived since the current step began. */
+    private boolean hasNews;
+
+    /** @param result completes when the gateway acknowledges the report, or refuses it permanently */
+    private record Ready(ClusterStart start, CompletableFuture<Void> result) {
+        boolean isAcknowledged() {
+            return result.isDone() && !result.isCompletedExceptionally();
+        }
+    }
+
+    private record Leader(int id, OptionalLong term) {}
+
+    MemberReports(RetryingCalls calls, SessionLoop loop, SessionScheduler scheduler, RandomGenerator random) {
+        this.calls = calls;
+        this.loop = loop;
+        this.scheduler = scheduler;
+        this.backoff = new Backoff(random);
+    }
+
+    /** Returns a future that completes with the acknowledgment, or fails with a {@link GatewayException}. */
+    synchronized CompletableFuture<Void> reportReady(ClusterStart start) {
+        if (ready == null
+                || ready.result().isCompletedExceptionally()
+                || ready.start().epoch() != start.epoch()) {
+            ready = new Ready(start, new CompletableFuture<>());
+            sendSoon();
+        }
+        return ready.result();
+    }
+
+    synchronized void reportLeader(int id, OptionalLong term) {
+        Leader reported = new Leader(id, term);
+        if (!reported.equals(leader)) {
+            leader = reported;
+            sendSoon();
+        }
+    }
+
+    synchronized void clearLeader() {
+        leader = null;
+    }
+
+    /** Also called after each registration, because the gateway forgets the leader when its session ends (L3). */
+    synchronized void sendSoon() {
+        isLeaderDue = true;
+        hasNews = true;
+        scheduler.schedule(Duration.ZERO, this::step);
+    }
+
+    private void step() {
+        Ready current;
+        synchronized (this) {
+            hasNews = false;
+            current = ready;
+        }
+        Optional<Registration> registration = loop.latest();
+        if (current == null || registration.isEmpty() || loop.state().isTerminal()) {
+            return;
+        }
+        try {
+            if (!current.result().isDone()) {
+                sendReady(current, registration.get());
+            }
+            if (current.isAcknowledged()) {
+                sendLeader(registration.get());
+            }
+            backoff.reset();
+        } catch (GatewayException e) {
+            log.debug(
+                    "A report of node {} failed; retrying: {}",
+                    registration.get().nodeId(),
+                    e.getMessage());
+            repeatAfter(backoff.next(e, Collections.min(List.of(MAX_BACKOFF, loop.interval()))));
+        } catch (Throwable e) { // The application's interceptors can throw anything.
+            if (!loop.state().isTerminal()) {
+                log.error(
+                        "Unexpected error in a report of node {}; retrying",
+                        registration.get().nodeId(),
+                        e);
+                repeatAfter(MAX_BACKOFF);
+            }
+        }
+    }
+
+    private void sendReady(Ready report, Registration registration) {
+        log.debug(
+                "Node {} is reporting ready in epoch {}",
+                registration.nodeId(),
+                report.start().epoch());
+        ReportReadyRequest request = ReportReadyRequest.newBuilder()
+                .setNodeId(registration.nodeId())
+                .setIncarnation(registration.incarnation())
+                .setEpoch(report.start().epoch())
+                .setBootstrapped(report.start().bootstrap())
+                .build();
+        try {
+            calls.call(GatewayServiceGrpc.getReportReadyMethod(), request);
+        } catch (GatewayException e) {
+            if (!e.hasReason("EPOCH_ENDED") && !e.hasCode(Status.Code.UNIMPLEMENTED)) {
+                throw e;
+            }
+            report.result().completeExceptionally(e);
+            return;
+        }
+        loop.setReady(report.start().epoch());
+        if (loop.incarnation() == registration.incarnation()) {
+            report.result().complete(null);
+        } else {
+            // The node has begun a new session in the meantime, which may still be registered as joining.
+            repeatAfter(backoff.next(MAX_BACKOFF));
+        }
+    }
+
+    private void sendLeader(Registration registration) {
+        Leader report;
+        synchronized (this) {
+            report = isLeaderDue ? leader : null;
+        }
+        if (report == null) {
+            return;
+        }
+        LeaderReport reply = LeaderReport.of(calls.call(
+                GatewayServiceGrpc.getUpdateLeaderMethod(),
+                LeaderReport.request(report.id(), registration.incarnation(), report.term())));
+        // A report without a term is always repeated, so that the gateway can detect a split (L5). One with a term is
+        // repeated only if it may still succeed, for example after the reported leader has become ready.
+        boolean isSettled = report.term().isPresent()
+                && (reply.accepted() || reply.term() > report.term().getAsLong());
+        synchronized (this) {
+            isLeaderDue = hasNews || !isSettled;
+        }
+        if (!isSettled) {
+            repeatAfter(loop.interval());
+        }
+    }
+
+    private synchronized void repeatAfter(Duration delay) {
+        if (!hasNews) { // Otherwise a step is already due.
+            scheduler.schedule(delay, this::step);
+        }
+    }
+
+    void close() {
+        scheduler.close();
+    }
+}
