@@ -40,6 +40,7 @@
     <javalin.version>7.2.3</javalin.version>
     <jte.version>3.2.3</jte.version>
     <picocli.version>4.7.7</picocli.version>
+    <ratis.version>3.3.0</ratis.version>
     <playwright.version>1.62.0</playwright.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.13.8</nullaway.version>
@@ -161,6 +162,26 @@
       <dependency>
         <groupId>io.rollcall</groupId>
         <artifactId>rollcall-client-xds</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rollcall</groupId>
+        <artifactId>rollcall-ratis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rollcall</groupId>
+        <artifactId>rollcall-jgroups</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rollcall</groupId>
+        <artifactId>rollcall-hazelcast</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rollcall</groupId>
+        <artifactId>rollcall-pekko</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -320,6 +341,37 @@
         <groupId>org.webjars.npm</groupId>
         <artifactId>htmx.org</artifactId>
         <version>2.0.10</version>
+      </dependency>
+
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-server</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-grpc</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-metrics-default</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jgroups</groupId>
+        <artifactId>jgroups</artifactId>
+        <version>5.5.7.Final</version>
+      </dependency>
+      <dependency>
+        <groupId>com.hazelcast</groupId>
+        <artifactId>hazelcast</artifactId>
+        <version>5.7.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-cluster_2.13</artifactId>
+        <version>1.7.0</version>
       </dependency>
 
       <!-- Javalin and Jetty need Kotlin and ASM at run time, and so does the test library Lincheck. Pin the versions,

@@ -10,12 +10,16 @@
   <artifactId>rollcall-client-modules</artifactId>
   <packaging>pom</packaging>
   <name>Rollcall clients</name>
-  <description>Aggregates the Java client, the command line and the examples.</description>
+  <description>Aggregates the Java client, its framework integrations, the command line and the examples.</description>
 
   <modules>
     <module>bom</module>
     <module>java</module>
     <module>xds</module>
+    <module>integrations/ratis</module>
+    <module>integrations/jgroups</module>
+    <module>integrations/hazelcast</module>
+    <module>integrations/pekko</module>
     <module>cli</module>
     <module>examples/demo</module>
   </modules>

@@ -1,0 +1,34 @@
+package io.rollcall.systemtests.frameworks;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Runs one member of a cluster framework through its adapter. Implementations have a constructor without arguments. */
+interface Framework {
+    /**
+     * Starts a member on a free loopback port, and blocks until it is ready.
+     *
+     * @param settings the settings {@code credentials} and {@code targets}
+     * @param storage the member's directory, if the framework has one
+     */
+    Member start(int id, Map<String, String> settings, Path storage) throws Exception;
+
+    /** A running member. Every result comes from the framework itself, never from the gateway. */
+    interface Member extends AutoCloseable {
+        /**
+         * Returns a text without spaces that is the same on members that started in the same cluster, and only then.
+         */
+        String clusterId();
+
+        int memberCount();
+
+        boolean isLeader();
+
+        /** Does a piece of work that needs the other members, such as a replicated write, and waits for its result. */
+        void serve() throws Exception;
+
+        @Override
+        void close() throws IOException;
+    }
+}

@@ -1,0 +1,287 @@
+package io.rollcall.systemtests.frameworks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.Node;
+import io.rollcall.systemtests.frameworks.MemberProcess.Status;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.GatewayProcess;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.JvmSetup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The scenarios that every adapter must pass against a real gateway. A subclass adds those of its framework. */
+abstract class FrameworkScenarios {
+    private static final int MAX_MEMBERS = 5;
+
+    @TempDir
+    Path dir;
+
+    InProcessGateway gateway;
+    GatewayClient operator;
+
+    private final Framework framework;
+    private final String policy;
+    private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private GatewayBuilder builder;
+
+    FrameworkScenarios(Framework framework, String policy) {
+        this.framework = framework;
+        this.policy = policy;
+    }
+
+    @BeforeEach
+    void startGateway() throws IOException {
+        builder = GatewayBuilder.in(dir)
+                .options("--heartbeat-interval=1s", "--node-timeout=10s", "--bootstrap-policy=" + policy)
+                .options(GatewayBuilder.NO_RATE_LIMITS);
+        gateway = builder.start();
+        builder.port(gateway.port());
+        operator = GatewayClient.builder()
+                .settings(settings(gateway.certs().namespace("alpha").operatorDirectory())::get)
+                .build();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        threads.shutdownNow();
+        closeMembers();
+        operator.close();
+        gateway.close();
+    }
+
+    @Test
+    void threeMembers_formOneCluster_andTheGatewayShowsItsLeader() throws Exception {
+        List<Framework.Member> members = startConcurrently(3);
+
+        assertOneCluster(members);
+        members.get(0).serve();
+        await().untilAsserted(() -> assertThat(leaderId())
+                .hasValueSatisfying(
+                        id -> assertThat(members.get(id - 1).isLeader()).isTrue()));
+    }
+
+    @Test
+    @Tag("long")
+    void b1_fiveMembersInOneJvm_alwaysFormOneCluster() throws Exception {
+        for (int round = 0; round < Integer.getInteger("rollcall.rounds", 20); round++) {
+            assertOneCluster(startConcurrently(MAX_MEMBERS));
+            startOver();
+        }
+    }
+
+    @RepeatedTest(3)
+    @Tag("long")
+    void b1_fiveProcesses_formOneCluster() {
+        awaitOneCluster(startProcesses(1, 2, 3, 4, 5));
+    }
+
+    @Test
+    @Tag("long")
+    void b3_whenTheBootstrapNodeDiesBeforeItIsReady_anotherTakesOver() throws Exception {
+        try (MemberProcess doomed = new MemberProcess(framework, 1, settings(1), storage(1), true)) {
+            doomed.awaitHalt();
+        }
+        List<MemberProcess> members = startProcesses(2, 3);
+        awaitOneCluster(members);
+        assertThat(epoch()).isEqualTo(2);
+
+        members.addAll(startProcesses(1));
+        awaitOneCluster(members);
+    }
+
+    @Test
+    @Tag("long")
+    void whenTheLeaderIsKilled_theGatewayShowsTheNewOne_andTheMemberCanReturn() {
+        List<MemberProcess> members = startProcesses(1, 2, 3);
+        awaitOneCluster(members);
+        MemberProcess leader = awaitLeader(members);
+
+        leader.close();
+        members.remove(leader);
+        awaitLeader(members);
+
+        members.addAll(startProcesses(leader.id()));
+        awaitOneCluster(members);
+        assertThat(epoch()).isEqualTo(1);
+    }
+
+    @Test
+    @Tag("long")
+    void b4_whenAllAreKilledAndOneNeverReturns_theOthersServeAgainWithoutAnOperator() {
+        List<MemberProcess> members = startProcesses(1, 2, 3);
+        awaitOneCluster(members);
+        members.forEach(MemberProcess::close);
+
+        List<MemberProcess> restarted = startProcesses(2, 3);
+
+        awaitServing(restarted);
+        awaitLeader(restarted);
+        assertThat(restarted.stream()
+                        .map(member -> member.status().orElseThrow().clusterId())
+                        .distinct())
+                .hasSize(1);
+        assertThat(epoch()).isEqualTo(policy.equals("once") ? 1 : 2);
+    }
+
+    @Test
+    @Tag("long")
+    void membersWaitForAGatewayThatIsDown_andKeepServingWhenItFails() throws Exception {
+        gateway.close();
+        List<MemberProcess> members = startProcesses(1, 2, 3);
+        await().until(() -> members.stream().allMatch(FrameworkScenarios::hasFailedToReachTheGateway));
+        assertThat(members).allMatch(member -> member.status().isEmpty());
+
+        try (GatewayProcess process = builder.startProcess()) {
+            awaitOneCluster(members);
+            process.process().kill();
+        }
+        awaitServing(members);
+
+        gateway = builder.start();
+        awaitLeader(members);
+        awaitOneCluster(members);
+        assertThat(epoch()).isEqualTo(1);
+    }
+
+    private static boolean hasFailedToReachTheGateway(MemberProcess member) {
+        return member.process().lines().stream().anyMatch(line -> line.contains("to the gateway failed"));
+    }
+
+    /** Starts the members 1 to {@code count} in this JVM, and waits until all are ready. */
+    List<Framework.Member> startConcurrently(int count) throws Exception {
+        List<Future<Framework.Member>> starts = new ArrayList<>();
+        for (int i = 1; i <= count; i++) {
+            int id = i;
+            starts.add(threads.submit(() -> closedAfterTest(framework.start(id, settings(id), storage(id)))));
+        }
+        List<Framework.Member> members = new ArrayList<>();
+        for (Future<Framework.Member> start : starts) {
+            members.add(start.get(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+        }
+        return members;
+    }
+
+    /** Starts processes without waiting for them, and returns a mutable list. */
+    List<MemberProcess> startProcesses(int... ids) {
+        List<MemberProcess> members = new ArrayList<>();
+        for (int id : ids) {
+            members.add(closedAfterTest(new MemberProcess(framework, id, settings(id), storage(id), false)));
+        }
+        return members;
+    }
+
+    <T extends AutoCloseable> T closedAfterTest(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    private void closeMembers() throws Exception {
+        while (!resources.isEmpty()) {
+            resources.pop().close();
+        }
+    }
+
+    private void startOver() throws Exception {
+        closeMembers();
+        for (int id = 1; id <= MAX_MEMBERS; id++) {
+            deleteStorage(id);
+        }
+        operator.resetBootstrap("the next round", true);
+    }
+
+    void deleteStorage(int id) throws IOException {
+        if (Files.exists(storage(id))) {
+            MoreFiles.deleteRecursively(storage(id), RecursiveDeleteOption.ALLOW_INSECURE);
+        }
+    }
+
+    static void assertOneCluster(List<Framework.Member> members) {
+        assertThat(members.stream().map(Framework.Member::clusterId).distinct()).hasSize(1);
+        await().untilAsserted(() -> {
+            assertThat(members)
+                    .allSatisfy(member -> assertThat(member.memberCount()).isEqualTo(members.size()));
+            assertThat(members).filteredOn(Framework.Member::isLeader).hasSize(1);
+        });
+    }
+
+    static void awaitOneCluster(List<MemberProcess> members) {
+        await().untilAsserted(() -> assertThat(members)
+                .allSatisfy(member ->
+                        assertThat(member.status().map(Status::memberCount)).contains(members.size())));
+        assertThat(members.stream()
+                        .map(member -> member.status().orElseThrow().clusterId())
+                        .distinct())
+                .hasSize(1);
+    }
+
+    /** Waits until every member has completed work that it began after this call. */
+    static void awaitServing(List<MemberProcess> members) {
+        for (MemberProcess member : members) {
+            long before = served(member);
+            await().until(() -> served(member) >= before + 3);
+        }
+    }
+
+    private static long served(MemberProcess member) {
+        return member.status().map(Status::served).orElse(0L);
+    }
+
+    /** Waits until the gateway shows the member that the framework regards as its leader, and returns that member. */
+    MemberProcess awaitLeader(List<MemberProcess> members) {
+        return await().ignoreExceptionsInstanceOf(GatewayException.class)
+                .until(
+                        () -> leaderId().flatMap(id -> members.stream()
+                                .filter(member -> member.id() == id
+                                        && member.status()
+                                                .filter(Status::isLeader)
+                                                .isPresent())
+                                .findFirst()),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    Optional<Integer> leaderId() {
+        return operator.leader().leader().map(Node::id);
+    }
+
+    long epoch() {
+        return operator.stats().revision().epoch();
+    }
+
+    Map<String, String> settings(int id) {
+        return settings(gateway.certs().namespace("alpha").nodeDirectory(id));
+    }
+
+    private Map<String, String> settings(Path credentials) {
+        return Map.of("credentials", credentials.toString(), "targets", gateway.target());
+    }
+
+    Path storage(int id) {
+        return dir.resolve("storage-" + id);
+    }
+}
