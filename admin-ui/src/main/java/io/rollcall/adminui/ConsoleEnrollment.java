@@ -27,6 +27,9 @@ public interface ConsoleEnrollment {
     /** Returns whether this gateway has a master key, without which it can issue nothing. */
     boolean isEnabled();
 
+    /** Returns the settings that a new namespace gets unless its creator chooses others. */
+    NamespaceSettings initialSettings();
+
     /** Returns a managed namespace, or empty if the namespace does not exist or is defined by files. */
     Optional<ManagedNamespace> namespace(String name);
 

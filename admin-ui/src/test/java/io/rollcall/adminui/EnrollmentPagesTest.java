@@ -48,7 +48,18 @@ class EnrollmentPagesTest extends ConsoleTest {
     /** @param fields alternating names and values */
     private static HttpResponse<String> submit(Browser browser, String path, String... fields) {
         Map<String, String> form = new HashMap<>(Map.of(
-                "csrf", browser.csrf(), "reason", "stolen", "lifetime", "1h", "uses", "1", "namespace", "alpha"));
+                "csrf",
+                browser.csrf(),
+                "reason",
+                "stolen",
+                "lifetime",
+                "1h",
+                "uses",
+                "1",
+                "namespace",
+                "alpha",
+                "bootstrap_policy",
+                "once"));
         for (int i = 0; i < fields.length; i += 2) {
             form.put(fields[i], fields[i + 1]);
         }
@@ -95,6 +106,8 @@ class EnrollmentPagesTest extends ConsoleTest {
                         "raft",
                         "node_ids",
                         "0-7",
+                        "bootstrap_policy",
+                        "when-empty",
                         "issuer",
                         "https://k8s.example.org",
                         "jwks",
@@ -109,7 +122,7 @@ class EnrollmentPagesTest extends ConsoleTest {
                 "https://k8s.example.org",
                 "https://k8s.example.org/keys",
                 "");
-        NamespaceSettings settings = new NamespaceSettings(Duration.ofMinutes(5), true, rule);
+        NamespaceSettings settings = new NamespaceSettings(Duration.ofMinutes(5), true, rule, "when-empty");
         assertThat(enrollment.changes)
                 .containsExactly("create beta " + NamespaceSettings.DEFAULT, "configure alpha " + settings);
         enrollment.manage("alpha", settings);
@@ -118,6 +131,8 @@ class EnrollmentPagesTest extends ConsoleTest {
                 200,
                 "value=\"5m\"",
                 " checked",
+                "value=\"when-empty\" selected",
+                "Do not choose it for a cluster with disks",
                 "value=\"prod\"",
                 "value=\"sa\"",
                 "value=\"0-7\"",

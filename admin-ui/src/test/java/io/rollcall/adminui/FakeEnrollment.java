@@ -109,6 +109,11 @@ public final class FakeEnrollment implements ConsoleEnrollment {
     }
 
     @Override
+    public NamespaceSettings initialSettings() {
+        return NamespaceSettings.DEFAULT;
+    }
+
+    @Override
     public Optional<ManagedNamespace> namespace(String name) {
         return Optional.ofNullable(namespaces.get(name));
     }

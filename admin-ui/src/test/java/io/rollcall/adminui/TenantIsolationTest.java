@@ -106,7 +106,7 @@ class TenantIsolationTest extends ConsoleTest {
     private void manageWithMarkers(String namespace, int id) {
         FakeEnrollment enrollment = fixture.backend.enrollment();
         KubernetesRule rule = new KubernetesRule(MARKER, MARKER, MARKER, new NodeIdRange(2, 3), "", "", "");
-        enrollment.manage(namespace, new NamespaceSettings(Duration.ofHours(1), false, rule));
+        enrollment.manage(namespace, new NamespaceSettings(Duration.ofHours(1), false, rule, "once"));
         enrollment.enroll(
                 enrollment.addToken(namespace, Integer.toString(id), 2, Duration.ZERO), "node/" + id, Duration.ZERO);
     }
@@ -196,6 +196,8 @@ class TenantIsolationTest extends ConsoleTest {
                                     "test",
                                     "uses",
                                     "1",
+                                    "bootstrap_policy",
+                                    "once",
                                     "lifetime",
                                     "1h"))))
                     .toList();

@@ -127,6 +127,9 @@ public final class EnrollmentOperations {
         KubernetesRule rule = settings.kubernetes();
         return "credential lifetime " + Durations.format(settings.credentialLifetime())
                 + (settings.certificateOnlyDiscovery() ? ", discovery without a token" : "")
+                + (settings.bootstrapPolicy().equals(NamespaceSettings.ONCE)
+                        ? ""
+                        : ", bootstrap policy " + settings.bootstrapPolicy())
                 + (rule == null ? "" : ", " + describe(rule));
     }
 

@@ -35,7 +35,10 @@ public final class NamespaceSettingsPage {
     }
 
     public void register(RoutesConfig routes) {
-        routes.get(CREATE, ctx -> show(ctx, "", SettingsFields.of(NamespaceSettings.DEFAULT), "", ""));
+        routes.get(CREATE, ctx -> {
+            NamespaceSettings initial = Viewer.of(ctx).backend().enrollment().initialSettings();
+            show(ctx, "", SettingsFields.of(initial), "", "");
+        });
         routes.post(CREATE, ctx -> {
             String name = Parameters.formValue(ctx, "name");
             submit(

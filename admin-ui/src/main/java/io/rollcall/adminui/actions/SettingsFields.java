@@ -14,6 +14,7 @@ import io.rollcall.text.Durations;
 public record SettingsFields(
         String lifetime,
         boolean certificateOnlyDiscovery,
+        String bootstrapPolicy,
         String podNamespace,
         String serviceAccount,
         String statefulSet,
@@ -26,10 +27,21 @@ public record SettingsFields(
         String lifetime = Durations.format(settings.credentialLifetime());
         KubernetesRule rule = settings.kubernetes();
         return rule == null
-                ? new SettingsFields(lifetime, settings.certificateOnlyDiscovery(), "", "", "", "", "", "", "")
+                ? new SettingsFields(
+                        lifetime,
+                        settings.certificateOnlyDiscovery(),
+                        settings.bootstrapPolicy(),
+                        "",
+                        "",
+                        "",
+                        "",
+                        "",
+                        "",
+                        "")
                 : new SettingsFields(
                         lifetime,
                         settings.certificateOnlyDiscovery(),
+                        settings.bootstrapPolicy(),
                         rule.namespace(),
                         rule.serviceAccount(),
                         rule.statefulSet(),
@@ -43,6 +55,7 @@ public record SettingsFields(
         return new SettingsFields(
                 Parameters.formValue(ctx, "lifetime"),
                 ctx.formParam("certificate_only") != null,
+                Parameters.formValue(ctx, "bootstrap_policy"),
                 Parameters.formValue(ctx, "pod_namespace"),
                 Parameters.formValue(ctx, "service_account"),
                 Parameters.formValue(ctx, "stateful_set"),
@@ -70,6 +83,7 @@ public record SettingsFields(
                                 issuer,
                                 jwks,
                                 jwksCa)
-                        : null);
+                        : null,
+                bootstrapPolicy);
     }
 }

@@ -21,6 +21,7 @@ public final class ManagedNamespaceApi {
     private static final String LIFETIME = "credential_lifetime";
     private static final String DISCOVERY = "discovery_credentials";
     private static final String KUBERNETES = "kubernetes";
+    private static final String POLICY = "bootstrap_policy";
 
     private final AuditedActions actions;
     private final Clock clock;
@@ -42,14 +43,15 @@ public final class ManagedNamespaceApi {
     }
 
     private void create(Context ctx) throws ActionRefusedException {
-        JsonBody body = JsonBody.of(ctx, "name", LIFETIME, DISCOVERY, KUBERNETES);
+        JsonBody body = JsonBody.of(ctx, "name", LIFETIME, DISCOVERY, KUBERNETES, POLICY);
         String name = body.parsed("name", Access::requireValidName).orElseThrow(() -> body.missing("name"));
-        actions.perform(ctx, EnrollmentOperations.createNamespace(name, settings(body, NamespaceSettings.DEFAULT)), "");
+        NamespaceSettings initial = Viewer.of(ctx).backend().enrollment().initialSettings();
+        actions.perform(ctx, EnrollmentOperations.createNamespace(name, settings(body, initial)), "");
         respond(ctx.status(HttpStatus.CREATED), Viewer.of(ctx).managedNamespace(name));
     }
 
     private void configure(Context ctx) throws ActionRefusedException {
-        JsonBody body = JsonBody.of(ctx, LIFETIME, DISCOVERY, KUBERNETES);
+        JsonBody body = JsonBody.of(ctx, LIFETIME, DISCOVERY, KUBERNETES, POLICY);
         ManagedNamespace previous = requested(ctx);
         actions.perform(
                 ctx, EnrollmentOperations.configureNamespace(previous, settings(body, previous.settings())), "");
@@ -86,7 +88,9 @@ public final class ManagedNamespaceApi {
                         "jwks_ca")
                 .map(fields -> body.validated(KUBERNETES, () -> rule(fields)))
                 .orElse(body.isNull(KUBERNETES) ? null : base.kubernetes());
-        return body.validated(LIFETIME, () -> new NamespaceSettings(lifetime, certificateOnly, rule));
+        String policy =
+                body.parsed(POLICY, base::withBootstrapPolicy).orElse(base).bootstrapPolicy();
+        return body.validated(LIFETIME, () -> new NamespaceSettings(lifetime, certificateOnly, rule, policy));
     }
 
     private static boolean isCertificateOnly(String credentials) {

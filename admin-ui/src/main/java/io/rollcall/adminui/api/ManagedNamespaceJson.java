@@ -24,6 +24,7 @@ record ManagedNamespaceJson(
         Instant createdAt,
         long credentialLifetime,
         String discoveryCredentials,
+        String bootstrapPolicy,
         @Nullable Rule kubernetes,
         @Nullable String kubernetesJoinToken,
         List<Ca> cas,
@@ -43,6 +44,7 @@ record ManagedNamespaceJson(
                 namespace.createdAt(),
                 settings.credentialLifetime().toSeconds(),
                 settings.certificateOnlyDiscovery() ? CERTIFICATE : BOTH,
+                settings.bootstrapPolicy(),
                 rule == null ? null : Rule.of(rule),
                 enrollment
                         .kubernetesJoinToken(namespace.name())

@@ -31,6 +31,11 @@ final class PermittedEnrollment implements ConsoleEnrollment {
     }
 
     @Override
+    public NamespaceSettings initialSettings() {
+        return gateway.initialSettings();
+    }
+
+    @Override
     public Optional<ManagedNamespace> namespace(String name) {
         return access.canView(name) ? gateway.namespace(name) : Optional.empty();
     }

@@ -663,6 +663,13 @@ components:
       additionalProperties: false
       properties:
         reason: {type: string, minLength: 1, maxLength: 200}
+    BootstrapPolicy:
+      type: string
+      enum: [once, when-empty]
+      description: >-
+        With once, the cluster is bootstrapped again only after a reset. With when-empty, that also happens when a node
+        waits and no ready member is left. Never use when-empty for a cluster with disks: after an outage, an empty
+        cluster could replace the old one, whose members are then refused. Initially the gateway's bootstrap-policy.
     NewNamespace:
       type: object
       additionalProperties: false
@@ -680,6 +687,7 @@ components:
           description: >-
             Whether xDS and http_sd clients need both a certificate and a token, as they do initially, or only a
             certificate.
+        bootstrap_policy: {$ref: "#/components/schemas/BootstrapPolicy"}
         kubernetes:
           oneOf: [{$ref: "#/components/schemas/KubernetesRule"}, {type: "null"}]
           description: Replaces the whole rule. Null removes the rule.
@@ -698,6 +706,7 @@ components:
           description: >-
             Whether xDS and http_sd clients need both a certificate and a token, as they do initially, or only a
             certificate.
+        bootstrap_policy: {$ref: "#/components/schemas/BootstrapPolicy"}
         kubernetes:
           oneOf: [{$ref: "#/components/schemas/KubernetesRule"}, {type: "null"}]
           description: Replaces the whole rule. Null removes the rule.
@@ -909,7 +918,7 @@ components:
         message: {type: string}
     ManagedNamespace:
       type: object
-      required: [name, created_by, created_at, credential_lifetime, discovery_credentials, kubernetes,
+      required: [name, created_by, created_at, credential_lifetime, discovery_credentials, bootstrap_policy, kubernetes,
         kubernetes_join_token, cas, identities, identities_on_old_ca]
       properties:
         name: {type: string}
@@ -917,6 +926,7 @@ components:
         created_at: {type: string, format: date-time}
         credential_lifetime: {type: integer}
         discovery_credentials: {type: string, enum: [both, certificate]}
+        bootstrap_policy: {$ref: "#/components/schemas/BootstrapPolicy"}
         kubernetes: {oneOf: [{$ref: "#/components/schemas/KubernetesRule"}, {type: "null"}]}
         kubernetes_join_token:
           type: [string, "null"]

@@ -26,6 +26,7 @@ final class ManagedNamespaceFormat {
         rows.add(List.of("created", time(namespace, "created_at") + " by " + text(namespace, "created_by")));
         rows.add(List.of("credential lifetime", Durations.format(lifetime)));
         rows.add(List.of("discovery credentials", text(namespace, "discovery_credentials")));
+        rows.add(List.of("bootstrap policy", text(namespace, "bootstrap_policy")));
         rows.add(List.of(
                 "identities",
                 text(namespace, "identities") + " enrolled, " + text(namespace, "identities_on_old_ca")

@@ -36,6 +36,7 @@ final class NamespaceCommand {
             footerHeading = Main.EXAMPLES,
             footer = {
                 "  rollcall namespace create alpha",
+                "  rollcall namespace create cache --bootstrap-policy when-empty",
                 "  rollcall namespace create alpha " + NamespaceOptions.KUBERNETES_EXAMPLE
             })
     static final class Create extends NamespacedCommand {
@@ -127,6 +128,7 @@ final class NamespaceCommand {
                 throw new IllegalArgumentException("give at least one setting to change (see --help)");
             }
             ManagedNamespaceFormat.print(output, api.send("PATCH", path(), body));
+            options.warnIfRisky(output);
         }
     }
 

@@ -26,6 +26,10 @@ final class NamespaceOptions {
 
     private static final String CA_KEY = "jwks-ca";
 
+    private static final String WHEN_EMPTY_RISK =
+            "Never use when-empty for a cluster with disks: after an outage, an empty cluster could replace the old one,"
+                    + " whose members are then refused.";
+
     @Option(
             names = "--credential-lifetime",
             paramLabel = "DURATION",
@@ -39,6 +43,21 @@ final class NamespaceOptions {
             description =
                     "What xDS and http_sd clients need: 'both' a certificate and a token, or only a 'certificate'. Initially both.")
     private @Nullable String discovery;
+
+    @Option(
+            names = "--bootstrap-policy",
+            paramLabel = "POLICY",
+            description =
+                    "'once' bootstraps the cluster again only after a reset. 'when-empty', for in-memory clusters, also does"
+                            + " so when a node waits and no ready member is left. " + WHEN_EMPTY_RISK
+                            + " Initially the gateway's bootstrap-policy, which defaults to once.")
+    private @Nullable String bootstrapPolicy;
+
+    void warnIfRisky(Output output) {
+        if ("when-empty".equals(bootstrapPolicy)) {
+            output.note(WHEN_EMPTY_RISK);
+        }
+    }
 
     @Option(
             names = "--kubernetes",
@@ -57,6 +76,9 @@ final class NamespaceOptions {
         }
         if (discovery != null) {
             fields.put("discovery_credentials", discovery);
+        }
+        if (bootstrapPolicy != null) {
+            fields.put("bootstrap_policy", bootstrapPolicy);
         }
         if (kubernetes != null) {
             fields.put("kubernetes", kubernetes.equals("none") ? null : rule(kubernetes));

@@ -1,6 +1,7 @@
 package io.rollcall.server;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.collect.Maps;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.api.GatewayService;
 import io.rollcall.server.api.NodePort;
@@ -234,7 +235,7 @@ public final class Gateway implements AutoCloseable {
         // Who may call, and how much
         DamagedRecords records = new DamagedRecords(cluster.consoleStore());
         quotaOverrides = new QuotaOverrides(records);
-        quotas = new NamespaceQuotas(config.quotas(), quotaOverrides);
+        quotas = new NamespaceQuotas(config.namespaceSettings(), quotaOverrides);
         quotaOverrides.onChange(namespace -> {
             quotas.refresh();
             consoleChanges.reported(Optional.of(namespace));
@@ -503,7 +504,8 @@ public final class Gateway implements AutoCloseable {
                     problems.check(() -> cluster.checkAddress(changed));
                 }),
                 changed -> LogLevel.set(changed.get(Setting.LOG_LEVEL)),
-                changed -> quotas.replace(changed.quotas()),
+                changed -> quotas.replace(
+                        Maps.filterKeys(changed.namespaceSettings(), name -> !enrollment.isManaged(name))),
                 new CertificateRenewal(ownCertificates, reports),
                 new CertificateReloader(config, certificateFiles, this::installCertificate, reports),
                 enrollment,

@@ -1,6 +1,7 @@
 package io.rollcall.records;
 
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,22 +11,37 @@ import org.jspecify.annotations.Nullable;
  *     30 s to 7 days
  * @param certificateOnlyDiscovery whether xDS and http_sd accept a client certificate without a token
  * @param kubernetes the rule by which pods enroll, or null if they cannot
+ * @param bootstrapPolicy {@link #ONCE} or {@link #WHEN_EMPTY}, as in the setting {@code bootstrap-policy}
  */
 public record NamespaceSettings(
         Duration credentialLifetime,
         boolean certificateOnlyDiscovery,
-        @Nullable KubernetesRule kubernetes) {
+        @Nullable KubernetesRule kubernetes,
+        String bootstrapPolicy) {
+    public static final String ONCE = "once";
+    public static final String WHEN_EMPTY = "when-empty";
+
     public static final Duration MAX_CREDENTIAL_LIFETIME = Duration.ofDays(7);
     private static final Duration MIN_CREDENTIAL_LIFETIME = Duration.ofSeconds(30);
-    public static final NamespaceSettings DEFAULT = new NamespaceSettings(Duration.ofHours(1), false, null);
+    public static final NamespaceSettings DEFAULT = new NamespaceSettings(Duration.ofHours(1), false, null, ONCE);
 
-    /** @throws IllegalArgumentException if the lifetime is out of range */
+    /** @throws IllegalArgumentException if the lifetime is out of range, or the policy is unknown */
     public NamespaceSettings {
         if (credentialLifetime.compareTo(MIN_CREDENTIAL_LIFETIME) < 0
                 || credentialLifetime.compareTo(MAX_CREDENTIAL_LIFETIME) > 0
                 || credentialLifetime.toNanosPart() != 0) {
             throw new IllegalArgumentException("invalid credential lifetime (expected: 30s to 7d, in whole seconds)");
         }
+        // A record that an earlier version stored has no policy.
+        bootstrapPolicy = Objects.requireNonNullElse(bootstrapPolicy, ONCE);
+        if (!bootstrapPolicy.equals(ONCE) && !bootstrapPolicy.equals(WHEN_EMPTY)) {
+            throw new IllegalArgumentException("invalid bootstrap policy (expected: once or when-empty)");
+        }
+    }
+
+    /** @throws IllegalArgumentException if the policy is unknown */
+    public NamespaceSettings withBootstrapPolicy(String policy) {
+        return new NamespaceSettings(credentialLifetime, certificateOnlyDiscovery, kubernetes, policy);
     }
 
     /** Returns the node ids that are reserved for pods, or null if there are none. */

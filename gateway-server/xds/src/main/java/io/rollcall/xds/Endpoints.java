@@ -46,7 +46,7 @@ record Endpoints(List<Endpoint> endpoints, SortedMap<NodeId, String> excludedNod
 
     /**
      * @param service the service name, as used in the metadata key {@code port.<service>}
-     * @param nodes the live nodes of the service, ordered by ID
+     * @param nodes the ready nodes of the service, ordered by ID
      */
     static Endpoints of(String service, Iterable<Node> nodes) {
         SortedMap<NodeId, String> excludedNodes = new TreeMap<>();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The xDS resources of one namespace at one revision. A client subscribes to a service, which is a group of the
- * namespace's nodes:
+ * namespace's {@linkplain NamespaceState#isReady ready} nodes:
  *
  * <pre>
  *   xds:///raft                nodes with the capability "raft"
@@ -172,7 +172,7 @@ final class Resources {
 
     private List<Node> nodes(String service) {
         return switch (service) {
-            case ALL -> state.liveNodes().toList();
+            case ALL -> state.readyNodes().toList();
             case LEADER -> state.leaderNode().stream().toList();
             default -> byCapability().getOrDefault(withoutPrefix(service), List.of());
         };
@@ -186,7 +186,7 @@ final class Resources {
         Map<String, List<Node>> cached = byCapability;
         if (cached == null) {
             Map<String, List<Node>> index = new HashMap<>();
-            state.liveNodes().forEach(node -> node.details().capabilities().stream()
+            state.readyNodes().forEach(node -> node.details().capabilities().stream()
                     .distinct()
                     .forEach(capability -> index.computeIfAbsent(capability, name -> new ArrayList<>())
                             .add(node)));

@@ -9,6 +9,7 @@ import io.envoyproxy.envoy.config.endpoint.v3.LocalityLbEndpoints;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.watchdog.WatchedThread;
 import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -56,6 +57,20 @@ class ResourcesTest {
         assertThat(addresses("nobody")).isEmpty();
         assertThat(namespace.resources().services())
                 .containsExactlyInAnyOrder("all", "leader", "raft", "gossip", "capability/leader");
+    }
+
+    @Test
+    void b3_onlyReadyNodes_areEndpoints() {
+        namespace.join(1, NodeRole.JOINING).setBootstrap(1, false).join(2).join(3, NodeRole.JOINING_INELIGIBLE);
+        assertThat(hasCluster("raft")).isFalse();
+        assertThat(hasCluster("all")).isFalse();
+
+        namespace.join(4, NodeRole.INELIGIBLE).join(5, NodeRole.JOINING);
+        assertThat(addresses("raft")).containsExactly("10.0.0.4:5000");
+
+        namespace.join(1).setBootstrap(1, true);
+        assertThat(addresses("raft")).containsExactly("10.0.0.1:5000", "10.0.0.2:5000", "10.0.0.4:5000");
+        assertThat(addresses("all")).isEqualTo(addresses("raft"));
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.rollcall.server.leader.LeaderRegister;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
+import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
@@ -34,6 +35,18 @@ final class TestNamespace {
         Node node = new Node(
                 session(id), details, status, Instant.EPOCH, 1, Instant.EPOCH, state.revision() + 1, NodeRole.MEMBER);
         return apply(new Change.NodeChanged(node, Optional.empty()));
+    }
+
+    /** Adds or replaces a node like {@link #join(int)}, with the given role. */
+    TestNamespace join(int id, NodeRole role) {
+        NodeDetails details = new NodeDetails("10.0.0." + id, 5000, List.of(RAFT), Map.of());
+        Node node = new Node(
+                session(id), details, NodeStatus.ACTIVE, Instant.EPOCH, 1, Instant.EPOCH, state.revision() + 1, role);
+        return apply(new Change.NodeChanged(node, Optional.empty()));
+    }
+
+    TestNamespace setBootstrap(int id, boolean isConfirmed) {
+        return apply(new Change.BootstrapChanged(state.revision() + 1, new Bootstrap(1, session(id), isConfirmed)));
     }
 
     TestNamespace setStatus(int id, NodeStatus status) {

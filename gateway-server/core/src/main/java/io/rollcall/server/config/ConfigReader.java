@@ -53,9 +53,9 @@ public final class ConfigReader {
         checkConstraints();
         List<NamespaceConfig> namespaces = namespaces();
         Settings settings = Settings.of(values);
-        Map<NamespaceName, Settings> quotas = quotas(namespaces, settings.quotas());
+        Map<NamespaceName, Settings> namespaceSettings = namespaceSettings(namespaces, settings.perNamespace());
         problems.throwIfAny();
-        return new GatewayConfig(settings, namespaces, quotas);
+        return new GatewayConfig(settings, namespaces, namespaceSettings);
     }
 
     /** Points the settings of the certificates that the gateway issues to the files in the data directory. */
@@ -274,7 +274,7 @@ public final class ConfigReader {
 
     private Optional<NamespaceConfig> namespace(String name, JsonNode tree) {
         ConfigSection keys = new ConfigSection(tree, NAMESPACES + "." + name + ".", file.directory(), problems);
-        // Read these keys so that they are not reported as unknown. They are parsed later, in quotas().
+        // Read these keys so that they are not reported as unknown. They are parsed later, in namespaceSettings().
         var unused = keys.get(QUOTAS);
         unused = keys.get(Setting.BOOTSTRAP_POLICY.name());
         try {
@@ -285,7 +285,7 @@ public final class ConfigReader {
         }
     }
 
-    private Map<NamespaceName, Settings> quotas(List<NamespaceConfig> namespaces, Settings defaults) {
+    private Map<NamespaceName, Settings> namespaceSettings(List<NamespaceConfig> namespaces, Settings defaults) {
         Map<NamespaceName, Settings> found = new TreeMap<>();
         for (NamespaceConfig namespace : namespaces) {
             String sectionPrefix = NAMESPACES + "." + namespace.name() + ".";
@@ -298,12 +298,12 @@ public final class ConfigReader {
                     keyPrefix,
                     Setting.quotas().stream().<String>map(Setting::quotaKey).toList(),
                     problems);
-            Settings quotas = withOverride(
+            Settings values = withOverride(
                     defaults, Setting.BOOTSTRAP_POLICY, Setting.BOOTSTRAP_POLICY.name(), section, sectionPrefix);
             for (Setting<?> quota : Setting.quotas()) {
-                quotas = withOverride(quotas, quota, quota.quotaKey(), overrides, keyPrefix);
+                values = withOverride(values, quota, quota.quotaKey(), overrides, keyPrefix);
             }
-            found.put(namespace.name(), quotas);
+            found.put(namespace.name(), values);
         }
         return found;
     }

@@ -14,9 +14,10 @@ import java.util.stream.Stream;
  * The complete configuration of a gateway.
  *
  * @param settings the gateway-wide settings
- * @param quotas the quotas and the bootstrap policy of each namespace
+ * @param namespaceSettings the quotas and the bootstrap policy of each namespace in the configuration file
  */
-public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces, Map<NamespaceName, Settings> quotas) {
+public record GatewayConfig(
+        Settings settings, List<NamespaceConfig> namespaces, Map<NamespaceName, Settings> namespaceSettings) {
     /** The names of the files in the data directory that each hold an issued certificate together with its key. */
     public static final String ISSUED_SERVER_FILE = "issued-server.pem";
 
@@ -24,7 +25,7 @@ public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces,
 
     public GatewayConfig {
         namespaces = List.copyOf(namespaces);
-        quotas = Map.copyOf(quotas);
+        namespaceSettings = Map.copyOf(namespaceSettings);
     }
 
     /** Returns the value of a gateway-wide setting. */
@@ -81,9 +82,9 @@ public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces,
                 .toList();
     }
 
-    /** Returns the quotas of a namespace that has no entry in the configuration file. */
-    public Settings defaultQuotas() {
-        return settings.quotas();
+    /** Returns the quotas and the bootstrap policy of a namespace that overrides none of them. */
+    public Settings namespaceDefaults() {
+        return settings.perNamespace();
     }
 
     /** Returns the rules for validating certificates and tokens. */
@@ -93,7 +94,7 @@ public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces,
 
     /**
      * Returns the settings that must be the same on all gateways in a gateway cluster, as a map from each setting's
-     * name to its active value. Namespace names and quotas are represented by hashes. Call this method on the
+     * name to its active value. Namespace names and settings are represented by hashes. Call this method on the
      * configuration that the gateway started with, because that configuration supplies the settings that cannot be
      * reloaded.
      *
@@ -105,19 +106,19 @@ public record GatewayConfig(Settings settings, List<NamespaceConfig> namespaces,
             if (setting.isClusterWide()) {
                 common.put(setting.name(), String.valueOf((setting.isReloadable() ? reloaded : this).get(setting)));
             } else if (setting.isPerNamespace()) {
-                common.put(setting.name(), reloaded.hash(quotas -> quotas.get(setting)));
+                common.put(setting.name(), reloaded.hash(values -> values.get(setting)));
             }
         }
-        common.put("namespace names", reloaded.hash(quotas -> ""));
+        common.put("namespace names", reloaded.hash(values -> ""));
         return common;
     }
 
     /**
      * Returns a single hash that covers all namespaces. The hash includes each namespace's name, and the result of
-     * applying the given function to that namespace's quotas.
+     * applying the given function to that namespace's settings.
      */
     private String hash(Function<Settings, ?> value) {
-        return Integer.toHexString(quotas.entrySet().stream()
+        return Integer.toHexString(namespaceSettings.entrySet().stream()
                 .map(entry -> entry.getKey() + " " + value.apply(entry.getValue()))
                 .sorted()
                 .toList()

@@ -292,8 +292,9 @@ public final class Setting<T> {
             "once",
             List.of("once", "when-empty"),
             "When a namespace's cluster may be bootstrapped again: only after an operator's reset, or, for clusters that"
-                    + " keep their state in memory, also when a node waits and no ready member is left. A namespace can"
-                    + " override this setting.");
+                    + " keep their state in memory, also when a node waits and no ready member is left. Never use"
+                    + " when-empty for a cluster with disks. A namespace can override this setting, and a managed"
+                    + " namespace keeps the value with which it was created.");
     public static final Setting<Duration> STREAM_GRACE = duration(
                     "stream-grace",
                     ReloadMode.AT_START,

@@ -68,7 +68,7 @@ public final class Settings {
     }
 
     /** Returns a copy that contains only the settings that a namespace can override. */
-    Settings quotas() {
+    Settings perNamespace() {
         @Nullable Object[] filtered = values.clone();
         for (Setting<?> setting : Setting.all()) {
             if (!setting.isPerNamespace()) {

@@ -52,6 +52,11 @@ public final class EnrollmentConsole implements ConsoleEnrollment {
     }
 
     @Override
+    public NamespaceSettings initialSettings() {
+        return enrollment.initialSettings();
+    }
+
+    @Override
     public Optional<ManagedNamespace> namespace(String name) {
         return state.namespaces().find(name);
     }

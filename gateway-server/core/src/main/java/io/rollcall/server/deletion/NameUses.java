@@ -30,11 +30,11 @@ final class NameUses {
         this.registry = registry;
         this.cluster = cluster;
         this.withRecords = withRecords;
-        this.configured = config.quotas().keySet();
+        this.configured = config.namespaceSettings().keySet();
     }
 
     void configure(GatewayConfig changed) {
-        configured = changed.quotas().keySet();
+        configured = changed.namespaceSettings().keySet();
     }
 
     /** Describes a running gateway whose configuration file defines the namespace, if there is one. */

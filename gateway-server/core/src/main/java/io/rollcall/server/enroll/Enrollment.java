@@ -3,6 +3,7 @@ package io.rollcall.server.enroll;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.records.KubernetesRule;
 import io.rollcall.records.ManagedNamespace;
+import io.rollcall.records.NamespaceSettings;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.auth.token.RemoteJwks.RefreshPolicy;
 import io.rollcall.server.auth.trust.TrustPolicies;
@@ -145,6 +146,15 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         return state;
     }
 
+    /** Returns the default settings of a new namespace. Later changes of {@code bootstrap-policy} do not affect it. */
+    public NamespaceSettings initialSettings() {
+        return NamespaceSettings.DEFAULT.withBootstrapPolicy(config.get(Setting.BOOTSTRAP_POLICY));
+    }
+
+    public boolean isManaged(NamespaceName name) {
+        return state.namespaces().find(name.value()).isPresent();
+    }
+
     public RequestCounts counts() {
         return counts;
     }
@@ -205,7 +215,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
             config = new GatewayConfig(
                     changed.settings().with(Setting.PUBLIC_ADDRESSES, config.get(Setting.PUBLIC_ADDRESSES)),
                     changed.namespaces(),
-                    changed.quotas());
+                    changed.namespaceSettings());
         }
         applyChanges();
     }

@@ -35,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the managed namespaces: keeps their trust policies and quotas in step with the stored records. A policy needs
- * only public keys, so a gateway without the master key still serves the nodes that other gateways have enrolled.
- * Thread-safe.
+ * Serves the managed namespaces: keeps their trust policies and settings in step with the stored records. A trust
+ * policy needs only public keys, so a gateway without the master key still serves the nodes that other gateways have
+ * enrolled. Thread-safe.
  */
 final class ManagedPolicies {
     private static final Logger log = LoggerFactory.getLogger(ManagedPolicies.class);
@@ -53,7 +53,7 @@ final class ManagedPolicies {
 
     /**
      * Everything from which a namespace's policy and quotas were built. Time changes the list of trusted CAs, and a
-     * changed configuration file may have set quotas under the same name.
+     * changed configuration file may have other default quotas.
      */
     private record Applied(ManagedNamespace namespace, List<Authority> trusted, GatewayConfig config) {}
 
@@ -127,7 +127,9 @@ final class ManagedPolicies {
             }
             return false;
         }
-        quotas.replace(Map.of(name, wanted.config().defaultQuotas()));
+        String bootstrapPolicy = wanted.namespace().settings().bootstrapPolicy();
+        quotas.replace(
+                Map.of(name, wanted.config().namespaceDefaults().with(Setting.BOOTSTRAP_POLICY, bootstrapPolicy)));
         policies.put(policy);
         applied.put(name.value(), wanted);
         return true;

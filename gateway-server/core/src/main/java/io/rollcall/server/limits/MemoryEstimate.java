@@ -84,8 +84,8 @@ public record MemoryEstimate(long heapBytes, long directBytes, long nativeBytes)
      * @param managed the number of managed namespaces, which have the default quotas
      */
     public static MemoryEstimate of(GatewayConfig config, int managed) {
-        List<Settings> namespaces = new ArrayList<>(config.quotas().values());
-        namespaces.addAll(Collections.nCopies(managed, config.defaultQuotas()));
+        List<Settings> namespaces = new ArrayList<>(config.namespaceSettings().values());
+        namespaces.addAll(Collections.nCopies(managed, config.namespaceDefaults()));
         return of(namespaces, config.get(Setting.MAX_CONNECTIONS));
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.limits;
 
+import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.BootstrapPolicy;
@@ -86,9 +87,9 @@ public final class NamespaceQuotas {
         return require(effective.get(namespace), namespace);
     }
 
-    /** Returns the namespace's bootstrap policy, which is configured and overridden in the same way as a quota. */
+    /** Returns the namespace's bootstrap policy, which is the only per-namespace setting besides the quotas. */
     public BootstrapPolicy bootstrapPolicy(NamespaceName namespace) {
-        return of(namespace).bootstrapPolicy();
+        return BootstrapPolicy.fromWireName(effective(namespace).get(Setting.BOOTSTRAP_POLICY));
     }
 
     /** Returns the namespace's effective limit on open connections. */

@@ -2,7 +2,6 @@ package io.rollcall.server.limits;
 
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
-import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.NodeQuotas;
 
 /** The quotas of one namespace. Sizes are in bytes, and rates are per second. {@link Setting} describes each quota. */
@@ -15,8 +14,7 @@ public record Quotas(
         long bufferedBytes,
         int writeRate,
         int nodeWriteRate,
-        int readRate,
-        BootstrapPolicy bootstrapPolicy) {
+        int readRate) {
 
     /** Reads the quotas from a namespace's settings. */
     public static Quotas from(Settings settings) {
@@ -32,7 +30,6 @@ public record Quotas(
                 settings.get(Setting.QUOTA_BUFFERED_BYTES),
                 settings.get(Setting.QUOTA_WRITE_RATE),
                 settings.get(Setting.QUOTA_NODE_WRITE_RATE),
-                settings.get(Setting.QUOTA_READ_RATE),
-                BootstrapPolicy.fromWireName(settings.get(Setting.BOOTSTRAP_POLICY)));
+                settings.get(Setting.QUOTA_READ_RATE));
     }
 }

@@ -173,6 +173,11 @@ public record NamespaceState(
                 || (node.role() == NodeRole.MEMBER && joiningBootstrapNode().isEmpty());
     }
 
+    /** Returns the live nodes that may receive traffic, ordered by id. */
+    public Stream<Node> readyNodes() {
+        return liveNodes().filter(this::isReady);
+    }
+
     /** Returns whether the cluster of the current epoch was bootstrapped, but no ready member holds a lease (B4). */
     public boolean isClusterGone() {
         return bootstrap.confirmed() && !hasLiveNode(NodeRole.MEMBER);

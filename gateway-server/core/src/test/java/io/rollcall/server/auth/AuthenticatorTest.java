@@ -59,7 +59,7 @@ class AuthenticatorTest {
         policies = TestTrustPolicies.of(config.identity(), Clock.systemUTC());
         ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
         TokenCache tokens = new TokenCache();
-        NamespaceQuotas quotas = new NamespaceQuotas(config.quotas());
+        NamespaceQuotas quotas = new NamespaceQuotas(config.namespaceSettings());
         connections = new Connections(
                 policies, quotas::maxConnections, trust, tokens, listener, freshness, Clock.systemUTC());
         authenticator = new Authenticator(trust, connections, tokens, listener);

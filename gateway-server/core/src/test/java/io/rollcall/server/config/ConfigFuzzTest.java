@@ -26,7 +26,8 @@ class ConfigFuzzTest {
         Path file = Files.writeString(dir.resolve("gateway.yaml"), data.consumeRemainingAsAsciiString());
         try {
             GatewayConfig config = ConfigReader.read(file, Map.of());
-            assertThat(config.quotas()).hasSameSizeAs(config.identity().namespaces());
+            assertThat(config.namespaceSettings())
+                    .hasSameSizeAs(config.identity().namespaces());
             assertThat(config.get(Setting.NODE_TIMEOUT)).isGreaterThan(config.get(Setting.HEARTBEAT_INTERVAL));
         } catch (ConfigException invalid) {
             assertThat(invalid.getMessage()).isNotBlank();

@@ -206,8 +206,8 @@ class ConfigReaderTest {
     @Test
     void quotas_useGatewayDefaults_unlessTheNamespaceOverridesThem() throws IOException {
         NamespaceName alpha = new NamespaceName("alpha");
-        Settings defaults = read(MINIMAL).quotas().get(alpha);
-        assertThat(defaults).isEqualTo(TestSettings.DEFAULTS.quotas());
+        Settings defaults = read(MINIMAL).namespaceSettings().get(alpha);
+        assertThat(defaults).isEqualTo(TestSettings.DEFAULTS.perNamespace());
         assertThat(defaults.get(Setting.QUOTA_NODES)).isEqualTo(10_000);
         assertThat(defaults.get(Setting.QUOTA_NODE_IDS)).isEqualTo(100_000);
         assertThat(defaults.get(Setting.QUOTA_CONNECTIONS)).isEqualTo(10_000);
@@ -232,7 +232,7 @@ class ConfigReaderTest {
                 quota-write-rate: 8
                 quota-node-write-rate: 3
                 """)
-                .quotas()
+                .namespaceSettings()
                 .get(alpha);
         assertThat(overridden)
                 .isEqualTo(defaults.with(Setting.QUOTA_NODES, 5)

@@ -99,7 +99,7 @@ public final class TestNodePort implements AutoCloseable {
         ClientTrustManager trust = new ClientTrustManager(policies, clock);
         Connections identified = new Connections(
                 policies,
-                new NamespaceQuotas(config.quotas())::maxConnections,
+                new NamespaceQuotas(config.namespaceSettings())::maxConnections,
                 trust,
                 tokens,
                 listener,

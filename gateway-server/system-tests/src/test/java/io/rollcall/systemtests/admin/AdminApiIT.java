@@ -1,6 +1,7 @@
 package io.rollcall.systemtests.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.hash.Hashing;
@@ -321,6 +322,28 @@ class AdminApiIT {
     }
 
     @Test
+    void b4_theBootstrapPolicy_takesEffectImmediately_andIsNotInheritedAfterADeletion() throws Exception {
+        AdminCli cli = AdminCli.create(dir, gateway.consoleUrl(), ca, TOKEN);
+        cli.ok("namespace create cache --bootstrap-policy when-empty");
+        cli.ok("namespace configure cache --credential-lifetime 2h");
+        assertThat(cli.ok("namespace show cache").out()).containsPattern("bootstrap policy +when-empty");
+        assertThat(backend.activePolicy("cache")).isEqualTo("when-empty");
+
+        assertThat(cli.ok("namespace configure cache --bootstrap-policy once").err())
+                .isEmpty();
+        assertThat(backend.activePolicy("cache")).isEqualTo("once");
+        assertThat(cli.ok("namespace configure cache --bootstrap-policy when-empty")
+                        .err())
+                .contains("Never use when-empty for a cluster with disks");
+        assertThat(new AuditLines(gateway.dataDir()).text())
+                .contains("cache: credential lifetime 2h, bootstrap policy when-empty (was credential lifetime 2h)");
+
+        api.ok("DELETE /namespaces/cache", "{'confirm': 'cache'}");
+        await().until(() -> cli.run("namespace create cache").exitCode() == 0);
+        assertThat(backend.activePolicy("cache")).isEqualTo("once");
+    }
+
+    @Test
     void eachFailureOfACommand_hasItsOwnMessage() throws Exception {
         String url = gateway.consoleUrl();
         String name = backend.newNamespace();
@@ -330,6 +353,8 @@ class AdminApiIT {
         cli.assertFails("token create alpha", 1, "alpha is not a managed namespace");
         cli.assertFails("namespace create " + name, 1, "Nothing was changed");
         cli.assertFails("namespace create Upper", 2, "name: ", "lower-case");
+        cli.assertFails(
+                "namespace create odd --bootstrap-policy always", 2, "bootstrap_policy: ", "once or when-empty");
         cli.assertFails("namespace create brief --credential-lifetime 1s", 2, "30s to 7d");
         cli.assertFails(
                 "namespace create pods --kubernetes namespace=db",

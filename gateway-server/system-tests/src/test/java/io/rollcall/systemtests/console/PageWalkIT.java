@@ -237,7 +237,7 @@ class PageWalkIT extends ChromiumIT {
         KubernetesRule rule = new KubernetesRule("prod", "raft", "raft", new NodeIdRange(10, 17), "", "", "");
         fixture.backend.putNamespace(name, 3, nodes(1, 3, 0));
         FakeEnrollment enrollment = fixture.backend.enrollment();
-        enrollment.manage(name, new NamespaceSettings(Duration.ofHours(1), false, rule));
+        enrollment.manage(name, new NamespaceSettings(Duration.ofHours(1), false, rule, "once"));
         enrollment.startRotation(name);
         enrollment.addToken(name, "expired00000", 1, day);
         enrollment.put(enrollment.addToken(name, "revoked00000", 1, day).revoked(revocation));

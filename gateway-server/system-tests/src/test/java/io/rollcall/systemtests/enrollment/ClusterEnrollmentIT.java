@@ -10,6 +10,7 @@ import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.rollcall.join.JoinToken;
 import io.rollcall.records.IdentityName;
+import io.rollcall.records.NamespaceSettings;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.testing.FakeFreshness;
 import io.rollcall.server.testing.ForwardingStore;
@@ -107,6 +108,16 @@ class ClusterEnrollmentIT {
             EnrollmentClient key = keys.get(
                     replies.stream().map(ClusterEnrollmentIT::outcome).toList().indexOf("node/1"));
             await().until(() -> key.renew(second, "node/1").status() == 200);
+
+            admin.admin()
+                    .configureNamespace(
+                            ADMIN,
+                            admin.admin().namespace(namespace).orElseThrow(),
+                            NamespaceSettings.DEFAULT.withBootstrapPolicy("when-empty"));
+            try (MemberChannel node = key.renew(second, "node/1").connect(second)) {
+                await("the other gateway to apply the policy")
+                        .until(() -> NodeCalls.bootstrapPolicy(node).equals("when-empty"));
+            }
 
             freshness.age = Duration.ofSeconds(7);
             assertThat(key.renew(second, "node/1").identity()).isEqualTo("node/1");

@@ -278,7 +278,7 @@ class EnrollCommandIT {
     @ParameterizedTest
     @CsvSource({"600, (clock_skew)", "200, are not valid until", "-200, expire at"})
     void clockSkew_isReported_alsoIfTheGatewayToleratesIt(int seconds, String message) throws Exception {
-        token = admin.token(admin.newNamespace(new NamespaceSettings(Duration.ofSeconds(30), false, null)), 1);
+        token = admin.token(admin.newNamespace(new NamespaceSettings(Duration.ofSeconds(30), false, null, "once")), 1);
         assertThat(withGatewayClockAhead(Duration.ofSeconds(seconds), token)).contains(message, "clock");
     }
 

@@ -313,7 +313,7 @@ class JoinTokenIT {
                 .configureNamespace(
                         ADMIN,
                         admin.admin().namespace(namespace).orElseThrow(),
-                        new NamespaceSettings(Duration.ofDays(1), false, null));
+                        new NamespaceSettings(Duration.ofDays(1), false, null, "once"));
 
         gateway.clock().stepWallClock(Duration.ofMinutes(59));
         Reply withOldCa = key.renew(gateway, "node/1");

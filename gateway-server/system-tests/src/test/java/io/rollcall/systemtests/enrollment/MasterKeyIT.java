@@ -38,7 +38,8 @@ class MasterKeyIT {
     @Test
     void e5_aBackupCannotIssueCredentials_andNoSecretIsStoredOrLogged() throws Exception {
         Path backup = dir.resolve("backup.zip");
-        GatewayBuilder original = GatewayBuilder.in(dir.resolve("a")).options("--store", "sqlite", "--log-level=debug");
+        GatewayBuilder original = GatewayBuilder.in(dir.resolve("a"))
+                .options("--store", "sqlite", "--log-level=debug", "--bootstrap-policy=when-empty");
         String namespace;
         EnrollmentClient key;
         Reply credentials;
@@ -46,7 +47,7 @@ class MasterKeyIT {
         try (EnrollingGateway admin = EnrollingGateway.start(original)) {
             InProcessGateway gateway = admin.gateway();
             certs = gateway.certs();
-            namespace = admin.newNamespace();
+            namespace = admin.newNamespace(admin.admin().initialSettings());
             JoinToken token = admin.token(namespace, 1);
             key = new EnrollmentClient(namespace);
             credentials = key.enroll(gateway, token);
@@ -78,6 +79,12 @@ class MasterKeyIT {
             InProcessGateway gateway = admin.gateway();
             gateway.awaitLogged("the master key does not decrypt the CAs of these managed namespaces: " + namespace);
             assertThat(key.renew(gateway, "node/1").error()).isEqualTo("wrong_master_key");
+            assertThat(admin.admin()
+                            .namespace(namespace)
+                            .orElseThrow()
+                            .settings()
+                            .bootstrapPolicy())
+                    .isEqualTo("when-empty");
             assertThatThrownBy(() -> admin.token(namespace, 1)).hasMessageContaining("master key does not decrypt");
             assertThatThrownBy(admin::newNamespace).hasMessageContaining("master key does not decrypt");
             assertThatThrownBy(() -> admin.admin().rotateCa(ADMIN, namespace, false))

@@ -83,7 +83,8 @@ class PodEnrollmentIT {
         return new NamespaceSettings(
                 Duration.ofHours(1),
                 false,
-                new KubernetesRule("shop", "frontend", "web", new NodeIdRange(10, 12), issuer, jwks, ca));
+                new KubernetesRule("shop", "frontend", "web", new NodeIdRange(10, 12), issuer, jwks, ca),
+                "once");
     }
 
     private void configure(NamespaceSettings settings) throws Exception {

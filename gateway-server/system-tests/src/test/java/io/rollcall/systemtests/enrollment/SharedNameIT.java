@@ -41,7 +41,8 @@ class SharedNameIT {
             nodes.add(new EnrollmentClient("alpha").enroll(admin.gateway(), token));
             nodes.add(new EnrollmentClient("alpha").enroll(admin.gateway(), token));
 
-            TenantFiles.write(files.yaml, files.withAlphaSetting("quotas: {nodes: 1}"));
+            TenantFiles.write(
+                    files.yaml, files.withAlphaSetting("quotas: {nodes: 1}\n    bootstrap-policy: when-empty"));
             admin.gateway().sendSighup();
             admin.gateway().awaitLogged(IGNORED);
             assertOnlyEnrolledNodesAreServed(admin.gateway());
@@ -63,6 +64,7 @@ class SharedNameIT {
             try (MemberChannel node = nodes.get(id - 1).connect(gateway)) {
                 var unused = NodeCalls.register(node, id, 1);
                 assertThat(NodeCalls.listed(node)).contains(id);
+                assertThat(NodeCalls.bootstrapPolicy(node)).isEqualTo("once");
             }
         }
         try (MemberChannel fromFiles = new MemberChannel(gateway, files.alpha.node(1))) {

@@ -76,6 +76,15 @@ public record EnrollingGateway(InProcessGateway gateway) implements AutoCloseabl
         return admin().createJoinToken(ADMIN, namespace, options).token();
     }
 
+    /** Enrolls a node, and returns the bootstrap policy that the gateway reports to that node. */
+    public String activePolicy(String namespace) throws Exception {
+        try (MemberChannel node = new EnrollmentClient(namespace)
+                .enroll(gateway, token(namespace, 1))
+                .connect(gateway)) {
+            return NodeCalls.bootstrapPolicy(node);
+        }
+    }
+
     @Override
     public void close() {
         gateway.close();

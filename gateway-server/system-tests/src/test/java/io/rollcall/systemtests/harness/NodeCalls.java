@@ -4,6 +4,7 @@ import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
 import io.rollcall.v1.GetNodesRequest;
+import io.rollcall.v1.GetStatsRequest;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.NodeInfo;
@@ -73,5 +74,9 @@ public final class NodeCalls {
         return stub(channel).getNodes(GetNodesRequest.getDefaultInstance()).getNodesList().stream()
                 .map(NodeInfo::getNodeId)
                 .toList();
+    }
+
+    public static String bootstrapPolicy(MemberChannel channel) {
+        return stub(channel).getStats(GetStatsRequest.getDefaultInstance()).getBootstrapPolicy();
     }
 }

@@ -92,7 +92,7 @@ final class TargetLists {
             for (Node node : state.nodes().values()) {
                 ThreadHeartbeat.reportProgress(); // Keeps the watchdog from mistaking a long loop for a hang.
                 OptionalInt port = query.portOf(node);
-                if (port.isPresent()) {
+                if (port.isPresent() && state.isReady(node)) {
                     write(
                             json,
                             HostPort.text(node.details().host(), port.getAsInt()),

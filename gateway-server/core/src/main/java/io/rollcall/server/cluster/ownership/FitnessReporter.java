@@ -66,7 +66,7 @@ public final class FitnessReporter {
     }
 
     public synchronized void configure(GatewayConfig config) {
-        configured = Set.copyOf(config.quotas().keySet());
+        configured = Set.copyOf(config.namespaceSettings().keySet());
         inConfigFile = names(configured);
     }
 

@@ -134,7 +134,7 @@ class HttpSdServiceTest {
         TrustPolicies policies = TestTrustPolicies.of(config.identity(), Clock.systemUTC());
         ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
         TokenCache tokens = new TokenCache();
-        quotas = new NamespaceQuotas(config.quotas());
+        quotas = new NamespaceQuotas(config.namespaceSettings());
         Connections connections = new Connections(
                 policies,
                 quotas::maxConnections,
@@ -248,7 +248,7 @@ class HttpSdServiceTest {
     void listBuildingAndQuotaChecks_runOnTheBuilderPool() {
         Queue<Runnable> queuedBuilds = new ArrayDeque<>();
         pendingBuilds = queuedBuilds;
-        quotas.replace(Map.of(ALPHA, config.quotas().get(ALPHA).with(Setting.QUOTA_READ_RATE, 1)));
+        quotas.replace(Map.of(ALPHA, config.namespaceSettings().get(ALPHA).with(Setting.QUOTA_READ_RATE, 1)));
         List<RecordingReply> responses = Stream.generate(() -> requestTargets(alpha.operator()))
                 .limit(14)
                 .toList();
@@ -293,7 +293,7 @@ class HttpSdServiceTest {
 
     @Test
     void aRequest_countsAgainstTheReadRateQuota() {
-        quotas.replace(Map.of(ALPHA, config.quotas().get(ALPHA).with(Setting.QUOTA_READ_RATE, 1)));
+        quotas.replace(Map.of(ALPHA, config.namespaceSettings().get(ALPHA).with(Setting.QUOTA_READ_RATE, 1)));
         for (int i = 0; i < 5; i++) {
             assertThat(requestTargets(alpha.operator()).status).isEqualTo(200);
         }

@@ -10,6 +10,7 @@ import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
+import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
@@ -46,6 +47,12 @@ class TargetListsTest {
 
     private static Node node(int id, String host, List<String> capabilities, Map<String, String> metadata) {
         return node(id, NodeStatus.ACTIVE, new NodeDetails(host, 5000, capabilities, metadata));
+    }
+
+    private static Node node(int id, NodeRole role) {
+        Session session = new Session(NodeId.of(id), new Incarnation(id, false));
+        NodeDetails details = new NodeDetails("10.0.0." + id, 5000, List.of(), Map.of());
+        return new Node(session, details, NodeStatus.ACTIVE, Instant.EPOCH, 1, Instant.EPOCH, id, role);
     }
 
     private static NamespaceState state(Node... nodes) {
@@ -95,6 +102,21 @@ class TargetListsTest {
                 node(2, "fd00::2", List.of(), Map.of()),
                 node(3, "three.example", List.of(), Map.of()));
         assertThat(targets(state, Map.of())).containsExactly("10.0.0.1:5000", "[fd00::2]:5000", "three.example:5000");
+    }
+
+    @Test
+    void b3_onlyReadyNodes_areListed_alsoIfOnlyTheBootstrapStateHasChanged() throws IOException {
+        Node holder = node(1, NodeRole.JOINING);
+        NamespaceState granted = new Change.BootstrapChanged(5, new Bootstrap(1, holder.session(), false))
+                .applyTo(state(
+                        holder,
+                        node(2, NodeRole.MEMBER),
+                        node(3, NodeRole.INELIGIBLE),
+                        node(4, NodeRole.JOINING_INELIGIBLE)));
+        assertThat(targets(granted, Map.of())).containsExactly("10.0.0.3:5000");
+
+        NamespaceState adopted = new Change.BootstrapChanged(6, new Bootstrap(1, null, true)).applyTo(granted);
+        assertThat(targets(adopted, Map.of())).containsExactly("10.0.0.2:5000", "10.0.0.3:5000");
     }
 
     @Test

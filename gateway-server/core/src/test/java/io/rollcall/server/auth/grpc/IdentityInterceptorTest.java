@@ -62,7 +62,7 @@ class IdentityInterceptorTest {
         certs.issue(NodeRange.of("alpha", 1, 1));
         alpha = certs.namespace("alpha");
         GatewayConfig config = ConfigReader.read(certs.configuration(), Map.of());
-        NamespaceQuotas quotas = new NamespaceQuotas(config.quotas());
+        NamespaceQuotas quotas = new NamespaceQuotas(config.namespaceSettings());
         TrustPolicies policies = TestTrustPolicies.of(config.identity(), Clock.systemUTC());
         ClientTrustManager trust = new ClientTrustManager(policies, Clock.systemUTC());
         connections = new Connections(
