@@ -35,6 +35,13 @@ public record ReportReady(NodeId id, long incarnationNumber, long epoch, boolean
                 .filter(live -> live.session().incarnation().matches(incarnationNumber))
                 .orElseThrow(() -> Refusal.SESSION_ENDED.because(
                         "incarnation: this session is not registered; register again, and then repeat the report"));
+        // After the loss of the registry, a node that is not leader-eligible cannot make the registry adopt its epoch
+        // (B8). That epoch has not ended, so the node must keep its storage and wait for a member to return.
+        boolean mayBecomeCurrent = epoch == bootstrap.epoch() || (epoch > bootstrap.epoch() && !bootstrap.confirmed());
+        if (!node.role().isLeaderEligible() && epoch > node.epoch() && mayBecomeCurrent) {
+            throw Refusal.BOOTSTRAP_PENDING.because("epoch: the session has not registered in epoch " + epoch
+                    + " yet; repeat the report after a member of that epoch has returned");
+        }
         if (epoch != bootstrap.epoch() || epoch != node.epoch()) {
             throw Refusal.EPOCH_ENDED.because("epoch: " + epoch + " (the current epoch is " + bootstrap.epoch()
                     + ", and the session registered in epoch " + node.epoch()

@@ -20,7 +20,15 @@ interface ModelCommand {
     String runOn(RegistryModel model, long now);
 
     /** A node registers. An incarnation (session id) of 0 means that the node sent none. */
-    record Register(int node, int port, long incarnation, long memberOfEpoch) implements ModelCommand {
+    record Register(
+            int node,
+            int port,
+            long incarnation,
+            long memberOfEpoch,
+            boolean isJoining,
+            boolean isEligible,
+            boolean isWhenEmpty)
+            implements ModelCommand {
         @Override
         public String runOn(SynchronousNamespace server, long now) {
             NodeDetails details = new NodeDetails("10.0.0." + node, port, List.of("raft"), Map.of());
@@ -32,8 +40,8 @@ interface ModelCommand {
                         memberOfEpoch,
                         Registrations.UNBOUNDED,
                         Instant.ofEpochSecond(now),
-                        NodeRole.MEMBER,
-                        BootstrapPolicy.ONCE));
+                        NodeRole.of(isJoining, isEligible),
+                        isWhenEmpty ? BootstrapPolicy.WHEN_EMPTY : BootstrapPolicy.ONCE));
                 return (registration.isNew() ? "registered" : "updated")
                         + (registration.isBootstrapNode() ? ", bootstrap" : ", join");
             } catch (RefusedException e) {
@@ -43,7 +51,53 @@ interface ModelCommand {
 
         @Override
         public String runOn(RegistryModel model, long now) {
-            return model.register(node, port, incarnation, memberOfEpoch, now);
+            return model.register(this, now);
+        }
+    }
+
+    /** A node reports that it has created or joined the cluster of an epoch. */
+    record Ready(int node, long incarnation, long epoch, boolean bootstrapped) implements ModelCommand {
+        @Override
+        public String runOn(SynchronousNamespace server, long now) {
+            try {
+                server.decide(
+                        new ReportReady(NodeId.of(node), incarnation, epoch, bootstrapped, Instant.ofEpochSecond(now)));
+                return "ready";
+            } catch (RefusedException e) {
+                return e.refusal().name();
+            }
+        }
+
+        @Override
+        public String runOn(RegistryModel model, long now) {
+            return model.ready(node, incarnation, epoch, bootstrapped);
+        }
+    }
+
+    /** The periodic check of the policy when-empty. */
+    record OpenIfEmpty() implements ModelCommand {
+        @Override
+        public String runOn(SynchronousNamespace server, long now) {
+            return server.decide(new OpenEpochIfEmpty(Instant.ofEpochSecond(now))) ? "opened" : "unchanged";
+        }
+
+        @Override
+        public String runOn(RegistryModel model, long now) {
+            return model.openIfEmpty();
+        }
+    }
+
+    /** One of the two nodes in a conflict without terms has stopped reporting itself. */
+    record EndConflict() implements ModelCommand {
+        @Override
+        public String runOn(SynchronousNamespace server, long now) {
+            return server.decide(new ClearConflict(server.state().leader())) ? "cleared" : "unchanged";
+        }
+
+        @Override
+        public String runOn(RegistryModel model, long now) {
+            model.conflict = null;
+            return "cleared";
         }
     }
 
@@ -63,17 +117,22 @@ interface ModelCommand {
     }
 
     /** A node reports the leader. Term 0 means that the report has no term. */
-    record Report(int reporter, long incarnation, int leader, long term) implements ModelCommand {
+    record Report(int reporter, long incarnation, int leader, long term, boolean isContested) implements ModelCommand {
         @Override
         public String runOn(SynchronousNamespace server, long now) {
             ReportLeader.Report report = server.decide(new ReportLeader(
-                    NodeId.of(reporter), incarnation, NodeId.of(leader), term, Instant.ofEpochSecond(now), false));
+                    NodeId.of(reporter),
+                    incarnation,
+                    NodeId.of(leader),
+                    term,
+                    Instant.ofEpochSecond(now),
+                    isContested));
             return report.accepted() ? "accepted" : "failed";
         }
 
         @Override
         public String runOn(RegistryModel model, long now) {
-            return model.report(reporter, incarnation, leader, term);
+            return model.report(reporter, incarnation, leader, term, isContested);
         }
     }
 

@@ -1,6 +1,9 @@
 package io.rollcall.server.registry;
 
 import io.rollcall.server.namespace.Incarnation;
+import io.rollcall.server.registry.ModelCommand.EndConflict;
+import io.rollcall.server.registry.ModelCommand.OpenIfEmpty;
+import io.rollcall.server.registry.ModelCommand.Ready;
 import io.rollcall.server.registry.ModelCommand.Register;
 import io.rollcall.server.registry.ModelCommand.Remove;
 import io.rollcall.server.registry.ModelCommand.Report;
@@ -24,6 +27,11 @@ final class RandomCommands {
     private final Map<RegistryModel.Session, Incarnation> incarnations;
     private final Map<Integer, Long> lastFresh = new HashMap<>();
 
+    // These choices last for a whole sequence. Otherwise, for example, an early term would rule out L5 in most runs.
+    private final int percentJoining;
+    private final boolean isWhenEmpty;
+    private final boolean usesTerms;
+
     /** @param incarnations maps each session of the reference model to its incarnation in the real registry */
     RandomCommands(
             Random random, int nodes, RegistryModel model, Map<RegistryModel.Session, Incarnation> incarnations) {
@@ -31,26 +39,56 @@ final class RandomCommands {
         this.nodes = nodes;
         this.model = model;
         this.incarnations = incarnations;
+        this.percentJoining = 45 * random.nextInt(3);
+        this.isWhenEmpty = random.nextBoolean();
+        this.usesTerms = random.nextInt(3) > 0;
     }
 
     ModelCommand next() {
         int kind = random.nextInt(100);
         int node = node();
-        if (kind < 40) {
-            return new Register(node, 5000 + random.nextInt(2), incarnation(node, 40), memberOfEpoch());
+        if (kind < 35) {
+            return register(node);
         }
-        if (kind < 50) {
+        if (kind < 47) {
+            long epoch = random.nextInt(4) > 0 ? model.epoch : epochNearCurrent();
+            return new Ready(node, incarnation(node, 5), epoch, random.nextInt(3) == 0);
+        }
+        if (kind < 54) {
             boolean byOperator = random.nextInt(3) == 0;
             return new Remove(node, byOperator && random.nextBoolean() ? 0 : incarnation(node, 5), byOperator);
         }
-        if (kind < 75) {
-            return new Report(node, incarnation(node, 5), node(), term());
+        if (kind < 76) {
+            return new Report(
+                    node,
+                    incarnation(node, 5),
+                    random.nextBoolean() ? node : node(),
+                    usesTerms ? term() : 0,
+                    random.nextBoolean());
         }
-        if (kind < 78) {
+        if (kind < 79) {
             long epoch = random.nextBoolean() ? 0 : model.epoch - random.nextInt(2);
             return new Reset(random.nextBoolean(), Math.max(0, epoch));
         }
+        if (kind < 84 && isWhenEmpty) {
+            return new OpenIfEmpty();
+        }
+        if (kind == 84 && model.term == 0) {
+            return new EndConflict();
+        }
         return new Sweep(verdicts(), incarnations);
+    }
+
+    private Register register(int node) {
+        long incarnation = incarnation(node, 40);
+        return new Register(
+                node,
+                5000 + random.nextInt(2),
+                incarnation,
+                random.nextInt(4) > 0 ? 0 : epochNearCurrent(),
+                incarnation != 0 && random.nextInt(100) < percentJoining,
+                random.nextInt(8) > 0,
+                isWhenEmpty);
     }
 
     private int node() {
@@ -74,8 +112,8 @@ final class RandomCommands {
         return choice < 9 && !ended.isEmpty() ? ended.get(random.nextInt(ended.size())).incarnation : 0;
     }
 
-    private long memberOfEpoch() {
-        return random.nextInt(4) > 0 ? 0 : 1 + random.nextInt((int) Math.min(model.epoch, 1000) + 2);
+    private long epochNearCurrent() {
+        return Math.max(1, model.epoch - 1 + random.nextInt(4));
     }
 
     private long term() {

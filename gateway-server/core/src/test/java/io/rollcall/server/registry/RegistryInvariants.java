@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import io.rollcall.server.leader.LeaderConflict;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
@@ -29,7 +30,10 @@ final class RegistryInvariants {
         checkHistory(before, after, changes);
         checkCounts(after);
         checkSessions(command, reply, before, after);
-        checkBootstrap(command, reply, before, after);
+        checkGrant(command, reply, after);
+        checkEpochChange(command, reply, before, after);
+        checkConfirmation(command, reply, before, after);
+        checkReadiness(command, reply, after);
         checkLeader(command, reply, before, after);
     }
 
@@ -82,6 +86,8 @@ final class RegistryInvariants {
             checkNotEnded(register.node(), register.incarnation());
         } else if (command instanceof ModelCommand.Report report && reply.equals("accepted")) {
             checkNotEnded(report.reporter(), report.incarnation());
+        } else if (command instanceof ModelCommand.Ready ready && reply.equals("ready")) {
+            checkNotEnded(ready.node(), ready.incarnation());
         } else if (command instanceof ModelCommand.Remove remove && reply.equals("removed") && !remove.byOperator()) {
             checkNotEnded(remove.node(), remove.incarnation());
         }
@@ -100,61 +106,150 @@ final class RegistryInvariants {
         return state.liveNodes().map(Node::session).collect(Collectors.toSet());
     }
 
-    private void checkBootstrap(ModelCommand command, String reply, NamespaceState before, NamespaceState after) {
-        Bootstrap previous = before.bootstrap();
-        Bootstrap current = after.bootstrap();
-        if (command instanceof ModelCommand.Register register && reply.endsWith(", bootstrap")) {
-            Session grantee =
-                    after.node(NodeId.of(register.node())).orElseThrow().session();
-            Session first = grantsByEpoch.putIfAbsent(current.epoch(), grantee);
-            require(
-                    first == null || first.equals(grantee),
-                    "B1: each epoch has at most one bootstrap node",
-                    first + " and " + grantee);
-            require(first != null || !previous.confirmed(), "B4: no grant is issued after confirmation", grantee);
-            require(register.memberOfEpoch() == 0, "a member of an existing cluster never gets a grant", grantee);
-        }
-        if (command instanceof ModelCommand.Reset && reply.equals("reset")) {
-            require(
-                    current.epoch() == previous.epoch() + 1 && current.isOpen(),
-                    "B4: a reset opens the next epoch",
-                    current);
-            require(
-                    after.leader().term() == 0 && after.leader().leader() == null,
-                    "a reset clears the term and the leader",
-                    after);
-            hasReportWithTerm = false;
+    private void checkGrant(ModelCommand command, String reply, NamespaceState after) {
+        if (!(command instanceof ModelCommand.Register register) || !reply.contains("ed, ")) {
             return;
         }
-        require(current.confirmed() || !previous.confirmed(), "B3: confirmation is permanent", current);
-        require(!previous.confirmed() || current.equals(previous), "B4: a confirmed bootstrap never changes", current);
-        boolean isTransferred = previous.bootstrapNode() != null
-                && current.bootstrapNode() != null
-                && !current.bootstrapNode().equals(previous.bootstrapNode());
-        if (isTransferred) {
-            boolean isSameNode = current.bootstrapNode()
-                    .node()
-                    .equals(previous.bootstrapNode().node());
+        long epoch = after.bootstrap().epoch();
+        Node node = after.node(NodeId.of(register.node())).orElseThrow();
+        require(node.epoch() == epoch, "B5: a registration counts in the current epoch", node);
+        require(
+                register.memberOfEpoch() == 0 || register.memberOfEpoch() >= epoch,
+                "B7: a member of an ended epoch is refused",
+                register);
+        if (reply.endsWith(", bootstrap")) {
+            Session first = grantsByEpoch.putIfAbsent(epoch, node.session());
             require(
-                    isSameNode || before.live(previous.bootstrapNode()).isEmpty(),
-                    "B3: a grant moves to another node only after its holder's session has ended",
+                    first == null || first.equals(node.session()),
+                    "B1: each epoch has at most one bootstrap node",
+                    first + " and " + node);
+            require(first != null || !after.bootstrap().confirmed(), "B4: no grant is issued after confirmation", node);
+            require(register.memberOfEpoch() == 0, "B5: a member of an existing cluster never gets a grant", node);
+            require(register.isEligible(), "B8: only a leader-eligible node gets a grant", node);
+        }
+    }
+
+    private void checkEpochChange(ModelCommand command, String reply, NamespaceState before, NamespaceState after) {
+        Bootstrap previous = before.bootstrap();
+        Bootstrap current = after.bootstrap();
+        if (current.epoch() == previous.epoch()) {
+            require(!reply.equals("reset"), "B4: a reset opens the next epoch", current);
+            require(
+                    !previous.confirmed() || current.equals(previous),
+                    "B4: a confirmed bootstrap never changes",
                     current);
-            require(current.epoch() == previous.epoch() + 1, "B3: moving a grant increments the epoch", current);
-        } else {
-            boolean isAdoptedFromMember = command instanceof ModelCommand.Register register
-                    && current.epoch() == register.memberOfEpoch()
-                    && current.epoch() > previous.epoch()
-                    && current.confirmed();
             require(
-                    current.epoch() == previous.epoch() || isAdoptedFromMember,
-                    "B3: the epoch changes only when a grant moves or a member reports a higher epoch",
+                    current.confirmed()
+                            || !hasJoiningHolder(before)
+                            || after.live(previous.bootstrapNode()).isPresent(),
+                    "B3: the epoch ends with the session of a joining holder",
+                    current);
+            return;
+        }
+        hasReportWithTerm = false;
+        require(
+                after.leader().term() == 0 && after.leader().conflict() == null,
+                "terms start over in a new epoch",
+                after);
+        require(
+                after.liveNodes()
+                        .noneMatch(node -> node.epoch() < current.epoch()
+                                && node.isLegacy()
+                                && node.role().isLeaderEligible()),
+                "B5: a legacy client's session ends with its epoch",
+                after);
+        if (!previous.confirmed() && isAdoption(command, current)) {
+            require(current.epoch() > previous.epoch(), "B7: the epoch never decreases", current);
+            return;
+        }
+        require(current.epoch() == previous.epoch() + 1 && !current.confirmed(), "the next epoch begins", current);
+        if (reply.equals("reset")) {
+            require(current.isOpen() && after.leader().leader() == null, "B4: a reset opens the next epoch", after);
+        } else if (previous.confirmed()) {
+            checkWhenEmpty(command, before, after);
+        } else {
+            require(
+                    previous.bootstrapNode() != null
+                            && after.live(previous.bootstrapNode()).isEmpty(),
+                    "B3: a grant moves only after its holder's session has ended",
                     current);
         }
-        boolean isConfirming = reply.equals("accepted") || reply.startsWith("registered");
+    }
+
+    private static void checkWhenEmpty(ModelCommand command, NamespaceState before, NamespaceState after) {
+        int registering =
+                command instanceof ModelCommand.Register register && register.isWhenEmpty() ? register.node() : -1;
         require(
-                current.confirmed() == previous.confirmed() || isConfirming,
-                "B3: only an accepted report or a new registration confirms a grant",
+                registering >= 0 || command instanceof ModelCommand.OpenIfEmpty,
+                "B4: only when-empty ends a confirmed epoch",
                 command);
+        require(
+                before.liveNodes()
+                        .noneMatch(node -> node.role() == NodeRole.MEMBER
+                                && node.epoch() == before.bootstrap().epoch()
+                                && node.id().value() != registering),
+                "B4: an epoch lasts while a ready member holds a lease",
+                before);
+        require(
+                after.liveNodes().anyMatch(node -> node.role() == NodeRole.JOINING),
+                "B4: an epoch lasts while nobody waits",
+                after);
+    }
+
+    private static void checkConfirmation(
+            ModelCommand command, String reply, NamespaceState before, NamespaceState after) {
+        Bootstrap current = after.bootstrap();
+        if (before.bootstrap().confirmed() || !current.confirmed()) {
+            return;
+        }
+        Session holder = before.bootstrap().bootstrapNode();
+        if (isAdoption(command, current)) {
+            require(holder == null || after.live(holder).isEmpty(), "B7: a void grant's session ends", holder);
+            return;
+        }
+        boolean isOwnReport = command instanceof ModelCommand.Ready ready
+                && holder != null
+                && holder.node().value() == ready.node();
+        boolean isSecondNode = command instanceof ModelCommand.Register register && register.isEligible();
+        require(
+                isOwnReport || (!hasJoiningHolder(before) && (isSecondNode || reply.equals("accepted"))),
+                "B3: only its own ready report confirms a joining holder; a report or a second node confirms any other",
+                command);
+    }
+
+    private static boolean isAdoption(ModelCommand command, Bootstrap result) {
+        return command instanceof ModelCommand.Register register
+                && register.isEligible()
+                && result.equals(new Bootstrap(register.memberOfEpoch(), null, true));
+    }
+
+    private static boolean hasJoiningHolder(NamespaceState state) {
+        return state.liveNodes()
+                .anyMatch(node -> node.role().isJoining()
+                        && node.session().equals(state.bootstrap().bootstrapNode()));
+    }
+
+    private static void checkReadiness(ModelCommand command, String reply, NamespaceState after) {
+        require(
+                after.liveNodes()
+                        .noneMatch(node -> after.isReady(node)
+                                && (node.role().isJoining()
+                                        || (node.role().isLeaderEligible() && hasJoiningHolder(after)))),
+                "B3: no leader-eligible node is ready before the bootstrap node",
+                after);
+        if (command instanceof ModelCommand.Ready ready && reply.equals("ready")) {
+            require(
+                    ready.epoch() == after.bootstrap().epoch(),
+                    "B3: a ready report of an ended epoch is refused",
+                    ready);
+            require(after.isReady(after.live(NodeId.of(ready.node())).orElseThrow()), "B3: the node is ready", ready);
+        }
+        after.leaderNode()
+                .ifPresent(leader -> require(
+                        leader.role() == NodeRole.MEMBER
+                                && leader.epoch() == after.bootstrap().epoch(),
+                        "B8: the leader is a ready, leader-eligible node of the current epoch",
+                        leader));
     }
 
     private void checkLeader(ModelCommand command, String reply, NamespaceState before, NamespaceState after) {
@@ -173,6 +268,15 @@ final class RegistryInvariants {
                         after.leaderNode().map(Node::session), after.leader().current()),
                 "L3: the reported leader matches the leader register",
                 after.leader());
+        LeaderConflict conflict = after.leader().conflict();
+        if (conflict != null && term == 0) {
+            require(
+                    after.leaderNode()
+                            .filter(leader -> !leader.id().equals(conflict.claimant()))
+                            .isPresent(),
+                    "L5: a conflict without terms is between the leader and another node",
+                    after.leader());
+        }
         if (command instanceof ModelCommand.Report report && reply.equals("accepted")) {
             require(
                     report.term() > 0 || !hasReportWithTerm,

@@ -124,7 +124,7 @@ public class RegistryLincheckTest {
         private final RegistryModel model = new RegistryModel();
 
         public String register(int node, int incarnation) {
-            return model.register(node, 5000, incarnation, 0, 0);
+            return model.register(new ModelCommand.Register(node, 5000, incarnation, 0, false, true, false), 0);
         }
 
         public String remove(int node, int incarnation) {
@@ -132,7 +132,7 @@ public class RegistryLincheckTest {
         }
 
         public String report(int reporter, int incarnation, int leader, int term) {
-            return model.report(reporter, incarnation, leader, term);
+            return model.report(reporter, incarnation, leader, term, false);
         }
 
         public String read() {

@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An independent reference implementation of the guarantees B1 to B6, L1 to L4 and T2 for one namespace. The model is
+ * An independent reference implementation of the guarantees B1 to B8, L1 to L5 and T2 for one namespace. The model is
  * mutable, and uses plain maps and none of the server's classes. {@link RegistryModelTest} compares the model with the
  * server.
  *
@@ -62,15 +63,19 @@ final class RegistryModel {
     static final class Entry {
         final Session session;
         final long epoch;
-        final long joinedAt;
+        final boolean isEligible;
+        boolean isJoining;
+        long joinedAt;
         int port;
         String status = "active";
         long statusSince;
 
-        Entry(Session session, long epoch, int port, long now) {
+        Entry(Session session, long epoch, ModelCommand.Register request, long now) {
             this.session = session;
             this.epoch = epoch;
-            this.port = port;
+            this.isEligible = request.isEligible();
+            this.isJoining = request.isJoining();
+            this.port = request.port();
             this.joinedAt = now;
             this.statusSince = now;
         }
@@ -89,7 +94,7 @@ final class RegistryModel {
         @Override
         public String toString() {
             return session + " " + status + "@" + statusSince + " port " + port + " epoch " + epoch + " joined@"
-                    + joinedAt;
+                    + joinedAt + (isJoining ? " joining" : "") + (isEligible ? "" : " ineligible");
         }
     }
 
@@ -99,36 +104,127 @@ final class RegistryModel {
         return entry != null && entry.isLive() ? entry : null;
     }
 
-    String register(int node, int port, long incarnation, long memberOfEpoch, long now) {
-        Entry existing = live(node);
-        if (existing != null && existing.session.incarnation == incarnation) {
-            existing.port = port;
-            existing.setStatus("active", now);
-            return "updated" + (memberOfEpoch == 0 && existing.session == bootstrapNode ? ", bootstrap" : ", join");
+    String register(ModelCommand.Register request, long now) {
+        Entry existing = live(request.node());
+        boolean isRetry = existing != null && existing.session.incarnation == request.incarnation();
+        String refusal = refusalOf(request, existing, isRetry);
+        if (refusal != null) {
+            return refusal;
         }
-        if (incarnation != 0 && endedOf(node).stream().anyMatch(session -> session.incarnation == incarnation)) {
+        if (isRetry && existing.epoch == epoch) {
+            existing.port = request.port();
+            existing.setStatus("active", now);
+            boolean hasGrant = request.memberOfEpoch() == 0 && existing.session == bootstrapNode;
+            return "updated" + (hasGrant ? ", bootstrap" : ", join");
+        }
+        if (existing != null && !isRetry) {
+            drop(existing.session);
+        }
+        Session session = isRetry ? existing.session : new Session(request.node(), request.incarnation());
+        if (request.isEligible()) { // B8
+            takePartInBootstrap(request, session);
+        }
+        Entry entry = new Entry(session, epoch, request, now);
+        entry.joinedAt = isRetry ? existing.joinedAt : now;
+        entries.put(request.node(), entry);
+        return (isRetry ? "updated" : "registered") + (session == bootstrapNode ? ", bootstrap" : ", join");
+    }
+
+    private @Nullable String refusalOf(ModelCommand.Register request, @Nullable Entry existing, boolean isRetry) {
+        long incarnation = request.incarnation();
+        if (incarnation != 0 && endedOf(request.node()).stream().anyMatch(old -> old.incarnation == incarnation)) {
             return "SESSION_ENDED";
         }
-        Session session = new Session(node, incarnation);
-        boolean isHolderLost = bootstrapNode != null && !isLive(bootstrapNode);
-        if (existing != null) {
-            end(existing.session);
+        if (isRetry && existing.isEligible != request.isEligible()) {
+            return "BAD_FIELD";
         }
-        boolean mayBootstrap = !isConfirmed && (bootstrapNode == null || bootstrapNode.node == node || isHolderLost);
-        boolean bootstraps = memberOfEpoch == 0 && mayBootstrap;
-        if (bootstraps) {
-            epoch += bootstrapNode == null ? 0 : 1;
+        boolean endsEpoch = existing != null && !isRetry && isJoiningHolder(existing.session);
+        if (request.memberOfEpoch() != 0 && request.memberOfEpoch() < epoch + (endsEpoch ? 1 : 0)) {
+            return "EPOCH_ENDED"; // B7
+        }
+        return isConfirmed && request.memberOfEpoch() > epoch ? "EPOCH_UNKNOWN" : null;
+    }
+
+    private void takePartInBootstrap(ModelCommand.Register request, Session session) {
+        if (request.memberOfEpoch() != 0) {
+            if (!isConfirmed) {
+                adopt(request.memberOfEpoch());
+            }
+            return;
+        }
+        boolean isHolderLost = !isConfirmed && bootstrapNode != null && !isLive(bootstrapNode); // B3
+        if (isHolderLost || (request.isWhenEmpty() && request.isJoining() && isClusterGone())) {
+            openEpoch(epoch + 1);
+        }
+        if (!isConfirmed && bootstrapNode == null) {
             bootstrapNode = session;
-            leader = session;
-        } else if (!isConfirmed && bootstrapNode != null && bootstrapNode.node != node) {
-            isConfirmed = true;
-        } else if (!isConfirmed && memberOfEpoch >= epoch) {
-            isConfirmed = true;
-            bootstrapNode = null;
-            epoch = memberOfEpoch;
+            leader = request.isJoining() ? null : session; // B6
+        } else if (!isJoiningHolder(bootstrapNode)) {
+            isConfirmed = true; // B3
         }
-        entries.put(node, new Entry(session, epoch, port, now));
-        return "registered" + (bootstraps ? ", bootstrap" : ", join");
+    }
+
+    /** B7: the cluster of a returning member replaces any grant. */
+    private void adopt(long memberOfEpoch) {
+        Session holder = bootstrapNode;
+        bootstrapNode = null;
+        if (holder != null && isLive(holder)) {
+            drop(holder);
+        }
+        if (memberOfEpoch > epoch) {
+            openEpoch(memberOfEpoch);
+        }
+        isConfirmed = true;
+    }
+
+    String ready(int node, long incarnation, long reportedEpoch, boolean bootstrapped) {
+        Entry entry = live(node);
+        if (entry == null || entry.session.incarnation != incarnation) {
+            return "SESSION_ENDED";
+        }
+        boolean mayBecomeCurrent = isConfirmed ? reportedEpoch == epoch : reportedEpoch >= epoch;
+        if (!entry.isEligible && reportedEpoch > entry.epoch && mayBecomeCurrent) {
+            return "BOOTSTRAP_PENDING"; // B8: this node cannot make the registry adopt its epoch.
+        }
+        boolean isGrantVoid = bootstrapped && (bootstrapNode == null || bootstrapNode.node != node);
+        if (reportedEpoch != epoch || entry.epoch != epoch || isGrantVoid) {
+            return "EPOCH_ENDED";
+        }
+        isConfirmed |= entry.session == bootstrapNode;
+        if (entry.isEligible && !isConfirmed) {
+            return "BOOTSTRAP_PENDING";
+        }
+        entry.isJoining = false;
+        return "ready";
+    }
+
+    /** B4: the periodic check of the policy when-empty. */
+    String openIfEmpty() {
+        if (!isClusterGone() || eligibleInEpoch().noneMatch(entry -> entry.isJoining)) {
+            return "unchanged";
+        }
+        openEpoch(epoch + 1);
+        return "opened";
+    }
+
+    private boolean isClusterGone() {
+        return isConfirmed && eligibleInEpoch().allMatch(entry -> entry.isJoining);
+    }
+
+    private Stream<Entry> eligibleInEpoch() {
+        return entries.values().stream().filter(entry -> entry.isLive() && entry.isEligible && entry.epoch == epoch);
+    }
+
+    private boolean isJoiningHolder(@Nullable Session session) {
+        return !isConfirmed
+                && session != null
+                && session == bootstrapNode
+                && entryOf(session).anyMatch(entry -> entry.isJoining);
+    }
+
+    private boolean canLead(@Nullable Entry entry) {
+        return eligibleInEpoch().anyMatch(found -> found == entry && !found.isJoining)
+                && !isJoiningHolder(bootstrapNode);
     }
 
     String remove(int node, long incarnation, boolean byOperator) {
@@ -140,25 +236,22 @@ final class RegistryModel {
         if (!isTarget) {
             return "not_found";
         }
-        entries.remove(node);
         if (entry.isLive()) {
             end(entry.session);
         }
+        entries.remove(node);
         return "removed";
     }
 
-    String report(int reporter, long incarnation, int node, long claimedTerm) {
+    String report(int reporter, long incarnation, int node, long claimedTerm, boolean isContested) {
         Entry reporterEntry = live(reporter);
         Entry leaderEntry = live(node);
-        if (reporterEntry == null || reporterEntry.session.incarnation != incarnation || leaderEntry == null) {
-            return "failed";
-        }
-        if (reporterEntry.epoch != epoch || leaderEntry.epoch != epoch) {
+        if (!canLead(reporterEntry) || !canLead(leaderEntry) || reporterEntry.session.incarnation != incarnation) {
             return "failed";
         }
         boolean isAccepted;
         if (claimedTerm == 0) {
-            isAccepted = term == 0;
+            isAccepted = term == 0 && acceptsWithoutTerm(reporter, leaderEntry.session, isContested); // L4
         } else if (claimedTerm == term && elected != node) {
             isAccepted = false;
             if (conflict == null || !conflict.startsWith(node + " ")) {
@@ -182,6 +275,26 @@ final class RegistryModel {
         return "accepted";
     }
 
+    /** L5: decides a report without a term, and records or clears the conflict. */
+    private boolean acceptsWithoutTerm(int reporter, Session claimed, boolean isContested) {
+        if (leader == claimed) {
+            if (conflict != null && conflict.startsWith(reporter + " ")) {
+                conflict = null; // The claimant has conceded.
+            }
+            return true;
+        }
+        boolean isSplit = leader != null && leader.node != reporter && (isContested || conflict != null);
+        if (!isSplit) {
+            conflict = null;
+        } else if (claimed.incarnation == 0) {
+            conflict = leader.node + " by " + leader.node; // The latest report of a legacy client still wins.
+        } else {
+            conflict = conflict == null ? claimed.node + " by " + reporter : conflict;
+            return false;
+        }
+        return true;
+    }
+
     String reset(boolean force, long expectedEpoch) {
         if (expectedEpoch != 0 && expectedEpoch != epoch) {
             return "EPOCH_MISMATCH";
@@ -189,23 +302,24 @@ final class RegistryModel {
         if (!force && entries.values().stream().anyMatch(Entry::isLive)) {
             return "NODES_RUNNING";
         }
-        List<Session> legacySessions = entries.values().stream()
-                .filter(Entry::isLive)
-                .map(entry -> entry.session)
-                .filter(session -> session.incarnation == 0)
-                .toList();
-        for (Session session : legacySessions) {
-            entries.remove(session.node);
-            end(session);
-        }
-        epoch++;
+        openEpoch(epoch + 1);
+        return "reset";
+    }
+
+    /** B5: a legacy client registers again only after its session has ended. */
+    private void openEpoch(long number) {
+        epoch = number;
         bootstrapNode = null;
         isConfirmed = false;
         term = 0;
         elected = -1;
         leader = null;
         conflict = null;
-        return "reset";
+        for (Entry entry : List.copyOf(entries.values())) {
+            if (entry.isLive() && entry.isEligible && entry.session.incarnation == 0) {
+                drop(entry.session);
+            }
+        }
     }
 
     /**
@@ -229,8 +343,8 @@ final class RegistryModel {
                 case "SUSPECT" -> entry.setStatus("suspected", now);
                 case "RECOVER" -> entry.setStatus("active", now);
                 case "EXPIRE" -> {
-                    entry.setStatus("failed", now);
                     end(session);
+                    entry.setStatus("failed", now);
                 }
                 default -> entries.remove(session.node);
             }
@@ -243,8 +357,16 @@ final class RegistryModel {
     }
 
     private boolean isLive(Session session) {
-        Entry entry = live(session.node);
-        return entry != null && entry.session == session;
+        return entryOf(session).findAny().isPresent();
+    }
+
+    private Stream<Entry> entryOf(Session session) {
+        return Stream.ofNullable(live(session.node)).filter(entry -> entry.session == session);
+    }
+
+    private void drop(Session session) {
+        end(session);
+        entries.remove(session.node);
     }
 
     private void end(Session session) {
@@ -255,6 +377,10 @@ final class RegistryModel {
         }
         if (leader == session) {
             leader = null;
+            conflict = term == 0 ? null : conflict;
+        }
+        if (isJoiningHolder(session)) {
+            openEpoch(epoch + 1); // B3
         }
     }
 

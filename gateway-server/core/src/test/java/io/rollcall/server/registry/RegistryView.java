@@ -25,7 +25,8 @@ final class RegistryView {
         return name(node.session()) + " " + node.status().wireName() + "@"
                 + node.statusSince().getEpochSecond() + " port "
                 + node.details().port() + " epoch " + node.epoch() + " joined@"
-                + node.joinedAt().getEpochSecond();
+                + node.joinedAt().getEpochSecond() + (node.role().isJoining() ? " joining" : "")
+                + (node.role().isLeaderEligible() ? "" : " ineligible");
     }
 
     private static String name(@Nullable Session session) {
