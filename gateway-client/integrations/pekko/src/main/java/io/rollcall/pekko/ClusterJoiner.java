@@ -1,0 +1,131 @@
+package io.rollcall.pekko;
+
+import io.rollcall.client.ClusterMember;
+import io.rollcall.client.ClusterStart;
+import io.rollcall.client.EpochEndedException;
+import io.rollcall.client.Node;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.UniqueAddress;
+import org.apache.pekko.event.LoggingAdapter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates or joins the cluster, and reports ready. A node reports ready as soon as it is a member, without waiting to be
+ * {@code Up}. Otherwise a cluster with {@code min-nr-of-members} could never form.
+ */
+final class ClusterJoiner {
+    private static final long POLL_MILLIS = 100;
+
+    private final Cluster cluster;
+    private final ClusterMember member;
+    private final LoggingAdapter log;
+
+    /** Every ready member that the gateway has listed so far, with its epoch. */
+    private final Map<UniqueAddress, Long> epochs = new HashMap<>();
+
+    private @Nullable List<Address> seeds;
+
+    ClusterJoiner(Cluster cluster, ClusterMember member, LoggingAdapter log) {
+        this.cluster = cluster;
+        this.member = member;
+        this.log = log;
+    }
+
+    /** Blocks until the node is a member and the gateway has acknowledged its ready report. */
+    void join() throws InterruptedException {
+        while (true) {
+            boolean isMember = isMember();
+            ClusterStart start = member.awaitStart();
+            List<UniqueAddress> members = start.members().stream()
+                    .flatMap(node -> SeedNode.addressOf(node).stream())
+                    .toList();
+            members.forEach(address -> epochs.put(address, start.epoch()));
+            if (isMember) {
+                requireCurrentCluster(epochsOfCluster().anyMatch(epoch -> epoch == start.epoch()));
+                member.reportReady(start);
+                return;
+            }
+            if (!start.bootstrap()) {
+                contact(members.stream().map(UniqueAddress::address).toList(), start);
+            } else if (confirmGrant(start)) {
+                createCluster(start);
+                return;
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    private void contact(List<Address> addresses, ClusterStart start) {
+        if (addresses.equals(seeds)) {
+            return; // Pekko is still retrying them, and another call would restart its attempt.
+        }
+        seeds = addresses;
+        if (addresses.isEmpty()) {
+            log.warning(
+                    "Waiting for a Pekko member, because the ready nodes {} belong to other services. Those services"
+                            + " must register as not leader-eligible.",
+                    start.members().stream().map(Node::id).toList());
+        }
+        // A lost node may have had this node's address. If that address came first, Pekko would create a cluster.
+        List<Address> others = addresses.stream()
+                .filter(address -> !address.equals(cluster.selfAddress()))
+                .toList();
+        if (!others.isEmpty()) {
+            log.info("Joining the cluster of epoch {} through {}", start.epoch(), others);
+            cluster.joinSeedNodes(others);
+        }
+    }
+
+    /**
+     * The bootstrap node reports ready before it creates the cluster. Creating a cluster cannot fail, but it cannot be
+     * undone either, and it starts the cluster singletons. In this order, a node that has lost the grant can still join
+     * its successor (B3).
+     */
+    private boolean confirmGrant(ClusterStart start) throws InterruptedException {
+        try {
+            member.reportReady(start);
+            return true;
+        } catch (EpochEndedException e) {
+            log.info("Epoch {} has ended before this node could create its cluster", start.epoch());
+            return false;
+        }
+    }
+
+    private void createCluster(ClusterStart start) throws InterruptedException {
+        log.info("Creating the cluster of epoch {}", start.epoch());
+        cluster.joinSeedNodes(List.of(cluster.selfAddress()));
+        while (!isMember() && !cluster.isTerminated()) {
+            Thread.sleep(POLL_MILLIS);
+        }
+        requireCurrentCluster(epochsOfCluster().findAny().isEmpty());
+    }
+
+    /** Pekko publishes the leader after the members, so the list of members is complete once there is a leader. */
+    private boolean isMember() {
+        return cluster.state().getLeader() != null;
+    }
+
+    private Stream<Long> epochsOfCluster() {
+        return StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
+                .map(peer -> epochs.get(peer.uniqueAddress()))
+                .filter(Objects::nonNull);
+    }
+
+    /**
+     * Pekko cannot cancel an attempt to join. The attempt may therefore succeed after its epoch has ended, or reach
+     * another cluster that has taken over the address of a lost member.
+     */
+    private static void requireCurrentCluster(boolean isCurrent) {
+        if (!isCurrent) {
+            throw new IllegalStateException(
+                    "Pekko has joined a cluster that is not the namespace's current cluster; restart the node");
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.rollcall.pekko;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueType;
+import io.rollcall.client.ClusterMember;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.client.SessionListener;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.ConfigurationException;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.event.Logging;
+import org.apache.pekko.event.LoggingAdapter;
+
+/** Ties the node's session at the gateway to the life cycle of its actor system, so that each ends with the other. */
+final class Membership implements Extension, SessionListener {
+    private final ExtendedActorSystem system;
+    private final Cluster cluster;
+    private final CoordinatedShutdown shutdown;
+    private final LoggingAdapter log;
+    private final CompletableFuture<Done> ready = new CompletableFuture<>();
+    private final CompletableFuture<Done> left = new CompletableFuture<>();
+
+    /** The reason that {@link CoordinatedShutdown} logs. The file reference.conf refers to this class by name. */
+    private enum RollcallReason implements CoordinatedShutdown.Reason {
+        ROLLCALL_MEMBERSHIP_ENDED
+    }
+
+    private Membership(ExtendedActorSystem system) {
+        this.system = system;
+        this.cluster = Cluster.get(system);
+        this.shutdown = CoordinatedShutdown.get(system);
+        this.log = Logging.getLogger(system.eventStream(), Rollcall.class);
+    }
+
+    static Membership start(ExtendedActorSystem system) {
+        Membership membership = new Membership(system);
+        membership.checkClusterSettings();
+        membership.register();
+        return membership;
+    }
+
+    CompletionStage<Done> ready() {
+        return ready.minimalCompletionStage();
+    }
+
+    private void checkClusterSettings() {
+        Config config = system.settings().config();
+        if (!config.getList("pekko.cluster.seed-nodes").isEmpty()) {
+            throw new ConfigurationException("pekko.cluster.seed-nodes must be empty, because the first seed node could"
+                    + " create a second cluster. Rollcall provides the seed nodes.");
+        }
+        if (config.getString("pekko.cluster.downing-provider-class").isEmpty()) {
+            log.warning("After a member crashes, new members cannot become Up until an operator downs it. Set"
+                    + " pekko.cluster.downing-provider-class to"
+                    + " org.apache.pekko.cluster.sbr.SplitBrainResolverProvider.");
+        }
+    }
+
+    private void register() {
+        NodeDescription description = SeedNode.describe(cluster.selfUniqueAddress());
+        GatewayClient client = GatewayClient.builder().settings(this::setting).build();
+        closeAfterLeaving(client);
+        ClusterMember member = client.join(description, this);
+        system.systemActorOf(LeaderReporter.props(cluster, member), "rollcallLeaderReporter");
+        startThread(() -> join(member));
+    }
+
+    private String setting(String name) {
+        Config config = system.settings().config();
+        String path = "rollcall." + name;
+        return config.getValue(path).valueType() == ConfigValueType.LIST
+                ? String.join(",", config.getStringList(path))
+                : config.getString(path);
+    }
+
+    /**
+     * Deregisters only after the node has left the cluster. If the last member deregistered earlier, a waiting node
+     * could create the next cluster while that member still runs its singletons (B4).
+     */
+    private void closeAfterLeaving(GatewayClient client) {
+        CompletionStage<Done> closed = left.thenApplyAsync(
+                done -> {
+                    client.close();
+                    ready.completeExceptionally(new IllegalStateException("the node stopped before it was ready"));
+                    return done;
+                },
+                this::startThread);
+        // Pekko also runs this callback if the cluster stops without CoordinatedShutdown.
+        cluster.registerOnMemberRemoved((Runnable) () -> left.complete(Done.done()));
+        shutdown.addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "rollcall-deregister", () -> {
+            left.complete(Done.done());
+            return closed;
+        });
+    }
+
+    private void join(ClusterMember member) {
+        try {
+            new ClusterJoiner(cluster, member, log).join();
+            cluster.registerOnMemberUp((Runnable) () -> system.dispatcher().execute(() -> ready.complete(Done.done())));
+        } catch (InterruptedException | RuntimeException e) {
+            stop(new IllegalStateException("the node cannot join the cluster: " + e.getMessage(), e));
+        }
+    }
+
+    @Override
+    public void epochEnded() {
+        stop(new IllegalStateException("the epoch of this node's cluster has ended; restart the node to join the"
+                + " namespace's current cluster"));
+    }
+
+    @Override
+    public void replaced() {
+        stop(new IllegalStateException(
+                "another process has registered with this node's ID; give each node its own credentials"));
+    }
+
+    @Override
+    public void removed() {
+        stop(new IllegalStateException("an operator has removed this node from its namespace"));
+    }
+
+    /** An actor system can join only once, so the only way to leave a cluster is to shut down. */
+    private void stop(IllegalStateException cause) {
+        synchronized (this) {
+            if (left.isDone() || shutdown.getShutdownReason().isPresent()) {
+                return;
+            }
+            log.error("Shutting down the actor system, because {}", cause.getMessage());
+            var unused = shutdown.runAll(RollcallReason.ROLLCALL_MEMBERSHIP_ENDED);
+        }
+        ready.completeExceptionally(cause);
+    }
+
+    /** Calls to the gateway block, so they must not run on one of Pekko's dispatchers. */
+    private void startThread(Runnable task) {
+        new Thread(task, system.name() + "-rollcall").start();
+    }
+}

@@ -1,0 +1,38 @@
+package io.rollcall.pekko;
+
+import io.rollcall.client.Node;
+import io.rollcall.client.NodeDescription;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.cluster.UniqueAddress;
+
+/**
+ * Converts between Pekko's addresses and the gateway's nodes. The metadata holds the whole address, because Pekko
+ * compares hosts as text, while the gateway normalizes IPv6 addresses.
+ */
+final class SeedNode {
+    private static final String CAPABILITY = "pekko";
+    private static final String ADDRESS = "pekko.address";
+    private static final String UID = "pekko.uid";
+
+    private SeedNode() {}
+
+    static NodeDescription describe(UniqueAddress self) {
+        Address address = self.address();
+        return NodeDescription.of(
+                        address.getHost().orElseThrow(), address.getPort().orElseThrow())
+                .capabilities(CAPABILITY)
+                .metadata(Map.of(ADDRESS, address.toString(), UID, Long.toString(self.longUid())));
+    }
+
+    /** Returns the node's address, or empty if this extension did not register the node. */
+    static Optional<UniqueAddress> addressOf(Node node) {
+        String address = node.metadata().get(ADDRESS);
+        String uid = node.metadata().get(UID);
+        return node.capabilities().contains(CAPABILITY) && address != null && uid != null
+                ? Optional.of(new UniqueAddress(AddressFromURIString.parse(address), Long.parseLong(uid)))
+                : Optional.empty();
+    }
+}
