@@ -17,8 +17,8 @@ import org.apache.pekko.event.LoggingAdapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates or joins the cluster, and reports ready. A node reports ready as soon as it is a member, without waiting to be
- * {@code Up}. Otherwise a cluster with {@code min-nr-of-members} could never form.
+ * Creates or joins the cluster, and reports ready. A node reports ready as soon as it is a member, without waiting to
+ * be {@code Up}. Otherwise a cluster with {@code min-nr-of-members} could never form.
  */
 final class ClusterJoiner {
     private static final long POLL_MILLIS = 100;

@@ -1,0 +1,291 @@
+package io.rollcall.systemtests.frameworks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import io.rollcall.client.ClusterMember;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.Node;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.client.SessionListener;
+import io.rollcall.pekko.Rollcall;
+import io.rollcall.systemtests.harness.JvmSetup;
+import io.rollcall.systemtests.harness.Relay;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.event.Logging;
+import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+class PekkoIT extends FrameworkScenarios {
+    /** With this setting, the extension starts only at the first call of {@link Rollcall#ready}. */
+    private static final String START_LATER = "pekko.extensions = []";
+
+    PekkoIT() {
+        super(new PekkoFramework(), "when-empty");
+    }
+
+    @Test
+    @Tag("long")
+    void invalidSettings_failTheCreationOfTheActorSystem() {
+        assertThatThrownBy(() -> create(1, "pekko.cluster.seed-nodes = [\"pekko://test@127.0.0.1:1\"]"))
+                .hasMessageContaining("seed-nodes must be empty");
+        assertThatThrownBy(() -> create(Map.of(), "")).hasMessageContaining("credentials: missing");
+        assertThat(operator.nodes().nodes()).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void aClusterWithAMinimumSize_forms_andNoNodeIsReadyBeforeItIsUp() {
+        String settings = "pekko.cluster.min-nr-of-members = 2, rollcall.targets = [\"127.0.0.1:1\", \"%s\"]"
+                .formatted(gateway.target());
+        CompletableFuture<Done> first = ready(create(1, settings));
+        await().until(() -> leaderId().isPresent());
+        assertThat(first).isNotDone();
+
+        assertThat(ready(create(2, settings))).succeedsWithin(JvmSetup.TIMEOUT);
+        assertThat(first).succeedsWithin(JvmSetup.TIMEOUT);
+    }
+
+    @Test
+    @Tag("long")
+    void b4_aMemberDeregisters_onlyAfterItHasLeftTheCluster() throws Exception {
+        ActorSystem system = create(1, "");
+        PekkoFramework.awaitReady(system);
+        CompletableFuture<List<Node>> whileLeaving = new CompletableFuture<>();
+        CoordinatedShutdown.get(system).addTask(CoordinatedShutdown.PhaseClusterExiting(), "list", () -> whileLeaving
+                .completeAsync(() -> operator.nodes().nodes())
+                .thenApply(nodes -> Done.done()));
+
+        PekkoFramework.terminate(system);
+
+        assertThat(whileLeaving.get()).hasSize(1);
+        assertThat(operator.nodes().nodes()).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void aMemberThatIsDownedWithoutCoordinatedShutdown_deregisters() throws Exception {
+        ActorSystem system = create(1, "pekko.cluster.run-coordinated-shutdown-when-down = off");
+        PekkoFramework.awaitReady(system);
+
+        Cluster.get(system).down(addressOf(system));
+
+        await().until(() -> operator.nodes().nodes().isEmpty());
+    }
+
+    @Test
+    @Tag("long")
+    void aMemberThatIsReplacedOrRemoved_shutsDown() throws Exception {
+        ActorSystem first = create(1, "");
+        List<String> firstLog = logOf(first);
+        PekkoFramework.awaitReady(first);
+
+        ActorSystem second = create(1, "");
+        List<String> secondLog = logOf(second);
+        assertShutsDown(first, firstLog, "another process has registered");
+
+        PekkoFramework.awaitReady(second);
+        operator.remove(1);
+        assertShutsDown(second, secondLog, "has removed this node");
+    }
+
+    @Test
+    @Tag("long")
+    void b3_aBootstrapNodeWhoseEpochEndsBeforeItIsReady_startsOverInTheSameActorSystem() throws Exception {
+        beforeTheFirstReadyReport(() -> operator.resetBootstrap("end the epoch", true));
+
+        assertOneCluster(startConcurrently(2));
+
+        assertThat(epoch()).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("long")
+    void b7_aMemberOfAnOldEpoch_isRefusedWhenItReturns_andShutsDown() throws Exception {
+        Relay relay = closedAfterTest(new Relay(gateway.port()));
+        ActorSystem old = create(1, "rollcall.targets = \"" + relay.target() + "\"");
+        List<String> log = logOf(old);
+        Framework.Member oldMember = PekkoFramework.awaitReady(old);
+        relay.redirect(1);
+
+        Framework.Member current = PekkoFramework.awaitReady(create(2, ""));
+        assertThat(epoch()).isEqualTo(2);
+        oldMember.serve();
+        relay.redirect(gateway.port());
+
+        assertShutsDown(old, log, "the epoch of this node's cluster has ended");
+        assertOneCluster(List.of(current));
+        assertThat(operator.nodes().nodes()).extracting(Node::id).containsExactly(2);
+    }
+
+    @Test
+    @Tag("long")
+    void l5_aSplit_appearsAsAConflict_andClearsWhenItHeals() throws Exception {
+        String settings = "pekko.remote.artery.advanced.test-mode = on, pekko.cluster.downing-provider-class = \"\"";
+        ActorSystem one = create(1, settings);
+        Framework.Member first = PekkoFramework.awaitReady(one);
+        ActorSystem other = create(2, settings);
+        List<Framework.Member> members = List.of(first, PekkoFramework.awaitReady(other));
+        assertOneCluster(members);
+
+        setPartitioned(one, other, true);
+        await().until(() -> operator.leader().conflict().isPresent());
+
+        setPartitioned(one, other, false);
+        assertOneCluster(members);
+        await().until(() -> operator.leader().conflict().isEmpty());
+    }
+
+    @Test
+    @Tag("long")
+    void b1_aNodeWithTheAddressOfALostMember_doesNotCreateAClusterWithoutTheGrant() throws Exception {
+        ActorSystem system = create(3, START_LATER);
+        List<String> log = logOf(system);
+        Address unreachable = new Address("pekko", "test", "127.0.0.1", 1);
+        List<ClusterMember> lost = List.of(lostMember(1, addressOf(system)), lostMember(2, unreachable));
+
+        CompletableFuture<Done> ready = ready(system);
+        await().until(() -> log.stream().anyMatch(line -> line.startsWith("Joining")));
+        assertThat(log).containsExactly("Joining the cluster of epoch 1 through [" + unreachable + "]");
+
+        lost.forEach(ClusterMember::close);
+        assertThat(ready).succeedsWithin(JvmSetup.TIMEOUT);
+        assertThat(epoch()).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("long")
+    void aNodeThatJoinsAnotherClusterAtTheAddressOfALostMember_shutsDown() throws Exception {
+        ActorSystem unrelated = create(Map.of(), START_LATER);
+        Cluster.get(unrelated).join(addressOf(unrelated));
+        lostMember(1, addressOf(unrelated));
+
+        assertThat(ready(create(2, "")))
+                .failsWithin(JvmSetup.TIMEOUT)
+                .withThrowableThat()
+                .withMessageContaining("not the namespace's current cluster");
+        await().untilAsserted(() ->
+                assertThat(operator.nodes().nodes()).extracting(Node::id).containsExactly(1));
+    }
+
+    private ActorSystem create(int id, String overrides) {
+        return create(settings(id), overrides);
+    }
+
+    private ActorSystem create(Map<String, String> settings, String overrides) {
+        ActorSystem system = PekkoFramework.create(settings, overrides);
+        closedAfterTest(() -> PekkoFramework.terminate(system));
+        return system;
+    }
+
+    private static CompletableFuture<Done> ready(ActorSystem system) {
+        return Rollcall.ready(system).toCompletableFuture();
+    }
+
+    private static Address addressOf(ActorSystem system) {
+        return Cluster.get(system).selfAddress();
+    }
+
+    /** Registers a ready node whose actor system no longer exists. */
+    private ClusterMember lostMember(int id, Address address) throws InterruptedException {
+        GatewayClient client = closedAfterTest(
+                GatewayClient.builder().settings(settings(id)::get).build());
+        ClusterMember member = client.join(
+                NodeDescription.of("127.0.0.1", address.getPort().orElseThrow())
+                        .capabilities("pekko")
+                        .metadata(Map.of("pekko.address", address.toString(), "pekko.uid", "42")),
+                new SessionListener() {});
+        member.reportReady(member.awaitStart());
+        return member;
+    }
+
+    private void beforeTheFirstReadyReport(Runnable action) {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                if (event.getMessage().contains("is reporting ready") && isFirst.getAndSet(false)) {
+                    action.run();
+                }
+            }
+        };
+        appender.start();
+        Logger logger = (Logger) LoggerFactory.getLogger("io.rollcall.client.MemberReports");
+        logger.setLevel(Level.DEBUG);
+        logger.addAppender(appender);
+        closedAfterTest(() -> {
+            logger.detachAppender(appender);
+            logger.setLevel(null);
+        });
+    }
+
+    @SuppressWarnings("deprecation") // Artery's test mode uses the commands of classic remoting.
+    private static void setPartitioned(ActorSystem one, ActorSystem other, boolean isPartitioned) {
+        var command = new ThrottlerTransportAdapter.SetThrottle(
+                addressOf(other),
+                ThrottlerTransportAdapter.bothDirection(),
+                isPartitioned
+                        ? ThrottlerTransportAdapter.blackholeThrottleMode()
+                        : ThrottlerTransportAdapter.unthrottledThrottleMode());
+        ((RemoteActorRefProvider) ((ExtendedActorSystem) one).provider())
+                .transport()
+                .managementCommand(command);
+    }
+
+    private static void assertShutsDown(ActorSystem system, List<String> log, String reason) {
+        assertThat(system.getWhenTerminated()).succeedsWithin(JvmSetup.TIMEOUT);
+        assertThat(log)
+                .filteredOn(line -> line.startsWith("Shutting down"))
+                .singleElement()
+                .asString()
+                .contains(reason);
+    }
+
+    /** Returns a list that receives the messages that the extension logs from now on. */
+    private static List<String> logOf(ActorSystem system) {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        ActorRef collector = system.actorOf(Props.create(LogCollector.class, () -> new LogCollector(lines)));
+        system.getEventStream().subscribe(collector, Logging.LogEvent.class);
+        return lines;
+    }
+
+    private static final class LogCollector extends AbstractActor {
+        private final List<String> lines;
+
+        LogCollector(List<String> lines) {
+            this.lines = lines;
+        }
+
+        @Override
+        public Receive createReceive() {
+            return receiveBuilder()
+                    .match(Logging.LogEvent.class, event -> {
+                        if (event.logClass() == Rollcall.class) {
+                            lines.add(event.message().toString());
+                        }
+                    })
+                    .build();
+        }
+    }
+}
