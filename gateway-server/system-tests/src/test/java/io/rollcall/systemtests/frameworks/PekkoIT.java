@@ -128,6 +128,7 @@ class PekkoIT extends FrameworkScenarios {
         List<String> log = logOf(old);
         Framework.Member oldMember = PekkoFramework.awaitReady(old);
         relay.redirect(1);
+        await().until(() -> operator.nodes().nodes().stream().noneMatch(Node::isLive));
 
         Framework.Member current = PekkoFramework.awaitReady(create(2, ""));
         assertThat(epoch()).isEqualTo(2);
