@@ -1,0 +1,62 @@
+package io.rollcall.hazelcast;
+
+import com.hazelcast.cluster.Address;
+import com.hazelcast.logging.ILogger;
+import com.hazelcast.spi.discovery.DiscoveryNode;
+import io.rollcall.client.ClusterView;
+import io.rollcall.client.ClusterWatch;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.Node;
+import io.rollcall.client.WatchListener;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Gives a Hazelcast client the members' addresses from a watch, whose view remains available during an outage. */
+final class ClientDiscovery extends RollcallDiscoveryStrategy {
+    private volatile @Nullable ClusterWatch watch;
+
+    @SuppressWarnings("rawtypes") // Hazelcast's constructor uses the raw type.
+    ClientDiscovery(ILogger logger, Map<String, Comparable> properties) {
+        super(logger, properties);
+    }
+
+    /**
+     * Waits for the result of the first attempt to reach the gateway, so that refused credentials fail the start. After
+     * a transient failure, the client's own connection strategy decides how long to retry.
+     */
+    @Override
+    public void start() {
+        CompletableFuture<Optional<GatewayException>> firstFailure = new CompletableFuture<>();
+        watch = connect().watch(new WatchListener() {
+            @Override
+            public void snapshot(ClusterView view) {
+                firstFailure.complete(Optional.empty());
+            }
+
+            @Override
+            public void outage(GatewayException cause) {
+                getLogger().warning("Cannot get the members from Rollcall: " + cause.getMessage());
+                firstFailure.complete(Optional.of(cause));
+            }
+        });
+        Optional<GatewayException> refusal = firstFailure.join().filter(failure -> !failure.isTransient());
+        if (refusal.isPresent()) {
+            destroy();
+            throw refusal.get();
+        }
+    }
+
+    @Override
+    public Iterable<DiscoveryNode> discoverNodes() {
+        return discover(Optional.ofNullable(watch).flatMap(ClusterWatch::view), this::clientAddress);
+    }
+
+    private Optional<Address> clientAddress(Node node) {
+        String port = node.metadata().get(CLIENT_PORT);
+        return resolve(
+                node.metadata().getOrDefault(CLIENT_HOST, node.host()),
+                port == null ? node.port() : Integer.parseInt(port));
+    }
+}

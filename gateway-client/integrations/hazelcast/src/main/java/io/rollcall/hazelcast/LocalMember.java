@@ -1,0 +1,97 @@
+package io.rollcall.hazelcast;
+
+import com.hazelcast.cluster.Address;
+import com.hazelcast.cluster.MembershipAdapter;
+import com.hazelcast.cluster.MembershipEvent;
+import com.hazelcast.config.ConfigAccessor;
+import com.hazelcast.config.InvalidConfigurationException;
+import com.hazelcast.config.JoinConfig;
+import com.hazelcast.core.LifecycleService;
+import com.hazelcast.instance.EndpointQualifier;
+import com.hazelcast.instance.impl.Node;
+import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
+import com.hazelcast.internal.cluster.impl.DiscoveryJoiner;
+import com.hazelcast.spi.properties.ClusterProperty;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The Hazelcast member in this process. Only this class and {@link MemberHook} use Hazelcast's internal API, so check
+ * both when upgrading Hazelcast.
+ */
+final class LocalMember {
+    private final Node node;
+    private final ClusterServiceImpl cluster;
+
+    /** @throws InvalidConfigurationException if Hazelcast would start the member without calling the strategy */
+    LocalMember(Node node) {
+        this.node = node;
+        this.cluster = node.getClusterService();
+        if (!(node.getJoiner() instanceof DiscoveryJoiner)) {
+            throw new InvalidConfigurationException("Set the property hazelcast.discovery.enabled to true. Otherwise"
+                    + " Hazelcast ignores RollcallDiscoveryStrategy, and each member creates its own cluster.");
+        }
+        JoinConfig join =
+                ConfigAccessor.getActiveMemberNetworkConfig(node.getConfig()).getJoin();
+        if (join.getTcpIpConfig().getRequiredMember() != null) {
+            throw new InvalidConfigurationException("Remove required-member from the tcp-ip section. Hazelcast uses"
+                    + " that member instead of RollcallDiscoveryStrategy, even if tcp-ip is disabled.");
+        }
+    }
+
+    Address address() {
+        return node.getThisAddress();
+    }
+
+    /** Returns empty if clients connect to {@link #address}. */
+    Optional<Address> clientAddress() {
+        return Optional.ofNullable(node.getLocalMember().getAddressMap().get(EndpointQualifier.CLIENT));
+    }
+
+    Duration joinTimeout() {
+        return Duration.ofMillis(node.getProperties().getMillis(ClusterProperty.MAX_JOIN_SECONDS));
+    }
+
+    /** Returns false if this member has already joined a cluster. */
+    boolean createCluster() {
+        return cluster.getClusterJoinManager().setThisMemberAsMaster();
+    }
+
+    /**
+     * Requests the master's address from the given members, and waits until this member has joined or the timeout has
+     * elapsed. Hazelcast sends a join request whenever a response arrives, even after the timeout.
+     */
+    void requestJoin(List<Address> members, Duration timeout) throws InterruptedException {
+        members.forEach(cluster.getClusterJoinManager()::sendMasterQuestion);
+        cluster.blockOnJoin(timeout.toMillis());
+    }
+
+    boolean hasJoined() {
+        return cluster.isJoined();
+    }
+
+    boolean isInClusterWith(Address member) {
+        return cluster.getMember(member) != null;
+    }
+
+    /** The master is the oldest member. A member is not the master while it merges into another cluster. */
+    boolean isMaster() {
+        return cluster.isMaster();
+    }
+
+    /** Runs the listener after each event that may have changed {@link #isMaster}. */
+    void addMasterListener(Runnable listener) {
+        cluster.addMembershipListener(new MembershipAdapter() {
+            @Override
+            public void memberRemoved(MembershipEvent event) {
+                listener.run();
+            }
+        });
+        lifecycle().addLifecycleListener(event -> listener.run()); // These events include the end of a merge.
+    }
+
+    LifecycleService lifecycle() {
+        return node.hazelcastInstance.getLifecycleService();
+    }
+}

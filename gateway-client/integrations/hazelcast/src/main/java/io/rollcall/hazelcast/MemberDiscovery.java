@@ -1,0 +1,189 @@
+package io.rollcall.hazelcast;
+
+import com.hazelcast.cluster.Address;
+import com.hazelcast.config.InvalidConfigurationException;
+import com.hazelcast.core.HazelcastException;
+import com.hazelcast.logging.ILogger;
+import com.hazelcast.spi.discovery.DiscoveryNode;
+import com.hazelcast.spi.discovery.SimpleDiscoveryNode;
+import io.rollcall.client.ClusterMember;
+import io.rollcall.client.ClusterStart;
+import io.rollcall.client.Node;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.client.SessionListener;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Registers a Hazelcast member, and makes it create or join the namespace's cluster.
+ *
+ * <p>Returning addresses to Hazelcast's joiner cannot prevent a second cluster. The joiner reads the addresses once,
+ * and creates a cluster as soon as none of them responds as a member. The gateway lists a killed member for several
+ * seconds, so that would happen in most full restarts. The first call of {@link #discoverNodes} therefore performs the
+ * join itself, and the joiner finds that the member has already joined. Later calls list the members for Hazelcast's
+ * split-brain merging.
+ */
+final class MemberDiscovery extends RollcallDiscoveryStrategy {
+    private static final Duration JOIN_INTERVAL = Duration.ofSeconds(1);
+    private static final int ATTEMPTS_PER_WARNING = 10;
+
+    /** The joiner waits five seconds if the first result is empty. It never connects to this address. */
+    private static final DiscoveryNode PLACEHOLDER =
+            new SimpleDiscoveryNode(new Address(InetAddress.getLoopbackAddress(), 0));
+
+    private final AtomicBoolean isFirstCall = new AtomicBoolean(true);
+    private volatile @Nullable LocalMember local;
+    private volatile @Nullable ClusterMember member;
+
+    @SuppressWarnings("rawtypes") // Hazelcast's constructor uses the raw type.
+    MemberDiscovery(ILogger logger, Map<String, Comparable> properties) {
+        super(logger, properties);
+    }
+
+    void attach(LocalMember local) {
+        this.local = local;
+    }
+
+    private LocalMember local() {
+        if (local == null) {
+            throw new InvalidConfigurationException("RollcallDiscoveryStrategy has no access to its member. Keep both"
+                    + " files in META-INF/services of rollcall-hazelcast when you build a single jar, and do not set a"
+                    + " custom DiscoveryServiceProvider.");
+        }
+        return local;
+    }
+
+    private ClusterMember member() {
+        return Objects.requireNonNull(member, "the strategy has not been started");
+    }
+
+    @Override
+    public void start() {
+        Map<String, String> metadata = local().clientAddress()
+                .map(address -> Map.of(CLIENT_HOST, address.getHost(), CLIENT_PORT, String.valueOf(address.getPort())))
+                .orElse(Map.of());
+        NodeDescription description = NodeDescription.of(
+                        local().address().getHost(), local().address().getPort())
+                .capabilities(CAPABILITY)
+                .metadata(metadata);
+        member = connect().join(description, new ShutdownListener());
+        try {
+            // Wait here first, because Hazelcast passes an exception to the application only from this method.
+            member().awaitStart();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new HazelcastException("Interrupted while waiting for Rollcall", e);
+        }
+    }
+
+    @Override
+    public Iterable<DiscoveryNode> discoverNodes() {
+        if (!isFirstCall.getAndSet(false)) {
+            return discover(member().view(), this::peerAddress);
+        }
+        try {
+            member().reportReady(createOrJoin());
+            local().addMasterListener(this::reportMaster);
+            reportMaster();
+        } catch (InterruptedException e) {
+            failStart(e);
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException | LinkageError e) { // Another version of Hazelcast may lack an internal method.
+            failStart(e);
+        }
+        return List.of(PLACEHOLDER);
+    }
+
+    /** Throwing is not sufficient, because Hazelcast only logs the exception if the member has already joined. */
+    private void failStart(Throwable cause) {
+        if (local().lifecycle().isRunning()) {
+            getLogger().severe("Cannot start this member: " + cause.getMessage(), cause);
+            local().lifecycle().terminate();
+        }
+    }
+
+    /** Returns the start that describes the cluster that this member has created or joined. */
+    private ClusterStart createOrJoin() throws InterruptedException {
+        for (int attempts = 0; ; attempts++) {
+            ClusterStart start = member().awaitStart();
+            List<Address> peers = start.members().stream()
+                    .filter(RollcallDiscoveryStrategy::isHazelcast)
+                    .flatMap(node -> peerAddress(node).stream())
+                    .toList();
+            if (local().hasJoined()) {
+                // The epoch may have changed since the join request was sent.
+                if (peers.stream().noneMatch(local()::isInClusterWith)) {
+                    throw new HazelcastException("it has joined a cluster that contains none of the namespace's ready"
+                            + " members. Start it again, and check that no other cluster has the same cluster-name.");
+                }
+                return start;
+            }
+            if (!start.bootstrap()) {
+                checkProgress(attempts, peers);
+                local().requestJoin(peers, JOIN_INTERVAL);
+            } else if (local().createCluster()) {
+                return start;
+            }
+        }
+    }
+
+    /** Counts attempts instead of time, so that waiting for the gateway or for a lease to expire has no time limit. */
+    private void checkProgress(int attempts, List<Address> peers) {
+        String problem = peers.isEmpty()
+                ? "none of the namespace's ready nodes is a usable Hazelcast member. Check that other services"
+                        + " register as not leader-eligible."
+                : "none of the members " + peers + " has admitted it. Check that they are reachable and have the same"
+                        + " cluster-name.";
+        if (JOIN_INTERVAL.multipliedBy(attempts).compareTo(local().joinTimeout()) > 0) {
+            throw new HazelcastException("hazelcast.max.join.seconds has elapsed, and " + problem);
+        }
+        if (attempts > 0 && attempts % ATTEMPTS_PER_WARNING == 0) {
+            getLogger().warning("This member is still waiting, because " + problem);
+        }
+    }
+
+    /** Excludes this member's address, which another node may have registered before this process bound the port. */
+    private Optional<Address> peerAddress(Node node) {
+        return resolve(node.host(), node.port()).filter(address -> !address.equals(local().address()));
+    }
+
+    /** Synchronized so that an outdated result from one thread cannot overwrite a newer result from another. */
+    private synchronized void reportMaster() {
+        if (local().isMaster()) {
+            member().reportLeader(member().nodeId(), OptionalLong.empty());
+        } else {
+            member().clearLeaderReport();
+        }
+    }
+
+    /** Shuts the member down when its session ends permanently (B5). */
+    private final class ShutdownListener implements SessionListener {
+        @Override
+        public void epochEnded() {
+            shutDown("its cluster's epoch has ended. Restart the member to join the namespace's new cluster.");
+        }
+
+        @Override
+        public void replaced() {
+            shutDown("another process has registered with its node ID. Give each member its own credentials.");
+        }
+
+        @Override
+        public void removed() {
+            shutDown("its node has been removed from the namespace.");
+        }
+
+        private void shutDown(String reason) {
+            getLogger().severe("Rollcall is shutting down this member, because " + reason);
+            // A graceful shutdown migrates the member's partitions, which takes too long for the session's thread.
+            new Thread(local().lifecycle()::shutdown, "rollcall-hazelcast-shutdown").start();
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.rollcall.hazelcast;
+
+import com.hazelcast.cluster.Address;
+import com.hazelcast.logging.ILogger;
+import com.hazelcast.spi.discovery.AbstractDiscoveryStrategy;
+import com.hazelcast.spi.discovery.DiscoveryNode;
+import com.hazelcast.spi.discovery.SimpleDiscoveryNode;
+import io.rollcall.client.ClusterView;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayClientBuilder;
+import io.rollcall.client.Node;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds a Hazelcast cluster through a Rollcall gateway. Name this class in the {@code discovery-strategies} of a member
+ * or a client, with the properties of {@link GatewayClientBuilder#settings}, and set the Hazelcast property {@code
+ * hazelcast.discovery.enabled}.
+ *
+ * <p>A member creates a cluster only if it holds the namespace's bootstrap grant. A client never registers as a node.
+ */
+public abstract sealed class RollcallDiscoveryStrategy extends AbstractDiscoveryStrategy
+        permits MemberDiscovery, ClientDiscovery {
+    static final String CAPABILITY = "hazelcast";
+
+    // These metadata keys are present only if a member accepts clients at a separate address (advanced-network).
+    static final String CLIENT_HOST = "hazelcast-client-host";
+    static final String CLIENT_PORT = "hazelcast-client-port";
+
+    private volatile @Nullable GatewayClient gateway;
+
+    @SuppressWarnings("rawtypes") // Hazelcast's constructor uses the raw type.
+    RollcallDiscoveryStrategy(ILogger logger, Map<String, Comparable> properties) {
+        super(logger, properties);
+    }
+
+    /** Returns a new client, which {@link #destroy} closes. */
+    GatewayClient connect() {
+        GatewayClient client = GatewayClient.builder()
+                .settings(name -> (String) getProperties().get(name))
+                .build();
+        gateway = client;
+        return client;
+    }
+
+    @Override
+    public void destroy() {
+        Optional.ofNullable(gateway).ifPresent(GatewayClient::close);
+    }
+
+    /** Includes suspected members, because a member that has lost the gateway may still be reachable. */
+    static List<DiscoveryNode> discover(Optional<ClusterView> latest, Function<Node, Optional<Address>> address) {
+        return latest.stream()
+                .flatMap(view -> view.nodes().values().stream()
+                        .filter(node -> node.epoch() == view.bootstrap().epoch()))
+                .filter(node -> !node.joining() && isHazelcast(node))
+                .flatMap(node -> address.apply(node).stream())
+                .<DiscoveryNode>map(SimpleDiscoveryNode::new)
+                .toList();
+    }
+
+    static boolean isHazelcast(Node node) {
+        return node.capabilities().contains(CAPABILITY);
+    }
+
+    /** Returns empty if the host is unknown, so that one missing DNS record does not hide the other members. */
+    Optional<Address> resolve(String host, int port) {
+        try {
+            return Optional.of(new Address(host, port));
+        } catch (UnknownHostException e) {
+            getLogger().warning("Skipping a member, because its host name cannot be resolved: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,393 @@
+package io.rollcall.systemtests.frameworks;
+
+import static io.rollcall.systemtests.frameworks.HazelcastFramework.config;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.hazelcast.client.HazelcastClient;
+import com.hazelcast.client.config.YamlClientConfigBuilder;
+import com.hazelcast.config.Config;
+import com.hazelcast.config.DiscoveryConfig;
+import com.hazelcast.config.InvalidConfigurationException;
+import com.hazelcast.config.ServerSocketEndpointConfig;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.spi.discovery.impl.DefaultDiscoveryService;
+import com.hazelcast.spi.discovery.impl.PredefinedDiscoveryService;
+import io.rollcall.client.ClusterMember;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.Node;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.client.SessionListener;
+import io.rollcall.systemtests.frameworks.HazelcastFramework.Instance;
+import io.rollcall.systemtests.harness.JvmSetup;
+import io.rollcall.systemtests.harness.Relay;
+import java.io.ByteArrayInputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the Hazelcast discovery strategy with real members and clients. */
+class HazelcastIT extends FrameworkScenarios {
+    private static final int CLOSED_PORT = 1;
+
+    private final List<String> log = new CopyOnWriteArrayList<>();
+
+    HazelcastIT() {
+        super(new HazelcastFramework(), "when-empty");
+    }
+
+    @BeforeEach
+    void captureLog() {
+        Handler handler = new Handler() {
+            @Override
+            public void publish(LogRecord record) {
+                log.add(record.getLevel() + " " + record.getMessage());
+            }
+
+            @Override
+            public void flush() {}
+
+            @Override
+            public void close() {}
+        };
+        HazelcastFramework.LOG.addHandler(handler);
+        closedAfterTest(() -> HazelcastFramework.LOG.removeHandler(handler));
+    }
+
+    @Test
+    void aConfigurationThatWouldBypassRollcall_failsTheStart() {
+        Config disabled = config(settings(1)).setProperty("hazelcast.discovery.enabled", "false");
+        Config requiredMember = config(settings(1));
+        requiredMember.getNetworkConfig().getJoin().getTcpIpConfig().setRequiredMember("127.0.0.1:" + CLOSED_PORT);
+        requiredMember.setProperty("hazelcast.max.join.seconds", "1");
+        Config customService = config(settings(1));
+        discoveryOf(customService)
+                .setDiscoveryServiceProvider(
+                        settings -> new PredefinedDiscoveryService(new DefaultDiscoveryService(settings)
+                                .getDiscoveryStrategies()
+                                .iterator()
+                                .next()));
+
+        Map.of("hazelcast.discovery.enabled", disabled, "required-member", requiredMember, "META-INF", customService)
+                .forEach((hint, config) -> assertThatThrownBy(() -> start(config))
+                        .isInstanceOf(InvalidConfigurationException.class)
+                        .hasMessageContaining(hint));
+    }
+
+    @Test
+    @Tag("long")
+    void unusableCredentials_failTheStartWithTheirCause() {
+        assertThatThrownBy(() -> start(config(Map.of()))).hasMessageContaining("credentials: missing");
+        assertThatThrownBy(() -> start(config(Map.of("credentials", reader().toString(), "targets", gateway.target()))))
+                .hasMessageContaining("node");
+
+        Map<String, String> wrongName = Map.of(
+                "credentials", settings(1).get("credentials"),
+                "targets", gateway.target(),
+                "server-name", "other.example.org");
+        assertThatThrownBy(() -> start(config(wrongName))).isInstanceOf(GatewayException.class);
+        assertThatThrownBy(() -> startClient("server-name: other.example.org")).isInstanceOf(GatewayException.class);
+    }
+
+    /** After a full restart, the gateway lists the killed members as ready and active until they miss heartbeats. */
+    @Test
+    @Tag("long")
+    void b4_whileADeadMemberIsListedAsReady_noMemberCreatesACluster() throws Exception {
+        ClusterMember dead =
+                registerReady(NodeDescription.of("127.0.0.1", CLOSED_PORT).capabilities("hazelcast"));
+        List<CompletableFuture<Instance>> starts = startAsync(List.of(config(settings(2)), config(settings(3))));
+
+        await().until(() ->
+                logged("still waiting").size() >= 2 || starts.stream().anyMatch(CompletableFuture::isDone));
+        assertThat(starts).noneMatch(CompletableFuture::isDone);
+
+        dead.close();
+        assertOneCluster(awaitStarted(starts));
+        assertThat(epoch()).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("long")
+    void aMemberThatIsNotAdmitted_failsInsteadOfCreatingACluster() {
+        start(config(settings(1)));
+        Config otherName = config(settings(2)).setClusterName("other").setProperty("hazelcast.max.join.seconds", "2");
+
+        assertThatThrownBy(() -> start(otherName)).hasMessage("Node failed to start!");
+
+        assertThat(logged("Cannot start this member"))
+                .singleElement()
+                .asString()
+                .contains("same cluster-name");
+        assertThat(nodeIds()).containsExactly(1);
+    }
+
+    @Test
+    @Tag("long")
+    void aMember_neverJoinsThroughAnotherKindOfNode() throws Exception {
+        Instance unrelated = start(configWithAddressList(0, List.of()));
+        registerReady(NodeDescription.of("127.0.0.1", unrelated.port()).capabilities("http"));
+
+        assertThatThrownBy(() -> start(config(settings(2)).setProperty("hazelcast.max.join.seconds", "2")))
+                .hasMessage("Node failed to start!");
+
+        assertThat(logged("Cannot start this member"))
+                .singleElement()
+                .asString()
+                .contains("not leader-eligible");
+    }
+
+    /** Hazelcast announces the start only when enough members have joined, so the ready report must come earlier. */
+    @Test
+    @Tag("long")
+    void aMinimumClusterSize_doesNotBlockTheOtherMembers() throws Exception {
+        List<Config> configs = IntStream.of(1, 2)
+                .mapToObj(id -> config(settings(id)).setProperty("hazelcast.initial.min.cluster.size", "2"))
+                .toList();
+
+        assertOneCluster(awaitStarted(startAsync(configs)));
+    }
+
+    @Test
+    @Tag("long")
+    void b7_aMemberOfAnOldEpoch_isRefusedAndShutsDown() throws Exception {
+        Relay relay = closedAfterTest(new Relay(gateway.port()));
+        Instance old = start(config(Map.of("credentials", settings(1).get("credentials"), "targets", relay.target())));
+        relay.redirect(CLOSED_PORT);
+        relay.closeConnections();
+        operator.resetBootstrap("a test", true);
+        Instance current = start(config(settings(2)));
+        old.serve();
+
+        relay.redirect(gateway.port());
+
+        await().until(() -> !old.isRunning());
+        assertThat(logged("SEVERE")).singleElement().asString().contains("epoch has ended");
+        assertThat(nodeIds()).containsExactly(2);
+        await().untilAsserted(() -> assertThat(leaderId()).contains(2));
+        assertThat(current.memberCount()).isEqualTo(1);
+    }
+
+    @Test
+    @Tag("long")
+    void aRemovedOrReplacedMember_shutsDownWithoutLosingData() {
+        Config withoutBackups = config(settings(1));
+        withoutBackups.getMapConfig("data").setBackupCount(0);
+        Instance removed = start(withoutBackups);
+        IntStream.range(0, 100)
+                .forEach(key -> removed.hazelcast().getMap("data").set(key, "value"));
+        Config second = config(settings(2)).addMapConfig(withoutBackups.getMapConfig("data"));
+        Instance replaced = start(second);
+
+        operator.remove(1);
+
+        await().until(() -> !removed.isRunning() && replaced.memberCount() == 1);
+        assertThat(replaced.hazelcast().getMap("data").size()).isEqualTo(100);
+
+        connect(2).register(NodeDescription.of("127.0.0.1", CLOSED_PORT));
+
+        await().until(() -> !replaced.isRunning());
+        assertThat(logged("Rollcall is shutting down"))
+                .satisfiesExactly(first -> assertThat(first).contains("removed"), next -> assertThat(next)
+                        .contains("its node ID"));
+    }
+
+    @Test
+    @Tag("long")
+    void l5_aSplitAppearsAsAConflict_whichClearsWhenHazelcastMerges() {
+        AtomicBoolean canDiscover = new AtomicBoolean(false);
+        List<Instance> members = new ArrayList<>();
+        for (int id = 1; id <= 2; id++) {
+            Config config = config(settings(id))
+                    .setProperty("hazelcast.merge.first.run.delay.seconds", "1")
+                    .setProperty("hazelcast.merge.next.run.delay.seconds", "2")
+                    .setProperty("hazelcast.wait.seconds.before.join", "0");
+            discoveryOf(config).setNodeFilter(node -> canDiscover.get());
+            members.add(start(config));
+        }
+        assertOneCluster(List.copyOf(members));
+
+        for (Instance member : members) {
+            member.cluster().getMembers().stream()
+                    .filter(other -> !other.localMember())
+                    .forEach(other -> member.cluster().suspectMember(other, "a forced split", true));
+        }
+        await().until(() -> operator.leader().conflict().isPresent());
+        assertThat(members).allMatch(Instance::isLeader);
+
+        canDiscover.set(true);
+        await().until(() -> members.stream().allMatch(member -> member.memberCount() == 2));
+        await().untilAsserted(() -> {
+            assertThat(operator.leader().conflict()).isEmpty();
+            assertThat(leaderId()).contains(members.get(0).isLeader() ? 1 : 2);
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void aClientWithReaderCredentials_findsTheCluster_andTheNewOneAfterAFullRestart() throws Exception {
+        List<MemberProcess> members = startProcesses(1, 2);
+        awaitOneCluster(members);
+        HazelcastInstance client = startClient("");
+        client.getMap("data").set("key", "old");
+        assertThat(nodeIds()).containsExactly(1, 2);
+
+        members.forEach(MemberProcess::close);
+        Instance restarted = start(config(settings(3)));
+        restarted.hazelcast().getMap("data").set("key", "new");
+
+        await().ignoreExceptions()
+                .untilAsserted(
+                        () -> assertThat(client.getMap("data").get("key")).isEqualTo("new"));
+        assertThat(epoch()).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("long")
+    void aClient_connectsToTheClientEndpointOfAnAdvancedNetwork() {
+        Config config = config(settings(1));
+        config.getAdvancedNetworkConfig()
+                .setEnabled(true)
+                .setJoin(config.getNetworkConfig().getJoin())
+                .setMemberEndpointConfig(new ServerSocketEndpointConfig().setPort(0))
+                .setClientEndpointConfig(new ServerSocketEndpointConfig().setPort(0));
+        start(config).hazelcast().getMap("data").set("key", "value");
+
+        assertThat(startClient("").getMap("data").get("key")).isEqualTo("value");
+    }
+
+    /** Prints a figure for the guide. The figure depends on timing, so the test does not assert it. */
+    @Test
+    @Tag("long")
+    void forComparison_reportsTheSplitsWithASharedAddressList() throws Exception {
+        int rounds = Integer.getInteger("rollcall.rounds", 20);
+        int splits = 0;
+        for (int round = 0; round < rounds; round++) {
+            List<Integer> ports = freePorts(5);
+            List<Framework.Member> members = awaitStarted(startAsync(ports.stream()
+                    .map(port -> configWithAddressList(port, ports))
+                    .toList()));
+            if (members.stream().map(Framework.Member::clusterId).distinct().count() > 1) {
+                splits++;
+            } else {
+                assertOneCluster(members);
+            }
+            for (Framework.Member member : members) {
+                member.close();
+            }
+        }
+        System.out.println("Hazelcast with a shared address list split in " + splits + " of " + rounds + " rounds");
+    }
+
+    private static Config configWithAddressList(int port, List<Integer> ports) {
+        Config config = HazelcastFramework.configWithoutDiscovery();
+        config.getNetworkConfig()
+                .setPort(port)
+                .getJoin()
+                .getTcpIpConfig()
+                .setEnabled(true)
+                .setMembers(ports.stream().map(member -> "127.0.0.1:" + member).toList());
+        return config;
+    }
+
+    private static List<Integer> freePorts(int count) throws Exception {
+        List<ServerSocket> sockets = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+        }
+        for (ServerSocket socket : sockets) {
+            socket.close();
+        }
+        return sockets.stream().map(ServerSocket::getLocalPort).toList();
+    }
+
+    private Instance start(Config config) {
+        return closedAfterTest(new Instance(config));
+    }
+
+    private List<CompletableFuture<Instance>> startAsync(List<Config> configs) {
+        return configs.stream()
+                .map(config -> CompletableFuture.supplyAsync(() -> start(config), task -> {
+                    Thread thread = new Thread(task);
+                    closedAfterTest(thread::interrupt);
+                    thread.start();
+                }))
+                .toList();
+    }
+
+    private static List<Framework.Member> awaitStarted(List<CompletableFuture<Instance>> starts) throws Exception {
+        List<Framework.Member> members = new ArrayList<>();
+        for (CompletableFuture<Instance> start : starts) {
+            members.add(start.get(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+        }
+        return members;
+    }
+
+    private HazelcastInstance startClient(String extraProperty) {
+        String yaml = """
+                hazelcast-client:
+                  properties:
+                    hazelcast.discovery.enabled: true
+                  connection-strategy:
+                    connection-retry:
+                      cluster-connect-timeout-millis: %d
+                  network:
+                    discovery-strategies:
+                      discovery-strategies:
+                        - class: %s
+                          enabled: true
+                          properties:
+                            credentials: %s
+                            targets: %s
+                            %s
+                """.formatted(
+                JvmSetup.TIMEOUT.toMillis(), HazelcastFramework.STRATEGY, reader(), gateway.target(), extraProperty);
+        HazelcastInstance client = HazelcastClient.newHazelcastClient(
+                new YamlClientConfigBuilder(new ByteArrayInputStream(yaml.getBytes(StandardCharsets.UTF_8))).build());
+        closedAfterTest(client::shutdown);
+        return client;
+    }
+
+    /** Registers node 1 as the ready bootstrap node, without starting a Hazelcast member. */
+    private ClusterMember registerReady(NodeDescription description) throws InterruptedException {
+        ClusterMember member = connect(1).join(description, new SessionListener() {});
+        member.reportReady(member.awaitStart());
+        return member;
+    }
+
+    private GatewayClient connect(int id) {
+        return closedAfterTest(
+                GatewayClient.builder().settings(settings(id)::get).build());
+    }
+
+    private Path reader() {
+        return gateway.certs().namespace("alpha").readerDirectory();
+    }
+
+    private static DiscoveryConfig discoveryOf(Config config) {
+        return config.getNetworkConfig().getJoin().getDiscoveryConfig();
+    }
+
+    private List<Integer> nodeIds() {
+        return operator.nodes().nodes().stream().map(Node::id).toList();
+    }
+
+    private List<String> logged(String text) {
+        return log.stream().filter(line -> line.contains(text)).toList();
+    }
+}
