@@ -58,6 +58,15 @@ public final class EpochFile {
     }
 
     /**
+     * Returns whether the node has been ready in the recorded epoch, so that its storage must be kept.
+     *
+     * @throws UncheckedIOException if the file is unreadable or damaged
+     */
+    public boolean hasBeenReady() {
+        return read().filter(content -> content.state() == State.READY).isPresent();
+    }
+
+    /**
      * Makes the node a new node. Call this method only after the storage itself has been deleted.
      *
      * @throws UncheckedIOException if the file cannot be deleted

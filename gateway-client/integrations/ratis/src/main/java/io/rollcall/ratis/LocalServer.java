@@ -1,0 +1,115 @@
+package io.rollcall.ratis;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.retry.RetryPolicies;
+import org.apache.ratis.retry.RetryPolicy;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+import org.apache.ratis.util.TimeDuration;
+
+/**
+ * One run of the Ratis server, and a client for its group. Ratis servers and clients keep dialing the first address
+ * that they were given for a peer id, whatever the group's configuration says later. Both must therefore be replaced
+ * when a peer moves.
+ */
+final class LocalServer implements Closeable {
+    private static final RetryPolicy RETRIES =
+            RetryPolicies.retryUpToMaximumCountWithFixedSleep(100, TimeDuration.valueOf(200, TimeUnit.MILLISECONDS));
+
+    private final RaftServer server;
+    private final RaftServer.Division division;
+    private final RaftClient client;
+    private final Map<RaftPeerId, String> dialed;
+
+    /**
+     * @param initial the configuration that applies while the storage holds none. It contains only this peer on the
+     *     bootstrap node, and no peers on any other node.
+     * @param addresses the addresses that take precedence over those in the log
+     */
+    LocalServer(ServerSettings settings, RaftPeer self, RaftGroup initial, Map<RaftPeerId, String> addresses)
+            throws IOException {
+        dialed = new ConcurrentHashMap<>(addresses);
+        dialed.put(self.getId(), self.getAddress());
+        List<RaftPeer> known = dialed.entrySet().stream()
+                .map(entry -> Peers.of(entry.getKey(), entry.getValue()))
+                .toList();
+        server = RaftServer.newBuilder()
+                .setServerId(self.getId())
+                .setGroup(initial)
+                .setOption(StartupOption.RECOVER)
+                .setProperties(settings.properties())
+                .setParameters(settings.parameters())
+                .setStateMachineRegistry(settings.stateMachines())
+                .build();
+        try {
+            server.getServerRpc().addRaftPeers(known);
+            server.start();
+            division = server.getDivision(initial.getGroupId());
+            client = RaftClient.newBuilder()
+                    .setRaftGroup(RaftGroup.valueOf(initial.getGroupId(), known))
+                    .setLeaderId(self.getId())
+                    .setProperties(settings.properties())
+                    .setParameters(settings.parameters())
+                    .setRetryPolicy(RETRIES)
+                    .build();
+        } catch (IOException | RuntimeException e) {
+            server.close();
+            throw e;
+        }
+    }
+
+    RaftServer.Division division() {
+        return division;
+    }
+
+    RaftClient client() {
+        return client;
+    }
+
+    /** Returns whether this peer is in a committed configuration that is not being changed. */
+    boolean isAdmitted() {
+        RaftConfiguration configuration = division.getRaftConf();
+        long index = configuration.getLogEntryIndex();
+        return configuration.getPeer(server.getId()) != null
+                && configuration.getPreviousPeers().isEmpty()
+                && index >= 0
+                && index <= division.getRaftLog().getLastCommittedIndex();
+    }
+
+    /** Returns the term in which this peer is the ready leader, or empty if it is not. */
+    OptionalLong leaderTerm() {
+        DivisionInfo info = division.getInfo();
+        long term = info.getCurrentTerm();
+        // The role and the term cannot be read together, so the term must be the same before and after.
+        return info.isLeaderReady() && info.getCurrentTerm() == term ? OptionalLong.of(term) : OptionalLong.empty();
+    }
+
+    /** Returns whether the server dials this peer at another address. If it has no address yet, it gets this one. */
+    boolean hasMoved(RaftPeer peer) {
+        RaftPeer configured =
+                division.getRaftConf().getPeer(peer.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
+        String first =
+                dialed.computeIfAbsent(peer.getId(), id -> (configured == null ? peer : configured).getAddress());
+        return !first.equals(peer.getAddress());
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (server) {
+            client.close();
+        }
+    }
+}

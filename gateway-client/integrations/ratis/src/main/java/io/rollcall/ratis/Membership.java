@@ -1,0 +1,209 @@
+package io.rollcall.ratis;
+
+import io.rollcall.client.ClusterMember;
+import io.rollcall.client.ClusterStart;
+import io.rollcall.client.ClusterView;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.Node;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.client.SessionListener;
+import io.rollcall.client.SessionState;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's membership in the group of one epoch: its session and its Ratis server. The server is polled, because
+ * Ratis sends events only to the state machine, which belongs to the application. Only {@link #server} and
+ * {@link #group} may be called concurrently with other methods.
+ */
+final class Membership implements Closeable {
+    static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private static final Logger log = LoggerFactory.getLogger(Membership.class);
+    private static final Duration GATEWAY_TIMEOUT = Duration.ofSeconds(10);
+
+    private final ServerSettings settings;
+    private final MemberStorage storage;
+    private final RaftPeer self;
+    private final ClusterMember member;
+    private final ClusterStart start;
+    private final RaftGroupId groupId;
+
+    private Admissions admissions = new Admissions();
+    private volatile LocalServer server;
+    private volatile boolean isGatewayDown;
+
+    /** Registers the node, waits until it may create, join or return to a group, and starts its server. */
+    Membership(GatewayClient gateway, ServerSettings settings, MemberStorage storage)
+            throws IOException, InterruptedException {
+        this.settings = settings;
+        this.storage = storage;
+        NodeDescription address = settings.address();
+        this.self = Peers.of(storage.self(), address.host(), address.port());
+        this.member = gateway.join(
+                Peers.describe(address, self.getId(), !storage.epochFile().hasBeenReady()),
+                storage.epochFile(),
+                new SessionListener() {
+                    @Override
+                    public void outage(GatewayException cause) {
+                        isGatewayDown = true;
+                    }
+                });
+        try {
+            awaitGatewayBriefly();
+            this.start = member.awaitStart();
+            this.groupId = Peers.groupId(gateway.namespace(), start.epoch());
+            storage.remember(nodes());
+            this.server = startServer();
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            member.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Lets a reachable gateway refuse a member of an ended epoch before Ratis opens the storage (B7), and supply the
+     * current addresses.
+     */
+    private void awaitGatewayBriefly() throws InterruptedException {
+        for (long polls = GATEWAY_TIMEOUT.dividedBy(POLL_INTERVAL); polls > 0; polls--) {
+            SessionState state = member.state();
+            if (isGatewayDown
+                    || state.isTerminal()
+                    || (state != SessionState.REJOINING && member.view().isPresent())) {
+                return;
+            }
+            Thread.sleep(POLL_INTERVAL.toMillis());
+        }
+    }
+
+    private LocalServer startServer() throws IOException {
+        List<RaftPeer> initialPeers = start.bootstrap() ? List.of(self) : List.of();
+        return new LocalServer(settings, self, RaftGroup.valueOf(groupId, initialPeers), storage.addresses());
+    }
+
+    /** Waits until the group has admitted this peer and the gateway has acknowledged that, unless both did earlier. */
+    void awaitReady() throws IOException, InterruptedException {
+        while (!storage.epochFile().hasBeenReady() && !server.isAdmitted() && !member.hasEnded(start)) {
+            followAddresses();
+            Thread.sleep(POLL_INTERVAL.toMillis());
+        }
+        member.reportReady(start);
+        log.info(
+                "Node {} is ready as {} in the Ratis group {} of epoch {}",
+                member.nodeId(),
+                self.getId(),
+                groupId,
+                start.epoch());
+    }
+
+    /**
+     * Does the periodic work of a ready member.
+     *
+     * @throws IOException if the member must stop
+     */
+    void maintain() throws IOException {
+        switch (member.state()) {
+            case EPOCH_ENDED ->
+                throw new IOException("epoch " + start.epoch() + " has ended, because the namespace was reset");
+            case REPLACED -> throw new IOException("another process has registered as node " + member.nodeId());
+            case REMOVED -> throw new IOException("node " + member.nodeId() + " was removed from the namespace");
+            default -> followAddresses();
+        }
+        OptionalLong term = server.leaderTerm();
+        if (term.isEmpty()) {
+            member.clearLeaderReport();
+            return;
+        }
+        member.reportLeader(member.nodeId(), term);
+        // If there are two groups, only the one whose leader the gateway has accepted gets new members.
+        if (member.view().map(view -> view.leader().nodeId()).equals(Optional.of(OptionalInt.of(member.nodeId())))) {
+            admitNextNode();
+        }
+    }
+
+    private void followAddresses() throws IOException {
+        if (!server.division().getInfo().isAlive()) {
+            throw new IOException("Ratis has closed the peer " + self.getId()
+                    + ", because it was removed from the group or has failed");
+        }
+        storage.remember(nodes());
+        Optional<RaftPeer> moved =
+                group().getPeers().stream().filter(server::hasMoved).findFirst();
+        if (moved.isPresent()) {
+            restartFor(moved.get());
+        }
+    }
+
+    private void admitNextNode() throws IOException {
+        RaftGroup group = group();
+        Node node = admissions.next(nodes(), group).orElse(null);
+        if (node == null) {
+            return;
+        }
+        if (server.hasMoved(Peers.of(node))) {
+            restartFor(Peers.of(node));
+        } else {
+            admissions.add(node, group, server.division().getRaftServer());
+        }
+    }
+
+    private void restartFor(RaftPeer moved) throws IOException {
+        log.info(
+                "Restarting the Ratis server {}, because {} has moved to {}",
+                self.getId(),
+                moved.getId(),
+                moved.getAddress());
+        member.clearLeaderReport();
+        server.close();
+        storage.remember(nodes());
+        admissions = new Admissions();
+        server = startServer();
+    }
+
+    /** Returns the other nodes of this epoch. The gateway may still list this node's previous address. */
+    private List<Node> nodes() {
+        return member.view().map(ClusterView::nodes).stream()
+                .flatMap(nodes -> Peers.among(nodes.values(), start.epoch()).stream())
+                .filter(node -> node.id() != member.nodeId())
+                .toList();
+    }
+
+    LocalServer server() {
+        return server;
+    }
+
+    /** Returns the configured peers with their last known addresses. */
+    RaftGroup group() {
+        Map<RaftPeerId, String> addresses = storage.addresses();
+        List<RaftPeer> peers = server.division().getGroup().getPeers().stream()
+                .map(peer -> RaftPeer.newBuilder(peer)
+                        .setAddress(
+                                peer.equals(self)
+                                        ? self.getAddress()
+                                        : addresses.getOrDefault(peer.getId(), peer.getAddress()))
+                        .build())
+                .toList();
+        return RaftGroup.valueOf(groupId, peers);
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (member) {
+            server.close();
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.rollcall.ratis;
+
+import io.rollcall.client.Node;
+import io.rollcall.client.NodeDescription;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/**
+ * Maps Rollcall's nodes to Ratis's peers. A peer id, such as {@code n3-5f0c81d2}, is the node id and a random name that
+ * is kept with the storage. A node that loses its disk also loses its votes and its log, so it must be a new peer.
+ */
+final class Peers {
+    private static final String CAPABILITY = "ratis";
+    private static final String PEER_ID = "ratis.peer";
+    private static final String IS_NEW = "ratis.new";
+
+    private Peers() {}
+
+    static RaftGroupId groupId(String namespace, long epoch) {
+        String name = "rollcall/" + namespace + "/" + epoch;
+        return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    static RaftPeerId newId(int nodeId, RandomGenerator random) {
+        return RaftPeerId.valueOf("n" + nodeId + "-" + HexFormat.of().toHexDigits(random.nextInt()));
+    }
+
+    static boolean belongsTo(RaftPeerId id, int nodeId) {
+        return id.toString().startsWith("n" + nodeId + "-");
+    }
+
+    /** Adds what other members need to a node's address. A node is new if its storage has never been ready. */
+    static NodeDescription describe(NodeDescription address, RaftPeerId id, boolean isNew) {
+        return address.capabilities(CAPABILITY)
+                .metadata(isNew ? Map.of(PEER_ID, id.toString(), IS_NEW, "true") : Map.of(PEER_ID, id.toString()));
+    }
+
+    /** Returns the live nodes that run this adapter in the given epoch. */
+    static List<Node> among(Collection<Node> nodes, long epoch) {
+        return nodes.stream()
+                .filter(node -> node.isLive()
+                        && node.epoch() == epoch
+                        && node.capabilities().contains(CAPABILITY)
+                        && node.metadata().getOrDefault(PEER_ID, "").matches("n" + node.id() + "-[0-9a-f]{8}"))
+                .toList();
+    }
+
+    /**
+     * Returns whether the node is waiting to be added to the group. A node that restarts is also listed as joining for
+     * a moment, but its log may come from another group and must not be overwritten.
+     */
+    static boolean isWaiting(Node node) {
+        return node.joining() && node.metadata().containsKey(IS_NEW);
+    }
+
+    /** Converts a node that {@link #among} has returned. */
+    static RaftPeer of(Node node) {
+        return of(RaftPeerId.valueOf(node.metadata().get(PEER_ID)), node.host(), node.port());
+    }
+
+    static RaftPeer of(RaftPeerId id, String host, int port) {
+        return of(id, (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
+    }
+
+    static RaftPeer of(RaftPeerId id, String address) {
+        return RaftPeer.newBuilder().setId(id).setAddress(address).build();
+    }
+}

@@ -1,0 +1,187 @@
+package io.rollcall.ratis;
+
+import io.rollcall.client.EpochEndedException;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.NodeList;
+import java.io.Closeable;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.statemachine.StateMachine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A Ratis server that creates or joins the one group of its Rollcall namespace. The leader adds new nodes, replaces the
+ * peer of a node that has lost its disk, and reports itself and its term to the gateway. A gateway outage does not
+ * affect the group.
+ *
+ * <p>When another member moves to a new address, the Ratis server restarts within this process, with a new state
+ * machine. Do not keep the results of {@link #client} and {@link #division}.
+ *
+ * <p>This class is thread-safe.
+ */
+public final class RatisMember implements Closeable {
+    private static final Logger log = LoggerFactory.getLogger(RatisMember.class);
+
+    private final GatewayClient gateway;
+    private final Membership membership;
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+    private RatisMember(GatewayClient gateway, Membership membership) {
+        this.gateway = gateway;
+        this.membership = membership;
+    }
+
+    /** Like {@link #start(RaftProperties, Parameters, StateMachine.Registry)}, but without parameters. */
+    public static RatisMember start(RaftProperties properties, StateMachine.Registry stateMachines)
+            throws IOException, InterruptedException {
+        return start(properties, new Parameters(), stateMachines);
+    }
+
+    /**
+     * Starts the server, and blocks until it is a member of the group. A member that has been ready before waits at
+     * most ten seconds for the gateway, and does not wait for the other members.
+     *
+     * @param properties Ratis's settings, which must include the gRPC server's host and port and one storage directory.
+     *     The settings of {@link io.rollcall.client.GatewayClientBuilder#settings} have the prefix {@code rollcall.}.
+     * @param parameters Ratis's parameters, such as its TLS configuration
+     * @param stateMachines must return a new state machine on each call
+     * @throws IllegalArgumentException if a setting is missing or invalid
+     * @throws IOException if the storage is incomplete or belongs to another node, or if Ratis fails to start
+     * @throws EpochEndedException if the storage holds the group of an ended epoch. The storage is kept.
+     * @throws GatewayException if the gateway refuses a new member, for example because of its credentials
+     */
+    public static RatisMember start(
+            RaftProperties properties, Parameters parameters, StateMachine.Registry stateMachines)
+            throws IOException, InterruptedException {
+        ServerSettings settings = new ServerSettings(new RaftProperties(properties), parameters, stateMachines);
+        GatewayClient gateway = GatewayClient.builder()
+                .settings(name -> properties.get("rollcall." + name))
+                .build();
+        try {
+            RatisMember member = new RatisMember(gateway, join(gateway, settings));
+            new Thread(member::run, "rollcall-ratis").start();
+            return member;
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            gateway.close();
+            throw e;
+        }
+    }
+
+    private static Membership join(GatewayClient gateway, ServerSettings settings)
+            throws IOException, InterruptedException {
+        int nodeId = gateway.nodeId()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "rollcall.credentials: the certificate has no node id (expected: a node's credentials)"));
+        while (true) {
+            MemberStorage storage =
+                    new MemberStorage(settings.directory(), gateway.namespace(), nodeId, new SecureRandom());
+            try {
+                Membership membership = new Membership(gateway, settings, storage);
+                try {
+                    membership.awaitReady();
+                    return membership;
+                } catch (IOException | InterruptedException | RuntimeException e) {
+                    membership.close();
+                    throw e;
+                }
+            } catch (EpochEndedException e) {
+                if (e.hasBeenReady()) {
+                    throw e;
+                }
+                log.warn("Node {} discards its Ratis group, whose epoch ended before the node was ready", nodeId);
+                storage.discard();
+            }
+        }
+    }
+
+    private void run() {
+        try (gateway;
+                membership) {
+            do {
+                membership.maintain();
+            } while (!closing.await(Membership.POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (Throwable e) { // A member that no longer reports or admits must not keep running unnoticed.
+            log.error("The Ratis server has stopped, and its storage is kept", e);
+            stopped.completeExceptionally(e);
+        }
+        stopped.complete(null);
+    }
+
+    /**
+     * Returns the group's ready members, for a client that is not a member, or empty if there are none.
+     *
+     * @throws GatewayException if the gateway is unavailable or refuses the call
+     */
+    public static Optional<RaftGroup> findGroup(GatewayClient gateway) {
+        NodeList list = gateway.nodes();
+        long epoch = list.revision().epoch();
+        List<RaftPeer> peers = Peers.among(list.nodes(), epoch).stream()
+                .filter(node -> !node.joining())
+                .map(Peers::of)
+                .toList();
+        return peers.isEmpty()
+                ? Optional.empty()
+                : Optional.of(RaftGroup.valueOf(Peers.groupId(gateway.namespace(), epoch), peers));
+    }
+
+    /** Returns the group's configured peers with their current addresses. The addresses in Ratis's log may be older. */
+    public RaftGroup group() {
+        return membership.group();
+    }
+
+    /**
+     * Returns a shared client for the group, which retries a request 100 times at intervals of 200 ms. Do not close the
+     * client. Its requests fail when the server restarts or stops.
+     */
+    public RaftClient client() {
+        return membership.server().client();
+    }
+
+    /** Returns the running server's part of the group, which has the state machine, the role and the term. */
+    public RaftServer.Division division() {
+        return membership.server().division();
+    }
+
+    /**
+     * Removes a node's peer from the group permanently, and waits until the change is committed. Does nothing if the
+     * node has no peer. The node can return only with an empty storage directory.
+     *
+     * @throws IOException if the group has no majority, or is changed concurrently. The removal may still complete.
+     */
+    public void removeMember(int nodeId) throws IOException {
+        RaftClientReply reply = client().admin().setConfiguration(Admissions.replace(group(), nodeId, List.of()));
+        if (!reply.isSuccess()) {
+            throw new IOException("node " + nodeId + " was not removed from the group", reply.getException());
+        }
+    }
+
+    /**
+     * Returns a future that completes when the server has stopped. It fails with the reason unless {@link #close} was
+     * the cause: the epoch has ended, the node was replaced or removed, or Ratis has failed.
+     */
+    public CompletableFuture<Void> stopped() {
+        return stopped.copy();
+    }
+
+    /** Stops the server and deregisters the node, and waits for both. The peer remains in the group's configuration. */
+    @Override
+    public void close() {
+        closing.countDown();
+        stopped.exceptionally(alreadyLogged -> null).join();
+    }
+}

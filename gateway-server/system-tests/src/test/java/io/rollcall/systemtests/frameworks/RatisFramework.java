@@ -1,0 +1,127 @@
+package io.rollcall.systemtests.frameworks;
+
+import io.rollcall.ratis.RatisMember;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.util.TimeDuration;
+
+/** Runs a Ratis member that replicates a list of strings. A member keeps its port until {@link #move} is called. */
+final class RatisFramework implements Framework {
+    @Override
+    public Running start(int id, Map<String, String> settings, Path storage) throws Exception {
+        RaftProperties properties = new RaftProperties();
+        settings.forEach((name, value) -> properties.set("rollcall." + name, value));
+        GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
+        GrpcConfigKeys.Server.setPort(properties, port(storage));
+        RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));
+        // With the default of 150 ms, a busy test machine would hold elections all the time.
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.ONE_SECOND);
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(2, TimeUnit.SECONDS));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
+                properties, TimeDuration.valueOf(150, TimeUnit.MILLISECONDS));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
+                properties, TimeDuration.valueOf(300, TimeUnit.MILLISECONDS));
+        return new Running(RatisMember.start(properties, group -> new Values()));
+    }
+
+    /** Gives the member with this storage a new port at its next start. */
+    static void move(Path storage) throws IOException {
+        int old = port(storage);
+        while (port(storage) == old) {
+            Files.delete(portFile(storage));
+        }
+    }
+
+    static int port(Path storage) throws IOException {
+        Path file = portFile(storage);
+        if (!Files.exists(file)) {
+            try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                Files.writeString(file, Integer.toString(socket.getLocalPort()));
+            }
+        }
+        return Integer.parseInt(Files.readString(file));
+    }
+
+    private static Path portFile(Path storage) {
+        return storage.resolveSibling(storage.getFileName() + ".port");
+    }
+
+    record Running(RatisMember ratis) implements Member {
+        /** Returns the peer in the log's first configuration, because the group id depends only on the epoch. */
+        @Override
+        public String clusterId() {
+            try {
+                return ratis.division()
+                        .getRaftLog()
+                        .get(0)
+                        .getConfigurationEntry()
+                        .getPeers(0)
+                        .getId()
+                        .toStringUtf8();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public int memberCount() {
+            return ratis.division().getRaftConf().getCurrentPeers().size();
+        }
+
+        @Override
+        public boolean isLeader() {
+            return ratis.division().getInfo().isLeaderReady();
+        }
+
+        @Override
+        public void serve() throws IOException {
+            write("served");
+        }
+
+        void write(String value) throws IOException {
+            RaftClientReply reply = ratis.client().io().send(Message.valueOf(value));
+            if (!reply.isSuccess()) {
+                throw reply.getException();
+            }
+        }
+
+        /** Returns the values that this member's own state machine has applied. */
+        List<String> values() {
+            return ((Values) ratis.division().getStateMachine()).applied;
+        }
+
+        @Override
+        public void close() {
+            ratis.close();
+        }
+    }
+
+    private static final class Values extends BaseStateMachine {
+        final List<String> applied = new CopyOnWriteArrayList<>();
+
+        @Override
+        public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+            LogEntryProto entry = transaction.getLogEntry();
+            applied.add(entry.getStateMachineLogEntry().getLogData().toStringUtf8());
+            updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+            return CompletableFuture.completedFuture(Message.EMPTY);
+        }
+    }
+}
