@@ -1,0 +1,103 @@
+package io.rollcall.systemtests.interop;
+
+import static io.rollcall.systemtests.interop.ExternalMaven.find;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.server.testing.Checkout;
+import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Builds the example of each guide in docs/integrations as a separate Maven project, and runs two members. A guide has
+ * one block with the dependencies and one with the program. A block with a file name after its language is a resource.
+ *
+ * <p>Maven may download libraries here, because an example resolves other versions than Rollcall's own build.
+ */
+@Tag("long")
+class FrameworkGuidesIT {
+    private static final Pattern DEPENDENCIES = Pattern.compile("(?s)```xml\n(<dependency>.*?)```");
+    private static final Pattern PROGRAM = Pattern.compile("(?s)```java\n(.*?public (?:final )?class (\\w+).*?)```");
+    private static final Pattern RESOURCE = Pattern.compile("(?s)```\\w+ (\\S+)\n(.*?)```");
+    private static final Pattern POLICY = Pattern.compile("--bootstrap-policy (\\S+)");
+
+    private static ExternalMaven maven;
+
+    @TempDir
+    private Path dir;
+
+    @BeforeAll
+    static void installAdapters(@TempDir Path shared) throws Exception {
+        maven = new ExternalMaven(shared);
+        maven.install(read("README"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ratis", "jgroups", "hazelcast", "pekko"})
+    void theExampleOfAGuide_formsAClusterOfTwoMembers(String framework) throws Exception {
+        String guide = read(framework);
+        MatchResult program = find(PROGRAM, guide);
+        write("src/main/java/" + program.group(2) + ".java", program.group(1));
+        for (MatchResult resource : RESOURCE.matcher(guide).results().toList()) {
+            write("src/main/resources/" + resource.group(1), resource.group(2));
+        }
+        String classPath = maven.build(
+                dir.resolve("project"),
+                "<dependencies>" + find(DEPENDENCIES, guide).group(1) + "</dependencies>");
+        String policy = POLICY.matcher(guide)
+                .results()
+                .map(option -> option.group(1))
+                .findFirst()
+                .orElse("once");
+
+        try (InProcessGateway gateway = InProcessGateway.start(dir.resolve("gateway"), "--bootstrap-policy=" + policy);
+                ChildProcess first = start(gateway, 1, classPath, program.group(2));
+                ChildProcess second = start(gateway, 2, classPath, program.group(2))) {
+            first.awaitLine("members: 2");
+            second.awaitLine("members: 2");
+
+            // The framework's own discovery, such as multicast, could also have formed the cluster.
+            try (ChildProcess nodes =
+                    gateway.commandLine(gateway.certs().namespace("alpha").operatorDirectory(), "nodes", "--json")) {
+                assertThat(nodes.exitCode()).isZero();
+                assertThat(String.join("", nodes.lines())).contains("\"node\":1", "\"node\":2", '"' + framework + '"');
+            }
+        }
+    }
+
+    private static String read(String page) throws IOException {
+        return Files.readString(Checkout.path("docs/integrations/" + page + ".md"));
+    }
+
+    private void write(String name, String text) throws IOException {
+        Path file = dir.resolve("project").resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, text);
+    }
+
+    /** Starts a member in its own working directory, in which the example may keep its storage. */
+    private ChildProcess start(InProcessGateway gateway, int id, String classPath, String main) throws IOException {
+        Path workingDirectory = Files.createDirectory(dir.resolve("member-" + id));
+        return ChildProcess.java(
+                List.of("sh", "-c", "cd \"$0\" && exec \"$@\"", workingDirectory.toString()),
+                List.of(
+                        "-Drollcall.credentials="
+                                + gateway.certs().namespace("alpha").nodeDirectory(id),
+                        "-Drollcall.targets=" + gateway.target()),
+                classPath,
+                main,
+                List.of(),
+                Map.of());
+    }
+}
