@@ -1,25 +1,19 @@
 package io.rollcall.client;
 
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A node that creates or joins its namespace's cluster, so that exactly one cluster forms. The node is registered in
@@ -39,34 +33,37 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>A member that has an {@link EpochFile} or has been ready belongs to one epoch. When that epoch ends, the member
- * ends too: {@link SessionListener#epochEnded} is called, and waiting calls throw {@link EpochEndedException}. To start
- * again, leave the old cluster, close the member and create a new one.
+ * <p>A member belongs to one epoch once it has been ready, or has written its {@link EpochFile}. When that epoch ends,
+ * the member cannot be used anymore, and waiting calls throw {@link EpochEndedException}. If the member has been ready,
+ * its listener also receives {@link SessionListener#epochEnded}. To start again, leave the old cluster, close the
+ * member and create a new one.
  *
  * <p>This class is thread-safe. Only the methods that declare {@link InterruptedException}, and {@link #close}, block.
+ * The listener may call {@code close}, but must not wait in {@code awaitStart} or {@code reportReady}.
  */
 public final class ClusterMember implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(ClusterMember.class);
     private static final Duration FOREVER = Duration.ofDays(100 * 365);
-    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     private final int nodeId;
     private final RetryingCalls calls;
     private final @Nullable EpochFile epochFile;
+    private final Waiter waiter;
     private final SessionLoop loop;
     private final MemberReports reports;
     private final ClusterWatch watch;
     private final Consumer<Revision> observer;
+    private final Consumer<ClusterMember> onClose;
 
-    /** Guards the fields below, and is notified whenever a waiting call may be able to return. */
+    /** Serializes the writes to the epoch file and to the fields below. Background threads never acquire this lock. */
     private final Object lock = new Object();
 
     /** The start that the epoch file records, or null if there is none. */
-    private @Nullable ClusterStart stored;
+    private volatile @Nullable ClusterStart stored;
 
-    private long latestEpoch;
-    private boolean hasBeenReady;
-    private @Nullable GatewayException outage;
+    /** The latest result of {@link #awaitStart}, or null if there is none. */
+    private volatile @Nullable ClusterStart latest;
+
+    private volatile boolean hasBeenReady;
 
     ClusterMember(
             GatewayClient client,
@@ -74,7 +71,8 @@ public final class ClusterMember implements AutoCloseable {
             int nodeId,
             NodeDescription description,
             @Nullable EpochFile epochFile,
-            SessionListener listener) {
+            SessionListener listener,
+            Consumer<ClusterMember> onClose) {
         if (description.memberOfEpoch() != 0) {
             throw new IllegalArgumentException("memberOfEpoch must not be set; pass an EpochFile instead");
         }
@@ -82,8 +80,9 @@ public final class ClusterMember implements AutoCloseable {
         this.nodeId = nodeId;
         this.calls = calls;
         this.epochFile = epochFile;
-        this.loop = new SessionLoop(
-                calls, nodeId, description, new Events(listener), new SystemScheduler(), new SecureRandom());
+        this.onClose = onClose;
+        this.waiter = new Waiter(nodeId);
+        this.loop = client.newLoop(description, listener, new SystemScheduler(), new SecureRandom());
         this.reports = new MemberReports(calls, loop, new SystemScheduler(), new SecureRandom());
         this.observer = loop::onRevision;
         content.ifPresent(this::remember);
@@ -91,7 +90,12 @@ public final class ClusterMember implements AutoCloseable {
             @Override
             public void snapshot(ClusterView view) {
                 loop.onRevision(view.revision());
-                wakeUp();
+                if (loop.latest()
+                        .filter(known -> StartFinder.isOutdated(known, view))
+                        .isPresent()) {
+                    loop.sendHeartbeatSoon(); // The response states why the session has ended.
+                }
+                waiter.wakeUp();
             }
 
             @Override
@@ -103,13 +107,15 @@ public final class ClusterMember implements AutoCloseable {
 
     void start() {
         calls.addObserver(observer);
-        loop.startJoining();
+        loop.startJoining(() -> {
+            reports.sendSoon();
+            waiter.wakeUp();
+        });
     }
 
     private void remember(EpochFile.Content content) {
         boolean isBootstrapping = content.state() == EpochFile.State.BOOTSTRAPPING;
         stored = new ClusterStart(content.epoch(), isBootstrapping, true, List.of());
-        latestEpoch = content.epoch();
         hasBeenReady = content.state() == EpochFile.State.READY;
         // An unconfirmed bootstrap is no proof that a cluster exists, so a registry must not adopt its epoch (B7).
         if (!isBootstrapping) {
@@ -139,85 +145,77 @@ public final class ClusterMember implements AutoCloseable {
 
     /**
      * Waits until this node must either bootstrap the cluster or join at least one ready member. May be called again to
-     * get the current members. If the epoch file names an epoch, returns a {@linkplain ClusterStart#restart restart}
-     * immediately, even without a gateway. Otherwise the file is written before this method returns.
+     * get the current members; a node that has been ready is not told to bootstrap again.
+     *
+     * <p>If the epoch file names an epoch, returns a {@linkplain ClusterStart#restart restart} immediately, even
+     * without a gateway. Otherwise the file is written before this method returns.
      *
      * @throws TimeoutException with a message that states what the node is waiting for
-     * @throws GatewayException if the gateway refuses the first registration, for example because of the credentials
+     * @throws GatewayException if the gateway refuses the first registration, for example because of the credentials,
+     *     or does not support ready reports
      * @throws EpochEndedException if the member has ended with its epoch
      * @throws IllegalStateException if the member was closed, replaced or removed
      * @throws UncheckedIOException if the epoch file cannot be written
      */
     public ClusterStart awaitStart(Duration timeout) throws InterruptedException, TimeoutException {
+        return await(timeout, this::tryStart, this::describeWait);
+    }
+
+    private Optional<ClusterStart> tryStart() {
         synchronized (lock) {
-            ClusterStart start = await(timeout, this::findStart, this::describeWait);
-            if (latestEpoch != 0 && start.epoch() != latestEpoch) {
+            ClusterStart previous = latest;
+            Optional<ClusterStart> start = stored == null ? findStart() : Optional.of(stored);
+            if (start.isEmpty()) {
+                return start;
+            }
+            if (previous != null && !previous.isSameAttempt(start.get()) && stored == null && !hasBeenReady) {
                 reports.clearLeader(); // The report describes a cluster that has been discarded (B5).
             }
-            if (!start.restart()) {
-                store(start.epoch(), start.bootstrap() ? EpochFile.State.BOOTSTRAPPING : EpochFile.State.JOINING);
+            if (stored == null) {
+                store(start.get(), start.get().bootstrap() ? EpochFile.State.BOOTSTRAPPING : EpochFile.State.JOINING);
+            } else if (previous != null && hasEnded(start.get())) {
+                throw epochEnded();
             }
-            latestEpoch = start.epoch();
+            latest = start.get();
             return start;
         }
     }
 
     private Optional<ClusterStart> findStart() {
-        if (stored != null) {
-            return Optional.of(stored);
-        }
-        Registration registration = loop.latest().orElse(null);
-        if (registration == null || loop.state() == SessionState.REJOINING) {
-            return Optional.empty();
-        }
-        Optional<ClusterView> view = viewSince(registration);
-        if (view.filter(known -> known.bootstrap().epoch() != registration.epoch())
-                .isPresent()) {
-            return Optional.empty(); // The session is about to register again.
-        }
-        if (registration.bootstrap()) {
-            return Optional.of(new ClusterStart(registration.epoch(), true, false, List.of()));
-        }
-        return view.map(known -> known.readyMembers().stream()
-                        .filter(node -> node.id() != nodeId)
-                        .toList())
-                .filter(members -> !members.isEmpty())
-                .map(members -> new ClusterStart(registration.epoch(), false, false, members));
-    }
-
-    /** Returns the view unless it is older than the registration. */
-    private Optional<ClusterView> viewSince(Registration registration) {
-        Revision registered = registration.revision();
-        return view().filter(view -> view.revision().registryId().equals(registered.registryId())
-                && view.revision().number() >= registered.number());
+        return loop.latest()
+                .filter(registration -> loop.state() != SessionState.REJOINING)
+                .flatMap(registration -> StartFinder.find(registration, view(), hasBeenReady))
+                // The gateway can refuse a ready report before the session or the watch has noticed the new epoch.
+                .filter(start -> !reports.hasEnded(start));
     }
 
     private String describeWait() {
-        ClusterView view = view().orElse(null);
-        if (outage != null || view == null) {
-            return describeGateway();
-        }
-        if (!view.bootstrap().confirmed()) {
-            OptionalInt holder = view.bootstrap().nodeId();
-            return (holder.isPresent() ? "node " + holder.getAsInt() : "a node") + " to bootstrap the cluster";
-        }
-        return "a ready member of epoch " + view.bootstrap().epoch() + "; if that cluster is gone, its leases must"
-                + " expire and the namespace needs bootstrap-policy: when-empty, or an operator must reset it";
+        return view().filter(view -> loop.outage().isEmpty())
+                .map(StartFinder::describeWait)
+                .orElseGet(this::describeGateway);
     }
 
     private String describeGateway() {
-        return outage == null ? "the gateway" : "the gateway (" + outage.getMessage() + ")";
+        return loop.outage()
+                .or(reports::failure)
+                .map(cause -> "the gateway (" + cause.getMessage() + ")")
+                .orElse("the gateway");
     }
 
     /**
-     * Returns whether it is already known that {@link #reportReady} cannot succeed for this start. Check this while
-     * waiting for the cluster to admit the node.
+     * Returns whether the node must give up the cluster of this start, because its epoch or the session has ended.
+     * Check this while waiting for the cluster to admit the node.
      */
     public boolean hasEnded(ClusterStart start) {
-        return loop.state().isTerminal()
-                || loop.latest()
-                        .filter(registration -> registration.epoch() > start.epoch())
-                        .isPresent();
+        if (loop.state().isTerminal()) {
+            return true;
+        }
+        // A registration in a lower epoch means that the gateway has lost its data.
+        return !hasBeenReady
+                && (reports.hasEnded(start)
+                        || loop.latest()
+                                .filter(registration -> registration.epoch() != start.epoch())
+                                .isPresent());
     }
 
     /** Like {@link #reportReady(ClusterStart, Duration)}, but without a timeout. */
@@ -242,29 +240,27 @@ public final class ClusterMember implements AutoCloseable {
      */
     public void reportReady(ClusterStart start, Duration timeout) throws InterruptedException, TimeoutException {
         CompletableFuture<Void> result = reports.reportReady(start);
-        var unused = result.whenComplete((acknowledged, failure) -> wakeUp());
+        if (hasBeenReady) {
+            requireNotEnded();
+            return;
+        }
+        var unused = result.whenComplete((acknowledged, failure) -> waiter.wakeUp());
+        unused = await(timeout, () -> Optional.of(result).filter(Future::isDone), this::describeGateway);
+        try {
+            result.join();
+        } catch (CompletionException e) {
+            GatewayException refusal = (GatewayException) Objects.requireNonNull(e.getCause());
+            throw refusal.hasReason("EPOCH_ENDED") ? new EpochEndedException(nodeId, start.epoch(), false) : refusal;
+        }
         synchronized (lock) {
-            if (hasBeenReady) {
-                requireNotEnded();
-                return;
-            }
-            unused = await(timeout, () -> Optional.of(result).filter(Future::isDone), this::describeGateway);
-            try {
-                result.join();
-            } catch (CompletionException e) {
-                GatewayException refusal = (GatewayException) Objects.requireNonNull(e.getCause());
-                throw refusal.hasReason("EPOCH_ENDED")
-                        ? new EpochEndedException(nodeId, start.epoch(), false)
-                        : refusal;
-            }
-            store(start.epoch(), EpochFile.State.READY);
+            store(start, EpochFile.State.READY);
             hasBeenReady = true;
         }
     }
 
-    private void store(long epoch, EpochFile.State state) {
+    private void store(ClusterStart start, EpochFile.State state) {
         if (epochFile != null) {
-            EpochFile.Content content = new EpochFile.Content(epoch, state);
+            EpochFile.Content content = new EpochFile.Content(start.epoch(), state);
             epochFile.write(content);
             remember(content);
         }
@@ -291,44 +287,34 @@ public final class ClusterMember implements AutoCloseable {
         reports.clearLeader();
     }
 
-    /** Waits with {@link #lock} held until there is a result, and logs regularly what is missing. */
+    /** Waits for a result, and fails if the session has ended or cannot begin. */
     private <T> T await(Duration timeout, Supplier<Optional<T>> result, Supplier<String> missing)
             throws InterruptedException, TimeoutException {
-        long start = System.nanoTime();
-        Duration nextLog = LOG_INTERVAL;
-        while (true) {
+        Supplier<Optional<T>> checked = () -> {
             requireNotEnded();
             Optional<T> found = result.get();
-            if (found.isPresent()) {
-                return found.get();
+            Optional<GatewayException> refusal = loop.outage().filter(cause -> !cause.isTransient());
+            if (found.isEmpty() && refusal.isPresent() && loop.latest().isEmpty()) {
+                throw refusal.get();
             }
-            if (outage != null && !outage.isTransient() && loop.latest().isEmpty()) {
-                throw outage;
-            }
-            Duration waited = Duration.ofNanos(System.nanoTime() - start);
-            if (waited.compareTo(timeout) >= 0) {
-                throw new TimeoutException("node " + nodeId + " is still waiting for " + missing.get());
-            }
-            if (waited.compareTo(nextLog) >= 0) {
-                log.info("Node {} is waiting for {}", nodeId, missing.get());
-                nextLog = waited.multipliedBy(2);
-            }
-            TimeUnit.NANOSECONDS.timedWait(
-                    lock,
-                    (timeout.compareTo(nextLog) < 0 ? timeout : nextLog)
-                            .minus(waited)
-                            .toNanos());
-        }
+            return found;
+        };
+        return waiter.await(timeout, checked, missing);
     }
 
     private void requireNotEnded() {
         SessionState state = loop.state();
         if (state == SessionState.EPOCH_ENDED) {
-            throw new EpochEndedException(nodeId, latestEpoch, hasBeenReady);
+            throw epochEnded();
         }
         if (state.isTerminal()) {
             throw new IllegalStateException("the session of node " + nodeId + " has ended with state " + state);
         }
+    }
+
+    private EpochEndedException epochEnded() {
+        ClusterStart start = stored != null ? stored : latest;
+        return new EpochEndedException(nodeId, start == null ? 0 : start.epoch(), hasBeenReady);
     }
 
     private interface Wait<T> {
@@ -343,19 +329,6 @@ public final class ClusterMember implements AutoCloseable {
         }
     }
 
-    private void wakeUp() {
-        synchronized (lock) {
-            lock.notifyAll();
-        }
-    }
-
-    private void setOutage(@Nullable GatewayException cause) {
-        synchronized (lock) {
-            outage = cause;
-            lock.notifyAll();
-        }
-    }
-
     /**
      * Ends the session and deregisters the node, which takes at most about five seconds. Waiting calls fail. Never
      * throws, and keeps the epoch file.
@@ -366,67 +339,7 @@ public final class ClusterMember implements AutoCloseable {
         loop.closeAndLeave();
         reports.close();
         watch.close();
-        wakeUp();
-    }
-
-    /** Handles the session's events, and forwards them to the application. */
-    private final class Events implements SessionListener {
-        private final SessionListener application;
-
-        Events(SessionListener application) {
-            this.application = application;
-        }
-
-        @Override
-        public void registered(Registration registration) {
-            reports.sendSoon();
-            wakeUp();
-            application.registered(registration);
-        }
-
-        @Override
-        public void becameBootstrap(Registration registration) {
-            application.becameBootstrap(registration);
-        }
-
-        @Override
-        public void heartbeatLost(GatewayException cause) {
-            application.heartbeatLost(cause);
-        }
-
-        @Override
-        public void credentialsExpireSoon(Path file, Instant expiresAt) {
-            application.credentialsExpireSoon(file, expiresAt);
-        }
-
-        @Override
-        public void outage(GatewayException cause) {
-            setOutage(cause);
-            application.outage(cause);
-        }
-
-        @Override
-        public void recovered() {
-            setOutage(null);
-            application.recovered();
-        }
-
-        @Override
-        public void replaced() {
-            wakeUp();
-            application.replaced();
-        }
-
-        @Override
-        public void removed() {
-            wakeUp();
-            application.removed();
-        }
-
-        @Override
-        public void epochEnded() {
-            wakeUp();
-            application.epochEnded();
-        }
+        waiter.wakeUp();
+        onClose.accept(this);
     }
 }

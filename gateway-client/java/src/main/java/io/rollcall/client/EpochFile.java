@@ -85,7 +85,10 @@ public final class EpochFile {
         try {
             Matcher matcher = FORMAT.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
             if (!matcher.matches()) {
-                throw new IOException("the file is damaged (expected: a line such as 'epoch=3 state=ready')");
+                throw new UncheckedIOException(
+                        file + " is damaged (expected: a line such as 'epoch=3 state=ready'); copy the epoch from"
+                                + " another member of this node's cluster",
+                        new IOException("unexpected content"));
             }
             return Optional.of(new Content(
                     Long.parseLong(matcher.group(1)),

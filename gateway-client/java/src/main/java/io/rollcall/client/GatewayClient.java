@@ -50,7 +50,6 @@ public final class GatewayClient implements AutoCloseable {
     private final Reads reads;
     private final Runnable stopRenewals;
     private final CopyOnWriteArrayList<NodeSession> sessions = new CopyOnWriteArrayList<>();
-
     private final CopyOnWriteArrayList<ClusterMember> members = new CopyOnWriteArrayList<>();
     private final CopyOnWriteArrayList<ClusterWatch> watches = new CopyOnWriteArrayList<>();
 
@@ -111,7 +110,7 @@ public final class GatewayClient implements AutoCloseable {
             Duration timeout,
             SessionScheduler scheduler,
             RandomGenerator random) {
-        SessionLoop loop = new SessionLoop(calls, requireNodeId(), description, listener, scheduler, random);
+        SessionLoop loop = newLoop(description, listener, scheduler, random);
         try {
             loop.join(timeout);
         } catch (RuntimeException e) {
@@ -124,6 +123,11 @@ public final class GatewayClient implements AutoCloseable {
         return session;
     }
 
+    SessionLoop newLoop(
+            NodeDescription description, SessionListener listener, SessionScheduler scheduler, RandomGenerator random) {
+        return new SessionLoop(calls, requireNodeId(), description, listener, scheduler, random);
+    }
+
     /**
      * Starts to register this node as a joining member of a cluster that keeps its state in memory. Returns
      * immediately. The namespace should have {@code bootstrap-policy: when-empty}.
@@ -131,7 +135,7 @@ public final class GatewayClient implements AutoCloseable {
      * @throws IllegalStateException if the client's certificate does not belong to a node
      */
     public ClusterMember join(NodeDescription description, SessionListener listener) {
-        return start(new ClusterMember(this, calls, requireNodeId(), description, null, listener));
+        return start(new ClusterMember(this, calls, requireNodeId(), description, null, listener, members::remove));
     }
 
     /**
@@ -142,11 +146,11 @@ public final class GatewayClient implements AutoCloseable {
      * @throws IllegalStateException if the client's certificate does not belong to a node
      */
     public ClusterMember join(NodeDescription description, EpochFile epochFile, SessionListener listener) {
-        return start(new ClusterMember(this, calls, requireNodeId(), description, epochFile, listener));
+        return start(
+                new ClusterMember(this, calls, requireNodeId(), description, epochFile, listener, members::remove));
     }
 
     private ClusterMember start(ClusterMember member) {
-        members.removeIf(earlier -> earlier.state() == SessionState.CLOSED);
         members.add(member);
         member.start();
         return member;

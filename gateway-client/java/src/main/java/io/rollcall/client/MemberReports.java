@@ -33,6 +33,12 @@ final class MemberReports {
     private boolean isLeaderDue;
     /** Whether a report or a registration has arrived since the current step began. */
     private boolean hasNews;
+    /** The start whose ready report was last refused with EPOCH_ENDED, or null if there is none. */
+    private @Nullable ClusterStart refused;
+    /** The session that sent the refused report. */
+    private long refusedIncarnation;
+
+    private volatile @Nullable GatewayException failure;
 
     /** @param result completes when the gateway acknowledges the report, or refuses it permanently */
     private record Ready(ClusterStart start, CompletableFuture<Void> result) {
@@ -54,11 +60,25 @@ final class MemberReports {
     synchronized CompletableFuture<Void> reportReady(ClusterStart start) {
         if (ready == null
                 || ready.result().isCompletedExceptionally()
-                || ready.start().epoch() != start.epoch()) {
+                || !(ready.isAcknowledged() || ready.start().isSameAttempt(start))) {
             ready = new Ready(start, new CompletableFuture<>());
             sendSoon();
         }
         return ready.result();
+    }
+
+    /** Returns whether the gateway has refused the current session's ready report for this start. */
+    synchronized boolean hasEnded(ClusterStart start) {
+        return refused != null
+                && refused.isSameAttempt(start)
+                && loop.latest()
+                        .filter(known -> known.incarnation() == refusedIncarnation)
+                        .isPresent();
+    }
+
+    /** Returns the reason why a report is being retried, or empty if none is. */
+    Optional<GatewayException> failure() {
+        return Optional.ofNullable(failure);
     }
 
     synchronized void reportLeader(int id, OptionalLong term) {
@@ -97,8 +117,10 @@ final class MemberReports {
             if (current.isAcknowledged()) {
                 sendLeader(registration.get());
             }
+            failure = null;
             backoff.reset();
         } catch (GatewayException e) {
+            failure = e;
             log.debug(
                     "A report of node {} failed; retrying: {}",
                     registration.get().nodeId(),
@@ -129,19 +151,25 @@ final class MemberReports {
         try {
             calls.call(GatewayServiceGrpc.getReportReadyMethod(), request);
         } catch (GatewayException e) {
-            if (!e.hasReason("EPOCH_ENDED") && !e.hasCode(Status.Code.UNIMPLEMENTED)) {
+            if (e.hasReason("EPOCH_ENDED")) {
+                recordRefusal(report.start(), registration);
+            } else if (e.hasCode(Status.Code.UNIMPLEMENTED)) {
+                log.warn("Node {} cannot report ready; upgrade the gateway: {}", registration.nodeId(), e.getMessage());
+            } else {
                 throw e;
             }
             report.result().completeExceptionally(e);
             return;
         }
-        loop.setReady(report.start().epoch());
-        if (loop.incarnation() == registration.incarnation()) {
+        // If a new session has begun in the meantime, its registration triggers another report.
+        if (loop.markReady(registration.incarnation(), report.start().epoch())) {
             report.result().complete(null);
-        } else {
-            // The node has begun a new session in the meantime, which may still be registered as joining.
-            repeatAfter(backoff.next(MAX_BACKOFF));
         }
+    }
+
+    private synchronized void recordRefusal(ClusterStart start, Registration registration) {
+        refused = start;
+        refusedIncarnation = registration.incarnation();
     }
 
     private void sendLeader(Registration registration) {

@@ -100,8 +100,13 @@ final class SessionLoop {
         this.incarnation = freshIncarnation();
     }
 
-    /** Performs the first registration in the background, as a joining node (B3). Retries until the loop is closed. */
-    void startJoining() {
+    /**
+     * Performs the first registration in the background, as a joining node (B3). Retries until the loop is closed.
+     *
+     * @param onChange runs before the listener after a registration, a new kind of failure, or the end of the session
+     */
+    void startJoining(Runnable onChange) {
+        notifier.onChange(onChange);
         isJoining = true;
         scheduleStep(Duration.ZERO);
     }
@@ -218,6 +223,13 @@ final class SessionLoop {
         }
     }
 
+    /** Brings the next heartbeat forward. May be called from any thread. */
+    void sendHeartbeatSoon() {
+        if (state == SessionState.REGISTERED) {
+            scheduleStep(Duration.ZERO);
+        }
+    }
+
     /**
      * Handles a broken heartbeat stream by scheduling the next heartbeat early. That heartbeat opens a new stream. May
      * be called from any thread.
@@ -269,8 +281,13 @@ final class SessionLoop {
         }
     }
 
-    private void registerAgain() {
+    /** Holds the monitor, so that a ready report takes effect either before the new session or not at all. */
+    private synchronized void beginSession() {
         incarnation = freshIncarnation();
+    }
+
+    private void registerAgain() {
+        beginSession();
         if (transitionTo(SessionState.REJOINING)) {
             log.info("The registration of node {} is no longer valid; registering again", nodeId);
             rejoin();
@@ -339,7 +356,7 @@ final class SessionLoop {
             handleNotFound(reply);
             throw refusal;
         }
-        incarnation = freshIncarnation();
+        beginSession();
         return sendRegistration(timeout);
     }
 
@@ -388,7 +405,13 @@ final class SessionLoop {
     private Registration sendUpdate() {
         Registration updated = sendRegistration(calls.deadline());
         if (hasEpochEnded(updated.revision())) {
-            scheduleStep(Duration.ZERO); // Send a heartbeat now. Its response triggers a registration in the new epoch.
+            // The gateway counts the update as a registration in the new epoch. If that registration has received the
+            // grant, the next step repeats it, because a new session would lose the grant. Otherwise, the next step
+            // sends a heartbeat, whose response triggers a new registration.
+            if (updated.bootstrap()) {
+                transitionTo(SessionState.REJOINING);
+            }
+            scheduleStep(Duration.ZERO);
         } else {
             registration = updated;
         }
@@ -483,10 +506,17 @@ final class SessionLoop {
         }
     }
 
-    /** Makes later registrations declare that the node is a ready member of the given epoch. */
-    void setReady(long epoch) {
+    /**
+     * Makes later registrations declare that the node is a ready member of the given epoch. Returns false and changes
+     * nothing if the session that reported ready is no longer the current one.
+     */
+    synchronized boolean markReady(long reportingIncarnation, long epoch) {
+        if (incarnation != reportingIncarnation) {
+            return false;
+        }
         memberOfEpoch = epoch;
         isJoining = false;
+        return true;
     }
 
     void setMemberOfEpoch(long epoch) {
@@ -503,6 +533,11 @@ final class SessionLoop {
     /** Returns the time at which the current outage began, or empty if no outage has been detected. */
     Optional<Instant> disconnectedSince() {
         return notifier.outageStart();
+    }
+
+    /** Returns the cause of the current outage, or empty if no outage has been detected. */
+    Optional<GatewayException> outage() {
+        return notifier.outage();
     }
 
     long incarnation() {

@@ -26,11 +26,18 @@ final class SessionNotifier {
     private @Nullable String reportedOutage;
 
     private volatile @Nullable Instant outageStart;
+    private volatile @Nullable GatewayException outage;
+    private volatile Runnable onChange = () -> {};
     private final Set<Validity> warned = new HashSet<>();
 
     SessionNotifier(int nodeId, SessionListener listener) {
         this.nodeId = nodeId;
         this.listener = listener;
+    }
+
+    /** Sets an action that runs before the listener is notified of a registration, an outage or the session's end. */
+    void onChange(Runnable action) {
+        onChange = action;
     }
 
     void registered(Registration registration) {
@@ -39,6 +46,7 @@ final class SessionNotifier {
                 nodeId,
                 registration.epoch(),
                 registration.bootstrap());
+        onChange.run();
         invokeListener(() -> listener.registered(registration));
         if (registration.bootstrap()) {
             invokeListener(() -> listener.becameBootstrap(registration));
@@ -66,6 +74,7 @@ final class SessionNotifier {
         if (reportedOutage != null) {
             reportedOutage = null;
             outageStart = null;
+            outage = null;
             invokeListener(listener::recovered);
         }
     }
@@ -78,6 +87,11 @@ final class SessionNotifier {
         return Optional.ofNullable(outageStart);
     }
 
+    /** Returns the cause of the current outage, or empty if there is no outage. May be called from any thread. */
+    Optional<GatewayException> outage() {
+        return Optional.ofNullable(outage);
+    }
+
     /** Records a failed or refused call, and reports an outage unless the same error has already been reported. */
     void recordFailure(GatewayException e) {
         String outageKey = e.code() + e.reason().orElse("") + (e.isTransient() ? "" : e.getMessage());
@@ -87,6 +101,8 @@ final class SessionNotifier {
         if (!outageKey.equals(reportedOutage)) {
             reportedOutage = outageKey;
             log.warn("A call from node {} to the gateway failed; retrying: {}", nodeId, e.getMessage());
+            outage = e;
+            onChange.run();
             invokeListener(() -> listener.outage(e));
         }
     }
@@ -96,6 +112,7 @@ final class SessionNotifier {
      */
     void sessionEnded(SessionState finalState) {
         log.warn("The session of node {} has ended with state {}", nodeId, finalState);
+        onChange.run();
         invokeListener(
                 switch (finalState) {
                     case REPLACED -> listener::replaced;

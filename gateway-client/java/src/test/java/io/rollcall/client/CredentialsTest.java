@@ -124,6 +124,32 @@ class CredentialsTest {
     }
 
     @Test
+    void settings_configureTheClient_andNameTheSettingThatIsMissing() {
+        Map<String, String> settings = Map.of(
+                "credentials",
+                " " + directory + "\n",
+                "targets",
+                "127.0.0.1:1 , 127.0.0.1:" + gateway.port(),
+                "server-name",
+                "localhost",
+                "join-token",
+                " ");
+        try (GatewayClient client =
+                GatewayClient.builder().settings(settings::get).build()) {
+            client.stats();
+        }
+
+        assertThat(tokens).containsExactly("Bearer first.token.x");
+        assertThatThrownBy(() -> GatewayClient.builder().settings(name -> ""))
+                .hasMessageStartingWith("credentials: missing");
+        assertThatThrownBy(() ->
+                        GatewayClient.builder().settings(Map.of("credentials", "a", "kubernetes-token", "b")::get))
+                .hasMessageStartingWith("join-token: missing");
+        assertThatThrownBy(() -> GatewayClient.builder().settings(Map.of("credentials", "a", "join-token", "b")::get))
+                .hasMessageContaining("join token");
+    }
+
+    @Test
     void healthCheck_sendsNoToken() {
         try (GatewayClient client = builder().build()) {
             client.health();

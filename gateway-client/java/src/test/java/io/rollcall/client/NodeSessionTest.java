@@ -451,16 +451,79 @@ class NodeSessionTest {
     }
 
     @Test
-    void memberOfAClusterThatWasReset_mayBootstrapTheNextCluster() {
+    void b5_aMemberWhoseSessionIsEndedByAReset_doesNotRegisterAgain() {
         NodeSession session = register(NODE.memberOfEpoch(1));
         assertThat(session.isBootstrap()).isFalse();
         gateway.reset();
 
         scheduler.runNext();
 
-        assertThat(gateway.claimedEpochs(7)).containsExactly(1L, 0L);
-        assertThat(session.isBootstrap()).isTrue();
-        assertThat(session.epoch()).isEqualTo(2);
+        assertThat(gateway.claimedEpochs(7)).containsExactly(1L);
+        assertThat(session.state()).isEqualTo(SessionState.EPOCH_ENDED);
+        assertThat(listener.callbacks).containsExactly("registered", "epoch ended");
+        assertThat(scheduler.isIdle()).isTrue();
+    }
+
+    @Test
+    void b5_aMemberThatSeesAHigherEpoch_isRefused_andRemovesItsEntry() {
+        NodeSession session = register();
+        session.markJoined();
+        gateway.incrementEpoch();
+
+        scheduler.runNext();
+
+        assertThat(gateway.claimedEpochs(7)).containsExactly(0L, 1L);
+        assertThat(session.state()).isEqualTo(SessionState.EPOCH_ENDED);
+        assertThat(gateway.isRegistered(7)).isFalse();
+    }
+
+    @Test
+    void b7_theFirstRegistrationOfAMemberOfAnEndedEpoch_failsImmediately() {
+        gateway.incrementEpoch();
+
+        assertThatThrownBy(() -> register(NODE.memberOfEpoch(1))).hasMessageContaining("EPOCH_ENDED");
+        assertThat(gateway.incarnations(7)).hasSize(1);
+    }
+
+    @Test
+    void b7_anUpdateByAMemberOfAnEndedEpoch_failsAndEndsTheSession() {
+        NodeSession session = register(NODE.memberOfEpoch(1));
+        gateway.incrementEpoch();
+
+        assertThatThrownBy(() -> session.update(NODE)).hasMessageContaining("EPOCH_ENDED");
+
+        assertThat(scheduler.delay()).isZero();
+        scheduler.runNext();
+        assertThat(session.state()).isEqualTo(SessionState.EPOCH_ENDED);
+    }
+
+    /** If the session changed its incarnation, no node would ever be told to bootstrap the new epoch. */
+    @Test
+    void b5_anUpdateThatReceivesTheGrantOfANewEpoch_keepsTheGrant() {
+        NodeSession session = register();
+        gateway.incrementEpoch();
+
+        session.update(NODE);
+        scheduler.runNext();
+
+        assertThat(listener.bootstrapEpochs).containsExactly(1L, 2L);
+        assertThat(gateway.incarnations(7)).containsOnly(session.registration().incarnation());
+    }
+
+    @Test
+    void b3_aReadyReportOfThePreviousSession_doesNotMakeTheNodeAMember() {
+        SessionLoop loop = client.newLoop(NODE, listener, scheduler, new Random(1));
+        loop.startJoining(() -> {});
+        scheduler.runNext();
+        long first = loop.incarnation();
+        gateway.expire(7);
+        scheduler.runNext();
+
+        assertThat(loop.markReady(first, 1)).isFalse();
+
+        gateway.expire(7);
+        scheduler.runNext();
+        assertThat(gateway.claimedEpochs(7)).containsExactly(0L, 0L, 0L);
     }
 
     @Test

@@ -54,4 +54,9 @@ final class RecordingSessionListener implements SessionListener {
     public void removed() {
         callbacks.add("removed");
     }
+
+    @Override
+    public void epochEnded() {
+        callbacks.add("epoch ended");
+    }
 }

@@ -23,7 +23,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * A fake gateway with a single namespace, for tests. A test can expire, replace or remove nodes. A test can also make
  * the gateway become unavailable, lose replies or refuse calls. The fake gateway does not check certificates or tokens,
- * and leases never expire on their own.
+ * and leases never expire on their own. It implements the ready step, epoch fencing and nodes that are not
+ * leader-eligible (B3, B7, B8), but reports no leader conflicts.
  *
  * <pre>{@code
  * try (FakeGateway gateway = FakeGateway.start(); GatewayClient client = gateway.client(7)) {
@@ -95,6 +96,11 @@ public final class FakeGateway implements AutoCloseable {
     /** Sets the heartbeat interval that the gateway assigns to nodes that register from now on. The default is 30 s. */
     public void heartbeatInterval(Duration interval) {
         namespace.heartbeatInterval(interval);
+    }
+
+    /** Sets {@code bootstrap-policy: when-empty} (B4). The default is {@code once}. */
+    public void bootstrapWhenEmpty() {
+        namespace.bootstrapWhenEmpty();
     }
 
     /** Expires the node's lease. */
@@ -263,6 +269,11 @@ public final class FakeGateway implements AutoCloseable {
     /** Returns the number of heartbeats from the node that this gateway has acknowledged. */
     public int heartbeatCount(int nodeId) {
         return namespace.heartbeatCount(nodeId);
+    }
+
+    /** Returns the number of leader reports that this gateway has processed, whether or not it accepted them. */
+    public int leaderReportCount() {
+        return namespace.leaderReportCount();
     }
 
     /**

@@ -2,7 +2,6 @@ package io.rollcall.client.testing;
 
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.rollcall.v1.BootstrapState;
 import io.rollcall.v1.GetLeaderResponse;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetNodesResponse;
@@ -16,6 +15,8 @@ import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RegisterNodeResponse;
 import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.v1.RemoveNodeResponse;
+import io.rollcall.v1.ReportReadyRequest;
+import io.rollcall.v1.ReportReadyResponse;
 import io.rollcall.v1.SessionEnd;
 import io.rollcall.v1.UpdateLeaderRequest;
 import io.rollcall.v1.UpdateLeaderResponse;
@@ -45,37 +46,32 @@ final class FakeNamespace {
     private int registry = 1;
     private long branch = 1;
     private @Nullable Snapshot snapshot;
-    private long epoch = 1;
     private long revision;
     private long term;
     private int leader = NO_NODE;
+    private FakeBootstrap bootstrap = FakeBootstrap.open(1);
+    private boolean bootstrapsWhenEmpty;
     /**
-     * The incarnation (session id) of the node that was chosen to bootstrap the cluster, or 0 if no node has been
-     * chosen yet.
+     * Whether watchers receive grants and confirmations, which only joining nodes need. Until such a node registers,
+     * each registration is exactly one change, so that tests can predict revisions.
      */
-    private long bootstrapIncarnation;
+    private boolean publishesGrants;
+
+    private int leaderReportCount;
 
     /** A copy of the namespace's state that a test can restore later, to simulate a disk rollback. */
     private record Snapshot(
             Map<Integer, NodeInfo> nodes,
             Map<Long, SessionEnd> endedSessions,
             List<WatchNodesResponse> history,
-            long epoch,
             long revision,
             long term,
             int leader,
-            long bootstrapIncarnation) {}
+            FakeBootstrap bootstrap) {}
 
     synchronized void saveSnapshot() {
         snapshot = new Snapshot(
-                new TreeMap<>(nodes),
-                new HashMap<>(endedSessions),
-                feed.history(),
-                epoch,
-                revision,
-                term,
-                leader,
-                bootstrapIncarnation);
+                new TreeMap<>(nodes), new HashMap<>(endedSessions), feed.history(), revision, term, leader, bootstrap);
     }
 
     synchronized void restoreSnapshot() {
@@ -90,18 +86,45 @@ final class FakeNamespace {
         nodes.putAll(saved.nodes());
         endedSessions.clear();
         endedSessions.putAll(saved.endedSessions());
-        epoch = saved.epoch();
         revision = saved.revision();
         term = saved.term();
         leader = saved.leader();
-        bootstrapIncarnation = saved.bootstrapIncarnation();
+        bootstrap = saved.bootstrap();
     }
 
     synchronized void heartbeatInterval(Duration interval) {
         heartbeatInterval = interval;
     }
 
-    synchronized NodeInfo endSession(int nodeId, SessionEnd reason) {
+    synchronized void bootstrapWhenEmpty() {
+        bootstrapsWhenEmpty = true;
+    }
+
+    /** Ends a session, and opens the next epoch if the cluster has ended with that session (B3, B4). */
+    synchronized void endSession(int nodeId, SessionEnd reason) {
+        NodeInfo node = drop(nodeId, reason);
+        if (holdsUnconfirmedGrant(node) || (mayBootstrapAgain() && hasEligibleNode(true))) {
+            incrementEpoch();
+        }
+    }
+
+    private boolean holdsUnconfirmedGrant(NodeInfo node) {
+        return !bootstrap.isConfirmed() && bootstrap.isHeldBy(node.getIncarnation());
+    }
+
+    private boolean mayBootstrapAgain() {
+        return bootstrapsWhenEmpty && bootstrap.isConfirmed() && !hasEligibleNode(false);
+    }
+
+    private boolean hasEligibleNode(boolean isJoining) {
+        return nodes.values().stream().anyMatch(node -> isEligible(node) && node.getJoining() == isJoining);
+    }
+
+    private boolean isEligible(NodeInfo node) {
+        return !node.getLeaderIneligible() && node.getEpoch() == bootstrap.epoch();
+    }
+
+    private NodeInfo drop(int nodeId, SessionEnd reason) {
         NodeInfo node = nodes.remove(nodeId);
         if (node == null) {
             throw new IllegalArgumentException("node " + nodeId + " is not registered");
@@ -118,7 +141,7 @@ final class FakeNamespace {
     synchronized void watch(WatchNodesRequest request, ServerCallStreamObserver<WatchNodesResponse> watcher) {
         WatchSnapshot empty = WatchSnapshot.newBuilder()
                 .setLeader(leaderState())
-                .setBootstrap(bootstrapState())
+                .setBootstrap(bootstrap.toMessage())
                 .build();
         List<WatchSnapshot> parts = new ArrayList<>();
         nodes.values()
@@ -153,7 +176,7 @@ final class FakeNamespace {
         return WatchNodesResponse.newBuilder()
                 .setStateAgeMs(stateAgeMillis)
                 .setRevision(revision)
-                .setEpoch(epoch)
+                .setEpoch(bootstrap.epoch())
                 .setRegistryId("registry-" + registry)
                 .setBranch(branch)
                 .build();
@@ -164,26 +187,36 @@ final class FakeNamespace {
         return (leader == NO_NODE ? state : state.setLeaderId(leader)).build();
     }
 
-    private BootstrapState bootstrapState() {
-        return BootstrapState.newBuilder().setEpoch(epoch).build();
+    private void setBootstrap(FakeBootstrap next) {
+        FakeBootstrap before = bootstrap;
+        bootstrap = next;
+        if (next.epoch() != before.epoch() || (publishesGrants && !next.equals(before))) {
+            publish(WatchChange.newBuilder().setBootstrap(next.toMessage()));
+        }
+        if (next.epoch() != before.epoch() && (term != 0 || leader != NO_NODE)) {
+            term = 0;
+            leader = NO_NODE;
+            publish(WatchChange.newBuilder().setLeader(leaderState()));
+        }
     }
 
     synchronized void replace(int nodeId) {
-        NodeInfo node = endSession(nodeId, SessionEnd.REPLACED);
+        NodeInfo node = drop(nodeId, SessionEnd.REPLACED);
+        if (holdsUnconfirmedGrant(node)) {
+            incrementEpoch();
+        }
         put(node.toBuilder().setIncarnation(node.getIncarnation() + 1));
     }
 
     synchronized void reset() {
         for (int nodeId : List.copyOf(nodes.keySet())) {
-            endSession(nodeId, SessionEnd.RESET);
+            drop(nodeId, SessionEnd.RESET);
         }
         incrementEpoch();
     }
 
     synchronized void incrementEpoch() {
-        epoch++;
-        bootstrapIncarnation = 0;
-        publish(WatchChange.newBuilder().setBootstrap(bootstrapState()));
+        setBootstrap(FakeBootstrap.open(bootstrap.epoch() + 1));
     }
 
     synchronized void loseState() {
@@ -192,11 +225,10 @@ final class FakeNamespace {
         nodes.clear();
         endedSessions.clear();
         registry++;
-        epoch = 1;
         revision = 0;
         term = 0;
         leader = NO_NODE;
-        bootstrapIncarnation = 0;
+        bootstrap = FakeBootstrap.open(1);
     }
 
     synchronized List<Long> incarnations(int nodeId) {
@@ -217,6 +249,10 @@ final class FakeNamespace {
         return heartbeatCounts.getOrDefault(nodeId, 0);
     }
 
+    synchronized int leaderReportCount() {
+        return leaderReportCount;
+    }
+
     synchronized boolean isRegistered(int nodeId) {
         return nodes.containsKey(nodeId);
     }
@@ -224,17 +260,28 @@ final class FakeNamespace {
     synchronized RegisterNodeResponse register(RegisterNodeRequest request) {
         registerRequests.add(request);
         if (endedSessions.containsKey(request.getIncarnation())) {
-            throw FaultInjection.refusal(Status.Code.FAILED_PRECONDITION, "INCARNATION_ENDED");
+            throw FaultInjection.refusal(Status.Code.FAILED_PRECONDITION, "SESSION_ENDED");
         }
+        bootstrap.checkMembership(request.getMemberOfEpoch());
         NodeInfo earlier = nodes.get(request.getNodeId());
         boolean isRetry = earlier != null && earlier.getIncarnation() == request.getIncarnation();
-        if (earlier != null && !isRetry) {
-            endSession(request.getNodeId(), SessionEnd.REPLACED);
+        if (earlier != null && !isRetry && holdsUnconfirmedGrant(drop(request.getNodeId(), SessionEnd.REPLACED))) {
+            incrementEpoch();
         }
-        if (bootstrapIncarnation == 0 && request.getMemberOfEpoch() == 0) {
-            bootstrapIncarnation = request.getIncarnation();
+        boolean isJoining = request.getJoining();
+        if (isJoining && !publishesGrants) {
+            publishesGrants = true;
+            publish(WatchChange.newBuilder().setBootstrap(bootstrap.toMessage()));
+        }
+        if (earlier != null && isRetry && earlier.getEpoch() == bootstrap.epoch()) {
+            isJoining = earlier.getJoining(); // Repeating a registration does not undo a ready report.
+        } else if (!request.getLeaderIneligible()) {
+            decideBootstrap(request);
         }
         put(NodeInfo.newBuilder()
+                .setJoining(isJoining)
+                .setLeaderIneligible(request.getLeaderIneligible())
+                .setEpoch(bootstrap.epoch())
                 .setNodeId(request.getNodeId())
                 .setIpAddress(request.getIpAddress())
                 .setPort(request.getPort())
@@ -245,10 +292,10 @@ final class FakeNamespace {
         RegisterNodeResponse.Builder reply = RegisterNodeResponse.newBuilder()
                 .setStatus(isRetry ? "updated" : "registered")
                 .setNodeId(request.getNodeId())
-                .setIsBootstrap(bootstrapIncarnation == request.getIncarnation())
+                .setIsBootstrap(request.getMemberOfEpoch() == 0 && bootstrap.isHeldBy(request.getIncarnation()))
                 .addAllNodes(nodesExcept(request.getNodeId()))
                 .setRevision(revision)
-                .setEpoch(epoch)
+                .setEpoch(bootstrap.epoch())
                 .setRegistryId("registry-" + registry)
                 .setBranch(branch)
                 .setHeartbeatIntervalMs(heartbeatInterval.toMillis())
@@ -258,10 +305,52 @@ final class FakeNamespace {
         return (leaderNode == null ? reply : reply.setLeader(leaderNode)).build();
     }
 
+    /** Unlike a real gateway, confirms a grant immediately if the node does not use the ready step. */
+    private void decideBootstrap(RegisterNodeRequest request) {
+        if (request.getMemberOfEpoch() != 0) {
+            if (!bootstrap.isConfirmed()) {
+                NodeInfo holder = bootstrap.holder();
+                if (holder != null) {
+                    drop(holder.getNodeId(), SessionEnd.RESET);
+                }
+                setBootstrap(new FakeBootstrap(request.getMemberOfEpoch(), null, true));
+            }
+            return;
+        }
+        if (request.getJoining() && mayBootstrapAgain()) {
+            incrementEpoch();
+        }
+        if (bootstrap.isOpen()) {
+            NodeInfo holder = NodeInfo.newBuilder()
+                    .setNodeId(request.getNodeId())
+                    .setIncarnation(request.getIncarnation())
+                    .build();
+            setBootstrap(new FakeBootstrap(bootstrap.epoch(), holder, !request.getJoining()));
+        }
+    }
+
+    synchronized ReportReadyResponse reportReady(ReportReadyRequest request) {
+        NodeInfo node = nodes.get(request.getNodeId());
+        if (node == null || node.getIncarnation() != request.getIncarnation()) {
+            throw FaultInjection.refusal(Status.Code.FAILED_PRECONDITION, "SESSION_ENDED");
+        }
+        FakeBootstrap next = bootstrap.afterReadyReport(node, request);
+        if (node.getJoining()) {
+            put(node.toBuilder().setJoining(false));
+        }
+        setBootstrap(next);
+        return ReportReadyResponse.newBuilder()
+                .setRevision(revision)
+                .setEpoch(bootstrap.epoch())
+                .setRegistryId("registry-" + registry)
+                .setBranch(branch)
+                .build();
+    }
+
     synchronized HeartbeatResponse heartbeat(HeartbeatRequest request) {
         HeartbeatResponse.Builder reply = HeartbeatResponse.newBuilder()
                 .setRevision(revision)
-                .setEpoch(epoch)
+                .setEpoch(bootstrap.epoch())
                 .setRegistryId("registry-" + registry)
                 .setBranch(branch);
         if (!isLive(request.getNodeId(), request.getIncarnation())) {
@@ -282,7 +371,7 @@ final class FakeNamespace {
                 .setStatus(live ? "removed" : "not_found")
                 .setNodeId(request.getNodeId())
                 .setRevision(revision)
-                .setEpoch(epoch)
+                .setEpoch(bootstrap.epoch())
                 .setRegistryId("registry-" + registry)
                 .setBranch(branch)
                 .build();
@@ -290,8 +379,10 @@ final class FakeNamespace {
 
     synchronized UpdateLeaderResponse updateLeader(UpdateLeaderRequest request) {
         boolean newer = request.hasTerm() ? request.getTerm() > term : term == 0;
-        boolean repeated = request.getTerm() == term && request.getLeaderId() == leader;
-        boolean accepted = (newer || repeated) && nodes.containsKey(request.getLeaderId());
+        boolean repeated = request.getTerm() == term && (request.getLeaderId() == leader || leader == NO_NODE);
+        NodeInfo reported = nodes.get(request.getLeaderId());
+        boolean accepted = (newer || repeated) && reported != null && isEligible(reported) && !reported.getJoining();
+        leaderReportCount++;
         if (accepted) {
             term = request.getTerm();
             leader = request.getLeaderId();
@@ -302,7 +393,7 @@ final class FakeNamespace {
                 .setTerm(term)
                 .setMessage(accepted ? "" : "term: " + request.getTerm() + " (expected: more than " + term + ")")
                 .setRevision(revision)
-                .setEpoch(epoch)
+                .setEpoch(bootstrap.epoch())
                 .setRegistryId("registry-" + registry)
                 .setBranch(branch);
         return (leader == NO_NODE ? reply : reply.setLeaderId(leader).setLeaderNodeId(leader)).build();
@@ -313,7 +404,7 @@ final class FakeNamespace {
                 .setStateAgeMs(stateAgeMillis)
                 .setTerm(term)
                 .setRevision(revision)
-                .setEpoch(epoch)
+                .setEpoch(bootstrap.epoch())
                 .setRegistryId("registry-" + registry)
                 .setBranch(branch);
         NodeInfo leaderNode = nodes.get(leader);
@@ -326,7 +417,7 @@ final class FakeNamespace {
                 .setStateAgeMs(stateAgeMillis)
                 .addAllNodes(nodesExcept(request.hasExcludedNodeId() ? request.getExcludedNodeId() : requesting))
                 .setRevision(revision)
-                .setEpoch(epoch)
+                .setEpoch(bootstrap.epoch())
                 .setRegistryId("registry-" + registry)
                 .setBranch(branch)
                 .build();
@@ -337,10 +428,10 @@ final class FakeNamespace {
                 .setStateAgeMs(stateAgeMillis)
                 .setTotalNodes(nodes.size())
                 .setActiveNodes(nodes.size())
-                .setBootstrapInitiated(bootstrapIncarnation != 0)
+                .setBootstrapInitiated(!bootstrap.isOpen())
                 .setTerm(term)
                 .setRevision(revision)
-                .setEpoch(epoch)
+                .setEpoch(bootstrap.epoch())
                 .setRegistryId("registry-" + registry)
                 .setBranch(branch);
         return (leader == NO_NODE ? reply : reply.setLeaderId(leader).setLeaderNodeId(leader)).build();
@@ -352,7 +443,7 @@ final class FakeNamespace {
                 .setStatus("healthy")
                 .setVersion("fake")
                 .setRevision(revision)
-                .setEpoch(epoch)
+                .setEpoch(bootstrap.epoch())
                 .setRegistryId("registry-" + registry)
                 .setBranch(branch)
                 .build();

@@ -17,6 +17,8 @@ import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RegisterNodeResponse;
 import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.v1.RemoveNodeResponse;
+import io.rollcall.v1.ReportReadyRequest;
+import io.rollcall.v1.ReportReadyResponse;
 import io.rollcall.v1.UpdateLeaderRequest;
 import io.rollcall.v1.UpdateLeaderResponse;
 import io.rollcall.v1.WatchNodesRequest;
@@ -41,6 +43,11 @@ final class FakeService extends GatewayServiceImplBase {
     @Override
     public void registerNode(RegisterNodeRequest request, StreamObserver<RegisterNodeResponse> responseObserver) {
         faults.respond(responseObserver, () -> namespace.register(request));
+    }
+
+    @Override
+    public void reportReady(ReportReadyRequest request, StreamObserver<ReportReadyResponse> responseObserver) {
+        faults.respond(responseObserver, () -> namespace.reportReady(request));
     }
 
     @Override

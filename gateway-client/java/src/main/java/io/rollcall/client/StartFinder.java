@@ -1,0 +1,64 @@
+package io.rollcall.client;
+
+import io.grpc.Status;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** Derives from a joining node's registration and its view of the namespace how the node must start (B3). */
+final class StartFinder {
+    private StartFinder() {}
+
+    /**
+     * Returns the start, or empty if the node must wait.
+     *
+     * @param isReady whether the node has reported ready, so that its bootstrap grant has been used
+     * @throws GatewayException if the gateway is too old to record which nodes are ready
+     */
+    static Optional<ClusterStart> find(Registration registration, Optional<ClusterView> latestView, boolean isReady) {
+        Optional<ClusterView> view = latestView.filter(known -> includes(known, registration));
+        if (view.isPresent() && isOutdated(registration, view.get())) {
+            return Optional.empty();
+        }
+        if (view.flatMap(known -> known.find(registration.nodeId()))
+                .filter(self -> self.epoch() == 0)
+                .isPresent()) {
+            throw GatewayException.from(Status.UNIMPLEMENTED
+                    .withDescription("the gateway does not support ready reports; upgrade the gateway")
+                    .asRuntimeException());
+        }
+        if (registration.bootstrap() && !isReady) {
+            return Optional.of(new ClusterStart(registration.epoch(), true, false, List.of()));
+        }
+        return view.map(known -> known.readyMembers().stream()
+                        .filter(node -> node.id() != registration.nodeId())
+                        .toList())
+                .filter(members -> !members.isEmpty())
+                .map(members -> new ClusterStart(registration.epoch(), false, false, members));
+    }
+
+    /** Returns whether the view proves that the registration's session or epoch has ended. */
+    static boolean isOutdated(Registration registration, ClusterView view) {
+        return includes(view, registration)
+                && (view.bootstrap().epoch() != registration.epoch()
+                        || view.find(registration.nodeId())
+                                .filter(self -> self.incarnation() == registration.incarnation())
+                                .isEmpty());
+    }
+
+    /** Returns whether the view is at least as recent as the registration. */
+    private static boolean includes(ClusterView view, Registration registration) {
+        return view.revision().registryId().equals(registration.revision().registryId())
+                && view.revision().number() >= registration.revision().number();
+    }
+
+    /** Completes the sentence "The node is waiting for". */
+    static String describeWait(ClusterView view) {
+        if (!view.bootstrap().confirmed()) {
+            OptionalInt holder = view.bootstrap().nodeId();
+            return (holder.isPresent() ? "node " + holder.getAsInt() : "a node") + " to bootstrap the cluster";
+        }
+        return "a ready member of epoch " + view.bootstrap().epoch() + "; if that cluster is gone, its leases must"
+                + " expire and the namespace needs bootstrap-policy: when-empty, or an operator must reset it";
+    }
+}

@@ -1,0 +1,57 @@
+package io.rollcall.client.testing;
+
+import io.grpc.Status;
+import io.rollcall.v1.BootstrapState;
+import io.rollcall.v1.NodeInfo;
+import io.rollcall.v1.ReportReadyRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bootstrap state of the fake gateway's namespace.
+ *
+ * @param holder the node that received the bootstrap grant, as it registered, or null if there is none
+ */
+record FakeBootstrap(long epoch, @Nullable NodeInfo holder, boolean isConfirmed) {
+    static FakeBootstrap open(long epoch) {
+        return new FakeBootstrap(epoch, null, false);
+    }
+
+    boolean isOpen() {
+        return holder == null && !isConfirmed;
+    }
+
+    boolean isHeldBy(long incarnation) {
+        return holder != null && holder.getIncarnation() == incarnation;
+    }
+
+    /** Refuses a node that is a member of another cluster (B7). */
+    void checkMembership(long memberOfEpoch) {
+        if (memberOfEpoch != 0 && memberOfEpoch < epoch) {
+            throw FaultInjection.refusal(Status.Code.FAILED_PRECONDITION, "EPOCH_ENDED");
+        }
+        if (isConfirmed && memberOfEpoch > epoch) {
+            throw FaultInjection.refusal(Status.Code.FAILED_PRECONDITION, "EPOCH_UNKNOWN");
+        }
+    }
+
+    /** Returns the state after the node's ready report, or refuses the report (B3). */
+    FakeBootstrap afterReadyReport(NodeInfo node, ReportReadyRequest report) {
+        boolean isGrantVoid = report.getBootstrapped() && (holder == null || holder.getNodeId() != node.getNodeId());
+        if (report.getEpoch() != epoch || node.getEpoch() != epoch || isGrantVoid) {
+            throw FaultInjection.refusal(Status.Code.FAILED_PRECONDITION, "EPOCH_ENDED");
+        }
+        if (isHeldBy(node.getIncarnation())) {
+            return new FakeBootstrap(epoch, holder, true);
+        }
+        if (!isConfirmed && !node.getLeaderIneligible()) {
+            throw FaultInjection.refusal(Status.Code.FAILED_PRECONDITION, "BOOTSTRAP_PENDING");
+        }
+        return this;
+    }
+
+    BootstrapState toMessage() {
+        BootstrapState.Builder state =
+                BootstrapState.newBuilder().setEpoch(epoch).setConfirmed(isConfirmed);
+        return (holder == null ? state : state.setBootstrapNodeId(holder.getNodeId())).build();
+    }
+}

@@ -1,0 +1,357 @@
+package io.rollcall.client;
+
+import static io.rollcall.client.Eventually.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.Status;
+import io.rollcall.client.testing.FakeGateway;
+import io.rollcall.v1.NodeInfo;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests {@link ClusterMember} against a fake gateway. ClusterMemberIT uses a real one. */
+class ClusterMemberTest {
+    private static final NodeDescription NODE = NodeDescription.of("10.0.0.7", 5000);
+    private static final Duration FAST = Duration.ofMillis(20);
+
+    private final FakeGateway gateway = FakeGateway.start();
+    private final RecordingSessionListener listener = new RecordingSessionListener();
+    private final List<GatewayClient> clients = new ArrayList<>();
+
+    @TempDir
+    private Path disk;
+
+    ClusterMemberTest() {
+        // No test can then depend on a scheduled heartbeat, unless it sets a shorter interval.
+        gateway.heartbeatInterval(Duration.ofHours(1));
+    }
+
+    @AfterEach
+    void close() {
+        gateway.recover();
+        clients.forEach(GatewayClient::close);
+        gateway.close();
+    }
+
+    @Test
+    void withoutAGateway_aNewMemberWaits_andRegistersInTheBackground() throws Exception {
+        gateway.fail();
+        ClusterMember member = inMemory(1);
+        until(() -> listener.callbacks.contains("outage UNAVAILABLE"));
+
+        assertThatThrownBy(() -> member.awaitStart(Duration.ZERO))
+                .isInstanceOf(TimeoutException.class)
+                .hasMessageContainingAll("node 1 is still waiting for the gateway", "UNAVAILABLE");
+
+        gateway.recover();
+        assertThat(member.awaitStart(TIMEOUT)).isEqualTo(bootstrap(1));
+    }
+
+    @Test
+    void withoutAGateway_aMemberThatHasBeenReadyRestartsFromItsDisk() throws Exception {
+        Files.writeString(epochFile(), "epoch=3 state=ready\n");
+        gateway.fail();
+        ClusterMember member = onDisk(1);
+
+        ClusterStart start = member.awaitStart(Duration.ZERO);
+        member.reportReady(start, Duration.ZERO);
+        member.reportLeader(1, OptionalLong.of(4));
+
+        assertThat(start).isEqualTo(new ClusterStart(3, false, true, List.of()));
+        gateway.recover();
+        until(() -> member.view().flatMap(ClusterView::leaderNode).isPresent());
+        assertThat(gateway.claimedEpochs(1)).containsExactly(3L);
+    }
+
+    @Test
+    void aRefusedFirstRegistration_endsTheWait() {
+        gateway.refuse(Status.Code.UNAUTHENTICATED, "TOKEN_EXPIRED");
+
+        assertThatThrownBy(() -> inMemory(1).awaitStart(TIMEOUT))
+                .isInstanceOf(GatewayException.class)
+                .hasMessageContaining("TOKEN_EXPIRED");
+    }
+
+    @Test
+    void b3_theEpochFile_recordsEachStepBeforeTheCallReturns() throws Exception {
+        ClusterMember first = onDisk(1);
+        ClusterStart start = first.awaitStart(TIMEOUT);
+        assertThat(epochFile()).hasContent("epoch=1 state=bootstrapping");
+        first.reportReady(start, TIMEOUT);
+        assertThat(epochFile()).hasContent("epoch=1 state=ready");
+
+        EpochFile.in(disk).delete();
+        ClusterStart join = onDisk(2).awaitStart(TIMEOUT);
+
+        assertThat(epochFile()).hasContent("epoch=1 state=joining");
+        assertThat(join.members()).singleElement().satisfies(node -> assertThat(node.incarnation())
+                .isEqualTo(gateway.incarnations(1).get(0)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "epoch=0 state=ready", "epoch=3 state=rea", "epoch=99999999999999999999 state=ready"})
+    void aDamagedEpochFile_isAnError_andIsKept(String content) throws IOException {
+        Files.writeString(epochFile(), content);
+
+        assertThatThrownBy(() -> onDisk(1))
+                .isInstanceOf(UncheckedIOException.class)
+                .hasMessageStartingWith(epochFile() + " is damaged");
+        assertThat(epochFile()).hasContent(content);
+    }
+
+    @Test
+    void b3_aBootstrapNodeWithADiskWhoseEpochEnded_isNotToldToRestartAgain() throws Exception {
+        ClusterMember member = onDisk(1);
+        ClusterStart start = member.awaitStart(TIMEOUT);
+
+        gateway.expire(1);
+
+        until(() -> member.hasEnded(start));
+        assertThatThrownBy(() -> member.awaitStart(TIMEOUT))
+                .isInstanceOfSatisfying(EpochEndedException.class, e -> assertThat(e.hasBeenReady())
+                        .isFalse());
+        assertThat(gateway.claimedEpochs(1)).containsExactly(0L, 0L);
+    }
+
+    @Test
+    void b5_aStartWhoseReadyReportWasRefused_isNotOfferedAgain() throws Exception {
+        ClusterMember member = inMemory(1);
+        ClusterStart start = member.awaitStart(TIMEOUT);
+        until(() -> member.view().flatMap(view -> view.find(1)).isPresent());
+        gateway.skipChange(); // The watch misses the new epoch.
+        gateway.incrementEpoch();
+
+        assertThatThrownBy(() -> member.reportReady(start, TIMEOUT)).isInstanceOf(EpochEndedException.class);
+
+        assertThat(member.hasEnded(start)).isTrue();
+        assertThatThrownBy(() -> member.awaitStart(Duration.ZERO)).isInstanceOf(TimeoutException.class);
+    }
+
+    @Test
+    void b5_theLeaderReportOfAnEndedEpoch_isNotSent() throws Exception {
+        ClusterMember member = inMemory(1);
+        ClusterStart first = member.awaitStart(TIMEOUT);
+        member.reportLeader(1, OptionalLong.of(9));
+        gateway.expire(1);
+        until(() -> member.hasEnded(first));
+
+        assertThat(becomeReady(member)).isEqualTo(bootstrap(2));
+
+        assertFirstLeaderReportIsTheNextOne(member);
+    }
+
+    @Test
+    void b7_aGrantThatIsVoidedInTheSameEpoch_takesItsLeaderReportWithIt() throws Exception {
+        ClusterMember member = inMemory(1);
+        ClusterStart voided = member.awaitStart(TIMEOUT);
+        member.reportLeader(1, OptionalLong.of(9));
+
+        client(2).register(NODE.memberOfEpoch(1));
+
+        assertThatThrownBy(() -> member.reportReady(voided, TIMEOUT)).isInstanceOf(EpochEndedException.class);
+        assertThat(becomeReady(member).members()).extracting(Node::id).containsExactly(2);
+        assertFirstLeaderReportIsTheNextOne(member);
+    }
+
+    /** A pending report would be sent in the same step as the ready report, and its term would lock out term 1. */
+    private void assertFirstLeaderReportIsTheNextOne(ClusterMember member) {
+        until(() -> member.view().orElseThrow().readyMembers().stream().anyMatch(node -> node.id() == 1));
+        member.reportLeader(1, OptionalLong.of(1));
+        until(() -> member.view().flatMap(ClusterView::leaderNode).isPresent());
+        assertThat(member.view().orElseThrow().leader().term()).isEqualTo(1);
+        assertThat(gateway.leaderReportCount()).isEqualTo(1);
+    }
+
+    @Test
+    void b1_aBootstrapNodeThatIsReady_isNotToldToBootstrapAgain() throws Exception {
+        ClusterMember member = inMemory(1);
+        becomeReady(member);
+
+        assertThatThrownBy(() -> member.awaitStart(Duration.ZERO)).isInstanceOf(TimeoutException.class);
+    }
+
+    @Test
+    void aLeaderReportWithATerm_isSentOncePerRegistration_evenAfterTheRegistryWasLost() throws Exception {
+        gateway.heartbeatInterval(FAST);
+        ClusterMember member = inMemory(1);
+        becomeReady(member);
+        GatewayClient reader = clients.get(0);
+        member.reportLeader(1, OptionalLong.of(5));
+        until(() -> reader.leader().leader().isPresent());
+        awaitHeartbeats(3);
+        assertThat(gateway.leaderReportCount()).isEqualTo(1);
+
+        gateway.expire(1);
+        until(() -> reader.leader().leader().isPresent());
+        gateway.loseState();
+        until(() -> reader.leader().leader().isPresent());
+
+        assertThat(gateway.claimedEpochs(1)).containsExactly(0L, 1L, 1L);
+        assertThat(reader.nodes().find(1)).map(Node::joining).contains(false);
+    }
+
+    @Test
+    void l5_aLeaderReportWithoutATerm_isRepeatedUntilItIsCleared() throws Exception {
+        gateway.heartbeatInterval(FAST);
+        ClusterMember member = inMemory(1);
+        becomeReady(member);
+
+        member.reportLeader(1, OptionalLong.empty());
+        until(() -> gateway.leaderReportCount() >= 3);
+        member.clearLeaderReport();
+
+        int sent = gateway.leaderReportCount();
+        awaitHeartbeats(5);
+        assertThat(gateway.leaderReportCount()).as("at most one was in flight").isLessThanOrEqualTo(sent + 1);
+    }
+
+    @Test
+    void aLeaderReport_doesNotThrowDuringAnOutage_andIsRetried() throws Exception {
+        ClusterMember member = inMemory(1);
+        becomeReady(member);
+        until(() -> member.view().isPresent());
+        gateway.fail();
+
+        member.reportLeader(1, OptionalLong.of(2));
+
+        until(() -> gateway.refusalCount() > 0);
+        gateway.recover();
+        until(() -> member.view().flatMap(ClusterView::leaderNode).isPresent());
+    }
+
+    @Test
+    void b4_whenEmpty_aWaitingNodeBootstrapsAfterTheLastMemberHasGone() throws Exception {
+        gateway.bootstrapWhenEmpty();
+        client(3).register(NODE.notLeaderEligible());
+        ClusterMember first = inMemory(1);
+        assertThat(becomeReady(first)).as("node 3 has no grant (B8)").isEqualTo(bootstrap(1));
+        ClusterMember second = inMemory(2);
+        ClusterStart join = second.awaitStart(TIMEOUT);
+        assertThat(join.members()).extracting(Node::id).containsExactly(1);
+
+        first.close();
+
+        until(() -> second.hasEnded(join));
+        assertThat(second.awaitStart(TIMEOUT)).isEqualTo(bootstrap(2));
+    }
+
+    @Test
+    void b7_aListenerMayCloseTheClientWhenTheEpochEnds() throws Exception {
+        GatewayClient client = client(1);
+        CompletableFuture<Boolean> closed = new CompletableFuture<>();
+        ClusterMember member = client.join(NODE, new SessionListener() {
+            @Override
+            public void epochEnded() {
+                client.close();
+                closed.complete(true);
+            }
+        });
+        becomeReady(member);
+
+        gateway.incrementEpoch();
+
+        assertThat(closed).succeedsWithin(TIMEOUT);
+        assertThat(gateway.isRegistered(1)).isFalse();
+        assertThatThrownBy(() -> member.awaitStart(TIMEOUT))
+                .isInstanceOfSatisfying(EpochEndedException.class, e -> assertThat(e.hasBeenReady())
+                        .isTrue());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CLOSED", "REMOVED"})
+    void theEndOfTheSession_endsAWait(String state) throws Exception {
+        inMemory(1).awaitStart(TIMEOUT);
+        ClusterMember member = inMemory(2);
+        until(() -> member.view().flatMap(view -> view.find(2)).isPresent());
+        until(() -> member.state() == SessionState.REGISTERED);
+        FutureTask<ClusterStart> wait = new FutureTask<>(member::awaitStart);
+        Thread waiter = new Thread(wait);
+        waiter.start();
+        until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
+
+        if (state.equals("CLOSED")) {
+            member.close();
+        } else {
+            gateway.remove(2);
+        }
+
+        assertThatThrownBy(() -> wait.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .hasRootCauseMessage("the session of node 2 has ended with state " + state);
+    }
+
+    @Test
+    void aGatewayThatIgnoresTheReadyStep_isAnErrorInsteadOfAnEndlessWait() throws Exception {
+        Registration registration = client(1).register(NODE).registration();
+        ClusterWatch watch = clients.get(0).watch(new WatchListener() {});
+        until(() -> watch.view().isPresent());
+        ClusterView view = watch.view().orElseThrow();
+        // An older gateway does not send the epoch of a node.
+        Node self = Node.of(NodeInfo.newBuilder()
+                .setNodeId(1)
+                .setStatus("active")
+                .setIncarnation(registration.incarnation())
+                .build());
+        ClusterView older =
+                new ClusterView(new TreeMap<>(Map.of(1, self)), view.leader(), view.bootstrap(), view.revision());
+
+        assertThatThrownBy(() -> StartFinder.find(registration, Optional.of(older), false))
+                .hasMessageContaining("upgrade the gateway");
+    }
+
+    private static ClusterStart bootstrap(long epoch) {
+        return new ClusterStart(epoch, true, false, List.of());
+    }
+
+    private static ClusterStart becomeReady(ClusterMember member) throws Exception {
+        ClusterStart start = member.awaitStart(TIMEOUT);
+        member.reportReady(start, TIMEOUT);
+        return start;
+    }
+
+    private static void until(Callable<Boolean> condition) {
+        Eventually.await().pollInterval(Duration.ofMillis(2)).until(condition);
+    }
+
+    private void awaitHeartbeats(int count) {
+        int before = gateway.heartbeatCount(1);
+        until(() -> gateway.heartbeatCount(1) >= before + count);
+    }
+
+    private Path epochFile() {
+        return disk.resolve("rollcall-epoch");
+    }
+
+    private ClusterMember inMemory(int id) {
+        return client(id).join(NODE, listener);
+    }
+
+    private ClusterMember onDisk(int id) {
+        return client(id).join(NODE, EpochFile.in(disk), listener);
+    }
+
+    private GatewayClient client(int id) {
+        GatewayClient client = gateway.client(id);
+        clients.add(client);
+        return client;
+    }
+}
