@@ -23,4 +23,14 @@
     <module>cli</module>
     <module>examples/demo</module>
   </modules>
+
+  <profiles>
+    <profile>
+      <!-- Shading is slow, so only a release builds this module. -->
+      <id>release</id>
+      <modules>
+        <module>shaded</module>
+      </modules>
+    </profile>
+  </profiles>
 </project>

@@ -1,0 +1,125 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.rollcall</groupId>
+    <artifactId>rollcall</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>rollcall-client-shaded</artifactId>
+  <name>Rollcall Java client, shaded</name>
+  <description>The Java client with relocated copies of its libraries, for plugins in a server's class path.</description>
+
+  <dependencies>
+    <dependency>
+      <!-- The jar contains this dependency. Because it is optional, users of the jar do not inherit it. -->
+      <groupId>io.rollcall</groupId>
+      <artifactId>rollcall-gateway-client</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <!-- Otherwise a second build would shade the shaded jar of the first. -->
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.2</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+          </execution>
+        </executions>
+        <configuration>
+          <createDependencyReducedPom>false</createDependencyReducedPom>
+          <artifactSet>
+            <excludes>
+              <exclude>org.slf4j:*</exclude>
+              <!-- These libraries contain only annotations, which are not needed at run time. -->
+              <exclude>com.google.android:annotations</exclude>
+              <exclude>com.google.code.findbugs:jsr305</exclude>
+              <exclude>com.google.errorprone:*</exclude>
+              <exclude>com.google.j2objc:*</exclude>
+              <exclude>org.codehaus.mojo:animal-sniffer-annotations</exclude>
+              <exclude>org.jspecify:*</exclude>
+            </excludes>
+          </artifactSet>
+          <filters>
+            <filter>
+              <artifact>*:*</artifact>
+              <excludes>
+                <exclude>**/*.proto</exclude>
+                <exclude>**/module-info.class</exclude>
+                <exclude>META-INF/INDEX.LIST</exclude>
+                <exclude>META-INF/io.netty.versions.properties</exclude>
+                <exclude>META-INF/native-image/**</exclude>
+                <exclude>META-INF/proguard/**</exclude>
+                <exclude>META-INF/services/reactor.*</exclude>
+                <exclude>META-INF/versions/**</exclude>
+              </excludes>
+            </filter>
+            <filter>
+              <!-- The client needs only the error details. -->
+              <artifact>com.google.api.grpc:proto-google-common-protos</artifact>
+              <includes>
+                <include>com/google/rpc/*</include>
+              </includes>
+            </filter>
+          </filters>
+          <relocations>
+            <relocation>
+              <pattern>com.google.</pattern>
+              <shadedPattern>io.rollcall.shaded.com.google.</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>com.nimbusds.</pattern>
+              <shadedPattern>io.rollcall.shaded.com.nimbusds.</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>io.grpc.</pattern>
+              <shadedPattern>io.rollcall.shaded.io.grpc.</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>io.netty.</pattern>
+              <shadedPattern>io.rollcall.shaded.io.netty.</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>io.perfmark.</pattern>
+              <shadedPattern>io.rollcall.shaded.io.perfmark.</shadedPattern>
+            </relocation>
+            <relocation>
+              <!-- The generated messages extend relocated classes, so they must not replace those of rollcall-proto. -->
+              <pattern>io.rollcall.v1.</pattern>
+              <shadedPattern>io.rollcall.shaded.io.rollcall.v1.</shadedPattern>
+            </relocation>
+            <!-- Netty derives the file name of its native TLS library from the prefix of its own package. -->
+            <relocation>
+              <pattern>META-INF/native/libnetty</pattern>
+              <shadedPattern>META-INF/native/libio_rollcall_shaded_netty</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>META-INF/native/netty</pattern>
+              <shadedPattern>META-INF/native/io_rollcall_shaded_netty</shadedPattern>
+            </relocation>
+          </relocations>
+          <transformers>
+            <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+          </transformers>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>
