@@ -21,6 +21,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -177,13 +178,22 @@ abstract class FrameworkScenarios {
         List<Future<Framework.Member>> starts = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             int id = i;
-            starts.add(threads.submit(() -> closedAfterTest(framework.start(id, settings(id), storage(id)))));
+            starts.add(inBackground(() -> closedAfterTest(framework.start(id, settings(id), storage(id)))));
         }
         List<Framework.Member> members = new ArrayList<>();
         for (Future<Framework.Member> start : starts) {
-            members.add(start.get(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+            members.add(result(start));
         }
         return members;
+    }
+
+    /** Runs a task on a thread that is interrupted when the test ends. */
+    <T> Future<T> inBackground(Callable<T> task) {
+        return threads.submit(task);
+    }
+
+    static <T> T result(Future<T> task) throws Exception {
+        return task.get(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Starts processes without waiting for them, and returns a mutable list. */
@@ -230,9 +240,11 @@ abstract class FrameworkScenarios {
     }
 
     static void awaitOneCluster(List<MemberProcess> members) {
-        await().untilAsserted(() -> assertThat(members)
-                .allSatisfy(member ->
-                        assertThat(member.status().map(Status::memberCount)).contains(members.size())));
+        await().failFast(() ->
+                        assertThat(members).allMatch(member -> member.process().isAlive(), "is running"))
+                .untilAsserted(() -> assertThat(members)
+                        .allSatisfy(member -> assertThat(member.status().map(Status::memberCount))
+                                .contains(members.size())));
         assertThat(members.stream()
                         .map(member -> member.status().orElseThrow().clusterId())
                         .distinct())

@@ -72,6 +72,13 @@ final class MemberProcess implements AutoCloseable {
         process.kill();
     }
 
+    /** Includes the latest output, so that a failed assertion explains itself. */
+    @Override
+    public String toString() {
+        List<String> lines = List.copyOf(process.lines());
+        return "member " + id + " " + lines.subList(Math.max(0, lines.size() - 15), lines.size());
+    }
+
     public static void main(String[] arguments) throws Exception {
         ProcessHandle.current().parent().orElseThrow().onExit().thenRun(() -> Runtime.getRuntime()
                 .halt(1));

@@ -1,0 +1,142 @@
+package io.rollcall.jgroups;
+
+import io.rollcall.client.ClusterMember;
+import io.rollcall.client.ClusterStart;
+import io.rollcall.client.EpochEndedException;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayClientBuilder;
+import io.rollcall.client.Node;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.client.SessionListener;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.jgroups.JChannel;
+import org.jgroups.logging.Log;
+import org.jgroups.stack.IpAddress;
+import org.jspecify.annotations.Nullable;
+
+/** A channel's registration with the gateway, from one {@code connect} to the next {@code disconnect}. */
+final class Membership implements AutoCloseable {
+    private static final String CAPABILITY = "jgroups";
+
+    private final JChannel channel;
+    private final Log log;
+    private final GatewayClient client;
+    private final ClusterMember member;
+
+    /** The start that GMS is acting on, or null if there is none yet. Only the connecting thread uses this field. */
+    private @Nullable ClusterStart attempt;
+
+    /** Guarded by {@code this}. */
+    private boolean isConnected;
+
+    Membership(GatewayClientBuilder builder, IpAddress address, JChannel channel, Log log) {
+        this.channel = channel;
+        this.log = log;
+        // The zone of an IPv6 address has no meaning on other hosts.
+        String host = address.getIpAddress().getHostAddress().replaceFirst("%.*", "");
+        NodeDescription description =
+                NodeDescription.of(host, address.getPort()).capabilities(CAPABILITY);
+        this.client = builder.build();
+        try {
+            this.member = client.join(description, new Events());
+        } catch (RuntimeException e) {
+            client.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Waits until this node must join or create the cluster. A grant is confirmed before this method returns, because
+     * GMS delivers the first view to the application immediately, and cannot discard that view later.
+     */
+    ClusterStart awaitStart() throws InterruptedException {
+        while (true) {
+            ClusterStart start = member.awaitStart();
+            if (attempt != null && (start.bootstrap() || start.epoch() != attempt.epoch())) {
+                // GMS would keep trying the old coordinator, and would accept a late response from it.
+                throw new IllegalStateException("the cluster of epoch " + attempt.epoch() + " ended while node "
+                        + member.nodeId() + " was joining it; connect again");
+            }
+            try {
+                if (start.bootstrap()) {
+                    member.reportReady(start);
+                }
+                return start;
+            } catch (EpochEndedException e) {
+                log.debug("node %d has lost the bootstrap grant of epoch %d", member.nodeId(), start.epoch());
+            }
+        }
+    }
+
+    void actOn(ClusterStart start) {
+        attempt = start;
+    }
+
+    /** Reports ready. If the session has ended, either this method throws or the channel is disconnected later. */
+    void finishConnecting() throws InterruptedException {
+        ClusterStart start = Objects.requireNonNull(attempt);
+        member.reportReady(start);
+        synchronized (this) {
+            if (member.state().isTerminal()) {
+                throw new IllegalStateException(
+                        "the session of node " + member.nodeId() + " has ended with state " + member.state());
+            }
+            isConnected = true;
+        }
+    }
+
+    void setCoordinator(boolean isCoordinator) {
+        if (isCoordinator) {
+            member.reportLeader(member.nodeId(), OptionalLong.empty());
+        } else {
+            member.clearLeaderReport();
+        }
+    }
+
+    /** Includes joining and suspected nodes, which may be in the view or on the other side of a partition. */
+    List<Node> knownNodes() {
+        return member.view().map(view -> jgroupsNodes(view.nodes().values())).orElse(List.of());
+    }
+
+    static List<Node> jgroupsNodes(Collection<Node> nodes) {
+        return nodes.stream()
+                .filter(node -> node.capabilities().contains(CAPABILITY))
+                .toList();
+    }
+
+    private synchronized void leave(String reason) {
+        if (isConnected) {
+            log.error("Rollcall node %d is disconnecting from its cluster, because %s", member.nodeId(), reason);
+            // Disconnecting closes the session, which the session's own callback must not wait for.
+            new Thread(channel::disconnect, "rollcall-disconnect").start();
+        }
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            isConnected = false;
+        }
+        client.close();
+    }
+
+    private final class Events implements SessionListener {
+        @Override
+        public void epochEnded() {
+            leave("its epoch has ended; discard the cluster's state before connecting again");
+        }
+
+        @Override
+        public void replaced() {
+            leave("another process has registered with the same node id; give each channel its own credentials");
+        }
+
+        @Override
+        public void removed() {
+            leave("it was removed from the namespace");
+        }
+    }
+}

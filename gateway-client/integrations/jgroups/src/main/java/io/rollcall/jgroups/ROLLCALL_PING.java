@@ -1,0 +1,251 @@
+package io.rollcall.jgroups;
+
+import io.rollcall.client.ClusterStart;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.Node;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jgroups.Address;
+import org.jgroups.BytesMessage;
+import org.jgroups.Event;
+import org.jgroups.Message;
+import org.jgroups.PhysicalAddress;
+import org.jgroups.View;
+import org.jgroups.annotations.MBean;
+import org.jgroups.annotations.Property;
+import org.jgroups.conf.ClassConfigurator;
+import org.jgroups.protocols.Discovery;
+import org.jgroups.protocols.PingData;
+import org.jgroups.protocols.PingHeader;
+import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.stack.IpAddress;
+import org.jgroups.stack.Protocol;
+import org.jgroups.util.NameCache;
+import org.jgroups.util.Responses;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Discovers members through a Rollcall gateway, and lets only the namespace's bootstrap node create the cluster.
+ *
+ * <pre>{@code
+ * <io.rollcall.jgroups.ROLLCALL_PING credentials="/etc/rollcall" targets="gateway.example.org:8090"/>
+ * }</pre>
+ *
+ * <p>{@code JChannel.connect} blocks until the node has created or joined the cluster, or until its thread is
+ * interrupted. The channel is disconnected when the node's epoch ends, or when the node is replaced or removed.
+ */
+@MBean(description = "Discovery through a Rollcall gateway")
+public final class ROLLCALL_PING extends Discovery {
+    /** Identifies this protocol's headers on the wire, so it must never change. */
+    private static final short PROTOCOL_ID = 2090;
+
+    private static final long MIN_WAIT_MILLIS = 100;
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    static {
+        ClassConfigurator.addProtocol(PROTOCOL_ID, ROLLCALL_PING.class);
+    }
+
+    @Property(description = "The directory with the node's Rollcall credentials")
+    private @Nullable String credentials;
+
+    @Property(description = "The gateway addresses, separated by commas. Optional for an enrolled node.")
+    private @Nullable String targets;
+
+    @Property(name = "server_name", description = "The name to expect in the gateway's certificate")
+    private @Nullable String serverName;
+
+    @Property(name = "kubernetes_token", description = "The file with the pod's service account token")
+    private @Nullable String kubernetesToken;
+
+    /** Neither annotated nor named after its property, because JGroups would then print the join token. */
+    private @Nullable String secret;
+
+    /** Null while the channel is disconnected. */
+    private volatile @Nullable Membership membership;
+
+    /** Sets the token with which the node enrolls if its directory has no credentials yet. */
+    @Property(name = "join_token", description = "The token for enrolling the node", exposeAsManagedAttribute = false)
+    public void setJoinToken(String token) {
+        secret = token;
+    }
+
+    @Override
+    public void init() throws Exception {
+        super.init();
+        for (Protocol other : stack.getProtocols()) {
+            if (other instanceof Discovery && !other.equals(this)) {
+                throw new IllegalArgumentException("ROLLCALL_PING must be the only discovery protocol; remove "
+                        + other.getName() + ", which would let nodes form clusters without the gateway");
+            }
+        }
+    }
+
+    @Override
+    public boolean isDynamic() {
+        return true;
+    }
+
+    @Override
+    public void handleConnect() {
+        // With a limit, GMS creates its own cluster after that number of failed attempts.
+        stack.<GMS>findProtocol(GMS.class).setMaxJoinAttempts(0);
+        if (!(physicalAddressOf(local_addr) instanceof IpAddress address)) {
+            throw new IllegalArgumentException("ROLLCALL_PING needs a transport with an IP address, such as TCP");
+        }
+        Map<String, @Nullable String> settings = new HashMap<>();
+        settings.put("credentials", credentials);
+        settings.put("targets", targets);
+        settings.put("server-name", serverName);
+        settings.put("join-token", secret);
+        settings.put("kubernetes-token", kubernetesToken);
+        membership = new Membership(GatewayClient.builder().settings(settings::get), address, stack.getChannel(), log);
+    }
+
+    @Override
+    public void stop() {
+        super.stop();
+        // A channel that connects again must not refer other nodes to its former coordinator.
+        view = null;
+        current_coord = null;
+        Membership ended = membership;
+        membership = null;
+        if (ended != null) {
+            ended.close();
+        }
+    }
+
+    @Override
+    public @Nullable Object down(Event event) {
+        try {
+            // Discovery would run this search on a timer thread if async_discovery or num_discovery_runs is set. GMS
+            // would then stop waiting, and create a cluster.
+            if (event.getType() == Event.FIND_INITIAL_MBRS) {
+                return awaitCoordinatorOrGrant(Objects.requireNonNull(membership), event.<Long>getArg());
+            }
+            View previous = view;
+            Object result = super.down(event);
+            Membership current = membership;
+            if (current != null && event.getType() == Event.VIEW_CHANGE) {
+                current.setCoordinator(is_coord);
+                sendAddressesOfNewMembers(previous, event.getArg());
+            } else if (current != null && event.getType() == Event.BECOME_SERVER) {
+                current.finishConnecting();
+            }
+            return result;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while connecting to the cluster " + cluster_name, e);
+        }
+    }
+
+    /** A member that has lost the gateway has no other way to learn the address of a new member. */
+    private void sendAddressesOfNewMembers(@Nullable View previous, View next) {
+        if (is_coord && send_cache_on_join) {
+            startCacheDissemination(new ArrayList<>(next.getMembers()), null, View.newMembers(previous, next));
+        }
+    }
+
+    /** Returns the coordinator to join. GMS creates the cluster if the result is empty, which requires the grant. */
+    private Responses awaitCoordinatorOrGrant(Membership current, long joinTimeoutMillis) throws InterruptedException {
+        long lastWarning = System.nanoTime();
+        for (long wait = MIN_WAIT_MILLIS; !Thread.interrupted(); ) {
+            ClusterStart start = current.awaitStart();
+            Responses result = new Responses(true);
+            if (start.bootstrap()) {
+                current.actOn(start);
+                return result.done();
+            }
+            PingData coordinator = findCoordinator(Membership.jgroupsNodes(start.members()), wait);
+            if (coordinator != null) {
+                current.actOn(start);
+                // If another member has named the coordinator, the coordinator still needs this node's address.
+                sendRequest(coordinator.getPhysicalAddr(), null, true);
+                return result.addResponse(coordinator, true);
+            }
+            if (System.nanoTime() - lastWarning > WARNING_INTERVAL_NANOS) {
+                lastWarning = System.nanoTime();
+                log.warn(
+                        "%s: still waiting for the coordinator of the cluster %s; check that the ready nodes %s are"
+                                + " reachable, and that they run JGroups with this cluster name",
+                        local_addr,
+                        cluster_name,
+                        start.members().stream().map(Node::id).toList());
+            }
+            wait = Math.max(MIN_WAIT_MILLIS, Math.min(2 * wait, joinTimeoutMillis));
+        }
+        throw new InterruptedException();
+    }
+
+    private @Nullable PingData findCoordinator(List<Node> nodes, long waitMillis) {
+        Responses responses = new Responses(true);
+        addResponse(responses);
+        sendRequests(nodes, null, true);
+        responses.waitFor(waitMillis);
+        responses.done();
+        weedOutCompletedDiscoveryResponses();
+        for (PingData response : responses) {
+            if (response.isCoord() && response.getPhysicalAddr() != null) {
+                return response;
+            }
+        }
+        return null;
+    }
+
+    /** Serves merges and address lookups from the latest known list, so it neither blocks nor needs the gateway. */
+    @Override
+    protected void findMembers(@Nullable List<Address> members, boolean isInitial, Responses responses) {
+        Membership current = membership;
+        if (current != null) {
+            sendRequests(current.knownNodes(), members, isInitial);
+        }
+    }
+
+    /** Names the coordinator to a node outside the view, because the gateway may no longer list the coordinator. */
+    @Override
+    public void discoveryRequestReceived(Address sender, String name, PhysicalAddress address) {
+        View currentView = view;
+        if (currentView != null && !is_coord && !currentView.containsMember(sender)) {
+            Address coordinator = currentView.getCoord();
+            sendDiscoveryResponse(
+                    coordinator, physicalAddressOf(coordinator), NameCache.get(coordinator), sender, true);
+        }
+    }
+
+    private void sendRequests(List<Node> nodes, @Nullable List<Address> wanted, boolean isInitial) {
+        for (Node node : nodes) {
+            try {
+                sendRequest(new IpAddress(node.host(), node.port()), wanted, isInitial);
+            } catch (UnknownHostException e) {
+                log.warn("%s: cannot resolve the host %s of node %d", local_addr, node.host(), node.id());
+            }
+        }
+    }
+
+    private void sendRequest(PhysicalAddress destination, @Nullable List<Address> wanted, boolean isInitial) {
+        PhysicalAddress own = physicalAddressOf(local_addr);
+        if (destination.equals(own)) {
+            return;
+        }
+        PingData sender = new PingData(local_addr, false, NameCache.get(local_addr), own);
+        if (wanted != null && wanted.size() <= max_members_in_discovery_request) {
+            sender.mbrs(wanted);
+        }
+        PingHeader header = new PingHeader(PingHeader.GET_MBRS_REQ)
+                .clusterName(cluster_name)
+                .initialDiscovery(isInitial);
+        down_prot.down(new BytesMessage(destination, marshal(sender))
+                .setFlag(Message.Flag.OOB, Message.Flag.DONT_BUNDLE)
+                .setFlag(Message.TransientFlag.DONT_BLOCK)
+                .putHeader(id, header));
+    }
+
+    private @Nullable PhysicalAddress physicalAddressOf(Address member) {
+        return (PhysicalAddress) down_prot.down(new Event(Event.GET_PHYSICAL_ADDRESS, member));
+    }
+}

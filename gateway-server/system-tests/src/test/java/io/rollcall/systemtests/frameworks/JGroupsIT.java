@@ -1,0 +1,241 @@
+package io.rollcall.systemtests.frameworks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.client.Node;
+import io.rollcall.jgroups.ROLLCALL_PING;
+import io.rollcall.systemtests.frameworks.JGroups.ChannelMember;
+import io.rollcall.systemtests.harness.Relay;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.jgroups.Event;
+import org.jgroups.Message;
+import org.jgroups.protocols.DISCARD;
+import org.jgroups.protocols.pbcast.GMS;
+import org.jgroups.stack.Protocol;
+import org.jgroups.stack.ProtocolStack;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class JGroupsIT extends FrameworkScenarios {
+    /** Nothing listens on this port, so a relay that is redirected to it cuts its clients off. */
+    private static final int CLOSED_PORT = 1;
+
+    JGroupsIT() {
+        super(new JGroups(), "when-empty");
+    }
+
+    @Test
+    @Tag("long")
+    void aChannel_deregistersWhenItDisconnects_andCanConnectAgain() throws Exception {
+        ChannelMember first = member(settings(1), "").connect();
+        ChannelMember second = member(settings(2), "").connect();
+
+        first.channel.disconnect();
+        assertThat(operator.nodes().nodes()).extracting(Node::id).containsExactly(2);
+        await().until(() -> leaderId().equals(Optional.of(2)));
+        assertOneCluster(List.of(first.connect(), second));
+        assertThat(epoch()).isEqualTo(1);
+
+        first.channel.disconnect();
+        second.channel.disconnect();
+        assertOneCluster(List.of(first.connect(), second.connect()));
+        assertThat(epoch()).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("long")
+    void b1_aNodeThatCannotJoin_neverCreatesACluster_despiteItsStackSettings() throws Exception {
+        ChannelMember coordinator = member(settings(1), "").connect();
+        ChannelMember joiner = member(settings(2), "async_discovery=\"true\" num_discovery_runs=\"3\"");
+        ProtocolStack stack = joiner.channel.getProtocolStack();
+        stack.<GMS>findProtocol(GMS.class).setMaxJoinAttempts(2).setJoinTimeout(100);
+        Filter requests = new Filter();
+        Filter joins = new Filter();
+        stack.insertProtocol(requests, ProtocolStack.Position.BELOW, ROLLCALL_PING.class);
+        stack.insertProtocol(joins, ProtocolStack.Position.BELOW, GMS.class);
+
+        Future<ChannelMember> connecting = inBackground(joiner::connect);
+        for (Filter filter : List.of(requests, joins)) {
+            await().until(() -> connecting.isDone() || filter.dropped.get() >= 5);
+            assertThat(connecting).isNotDone();
+            filter.isDropping = false;
+        }
+
+        assertOneCluster(List.of(coordinator, result(connecting)));
+    }
+
+    @Test
+    @Tag("long")
+    void aNodeJoins_althoughTheGatewayNoLongerListsTheCoordinator() throws Exception {
+        Relay relay = closedAfterTest(new Relay(gateway.port()));
+        ChannelMember coordinator = member(through(relay, 1), "").connect();
+        ChannelMember second = member(settings(2), "").connect();
+        relay.redirect(CLOSED_PORT);
+        await().until(() -> operator.nodes().nodes().size() == 1);
+
+        ChannelMember third = result(inBackground(member(settings(3), "")::connect));
+
+        assertOneCluster(List.of(coordinator, second, third));
+        coordinator.serve();
+    }
+
+    @Test
+    @Tag("long")
+    void l5_aPartition_appearsAsAConflict_whichClearsWhenTheClustersMerge() throws Exception {
+        ChannelMember first = member(settings(1), "").connect();
+        ChannelMember second = member(settings(2), "").connect();
+
+        partition(first, second);
+        await().until(() -> operator.leader().conflict().isPresent());
+
+        discard(second).discardAll(false);
+        assertOneCluster(List.of(first, second));
+        await().until(() -> operator.leader().conflict().isEmpty());
+        await().until(() -> leaderId().equals(Optional.of(first.isLeader() ? 1 : 2)));
+    }
+
+    @Test
+    @Tag("long")
+    void aPartitionedCluster_mergesWhileTheGatewayIsDown() throws Exception {
+        ChannelMember first = member(settings(1), "").connect();
+        ChannelMember second = member(settings(2), "").connect();
+        gateway.close();
+
+        partition(first, second);
+        discard(second).discardAll(false);
+
+        assertOneCluster(List.of(first, second));
+    }
+
+    @Test
+    @Tag("long")
+    void b7_aMemberOfAnOldEpoch_isDisconnectedWhenItReturns_andCanJoinTheNewCluster() throws Exception {
+        Relay relay = closedAfterTest(new Relay(gateway.port()));
+        ChannelMember old = member(through(relay, 1), "").connect();
+        relay.redirect(CLOSED_PORT);
+        ChannelMember successor = member(settings(2), "");
+        await().until(() -> operator.nodes().nodes().isEmpty());
+        successor.connect();
+        assertThat(epoch()).isEqualTo(2);
+        assertThat(old.channel.isConnected()).isTrue();
+
+        relay.redirect(gateway.port());
+
+        await().until(() -> !old.channel.isConnected());
+        assertThat(operator.nodes().nodes()).extracting(Node::id).containsExactly(2);
+        assertOneCluster(List.of(old.connect(), successor));
+    }
+
+    @Test
+    @Tag("long")
+    void aMemberThatIsRemovedOrReplaced_isDisconnected() throws Exception {
+        ChannelMember coordinator = member(settings(1), "").connect();
+        ChannelMember removed = member(settings(2), "").connect();
+        ChannelMember replaced = member(settings(3), "").connect();
+
+        operator.remove(2);
+        ChannelMember replacement = member(settings(3), "").connect();
+
+        await().until(() -> !removed.channel.isConnected() && !replaced.channel.isConnected());
+        assertOneCluster(List.of(coordinator, replacement));
+    }
+
+    @Test
+    @Tag("long")
+    void anInterrupt_endsAWaitingConnect_andDeregistersTheNode() throws Exception {
+        discard(member(settings(1), "").connect()).discardAll(true);
+        ChannelMember joiner = member(settings(2), "");
+        Future<ChannelMember> connecting = inBackground(joiner::connect);
+        await().until(() -> operator.nodes().nodes().size() == 2);
+
+        connecting.cancel(true);
+
+        await().until(joiner.channel::isClosed);
+        assertThat(operator.nodes().nodes()).extracting(Node::id).containsExactly(1);
+    }
+
+    /** Reports a figure for the guide. A plain address list promises nothing, so there is nothing to assert. */
+    @Test
+    @Tag("long")
+    void forComparison_fiveMembersWithASharedAddressList() throws Exception {
+        int rounds = Integer.getInteger("rollcall.rounds", 20);
+        int splits = 0;
+        for (int round = 0; round < rounds; round++) {
+            List<Integer> ports = freePorts(5);
+            String hosts = ports.stream().map(port -> "127.0.0.1[" + port + "]").collect(Collectors.joining(","));
+            List<Future<ChannelMember>> starts = new ArrayList<>();
+            for (int port : ports) {
+                starts.add(inBackground(
+                        () -> closedAfterTest(new ChannelMember(port, "<TCPPING initial_hosts=\"" + hosts + "\"/>"))
+                                .connect()));
+            }
+            List<ChannelMember> members = new ArrayList<>();
+            for (Future<ChannelMember> start : starts) {
+                members.add(result(start));
+            }
+            splits += members.stream().map(ChannelMember::clusterId).distinct().count() > 1 ? 1 : 0;
+            members.forEach(ChannelMember::close);
+        }
+        System.out.println(
+                "JGroupsIT: TCPPING formed more than one cluster in " + splits + " of " + rounds + " rounds");
+    }
+
+    private static List<Integer> freePorts(int count) throws Exception {
+        List<ServerSocket> sockets = new ArrayList<>();
+        while (sockets.size() < count) {
+            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+        }
+        for (ServerSocket socket : sockets) {
+            socket.close();
+        }
+        return sockets.stream().map(ServerSocket::getLocalPort).toList();
+    }
+
+    /** Drops all traffic between the members, and reports the failure to both instead of waiting for a timeout. */
+    private static void partition(ChannelMember first, ChannelMember second) {
+        discard(second).discardAll(true);
+        suspect(first, second);
+        suspect(second, first);
+        await().until(() -> first.memberCount() == 1 && second.memberCount() == 1);
+    }
+
+    private static void suspect(ChannelMember observer, ChannelMember suspect) {
+        GMS gms = observer.channel.getProtocolStack().findProtocol(GMS.class);
+        gms.up(new Event(Event.SUSPECT, List.of(suspect.channel.getAddress())));
+    }
+
+    private static DISCARD discard(ChannelMember member) {
+        return member.channel.getProtocolStack().findProtocol(DISCARD.class);
+    }
+
+    private ChannelMember member(Map<String, String> settings, String attributes) throws Exception {
+        return closedAfterTest(new ChannelMember(0, JGroups.rollcallPing(settings, attributes)));
+    }
+
+    private Map<String, String> through(Relay relay, int id) {
+        Map<String, String> settings = new HashMap<>(settings(id));
+        settings.put("targets", relay.target());
+        return settings;
+    }
+
+    /** Drops outgoing messages. */
+    private static final class Filter extends Protocol {
+        final AtomicInteger dropped = new AtomicInteger();
+        volatile boolean isDropping = true;
+
+        @Override
+        public Object down(Message message) {
+            return isDropping ? dropped.incrementAndGet() : down_prot.down(message);
+        }
+    }
+}
