@@ -19,6 +19,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.util.TimeDuration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of the Ratis server, and a client for its group. Ratis servers and clients keep dialing the first address
@@ -79,6 +80,19 @@ final class LocalServer implements Closeable {
         return client;
     }
 
+    boolean isAlive() {
+        return division.getInfo().isAlive();
+    }
+
+    /** Returns whether this peer is in its latest configuration, which may not be committed yet. */
+    boolean isConfigured() {
+        return configured(server.getId()) != null;
+    }
+
+    private @Nullable RaftPeer configured(RaftPeerId id) {
+        return division.getRaftConf().getPeer(id, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
+    }
+
     /** Returns whether this peer is in a committed configuration that is not being changed. */
     boolean isAdmitted() {
         RaftConfiguration configuration = division.getRaftConf();
@@ -99,8 +113,7 @@ final class LocalServer implements Closeable {
 
     /** Returns whether the server dials this peer at another address. If it has no address yet, it gets this one. */
     boolean hasMoved(RaftPeer peer) {
-        RaftPeer configured =
-                division.getRaftConf().getPeer(peer.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
+        RaftPeer configured = configured(peer.getId());
         String first =
                 dialed.computeIfAbsent(peer.getId(), id -> (configured == null ? peer : configured).getAddress());
         return !first.equals(peer.getAddress());

@@ -98,8 +98,18 @@ final class Membership implements Closeable {
     /** Waits until the group has admitted this peer and the gateway has acknowledged that, unless both did earlier. */
     void awaitReady() throws IOException, InterruptedException {
         while (!storage.epochFile().hasBeenReady() && !server.isAdmitted() && !member.hasEnded(start)) {
+            if (server.isConfigured()) {
+                requireAlive();
+            } else if (!server.isAlive()) {
+                // The leader still sends to this address for the peer of the lost disk, which starts the election
+                // timer. Ratis closes a peer whose timer expires before the peer is in the configuration.
+                restart("it timed out before it was added to the group");
+            }
             followAddresses();
             Thread.sleep(POLL_INTERVAL.toMillis());
+        }
+        if (!member.hasEnded(start)) {
+            requireAlive();
         }
         member.reportReady(start);
         log.info(
@@ -121,8 +131,9 @@ final class Membership implements Closeable {
                 throw new IOException("epoch " + start.epoch() + " has ended, because the namespace was reset");
             case REPLACED -> throw new IOException("another process has registered as node " + member.nodeId());
             case REMOVED -> throw new IOException("node " + member.nodeId() + " was removed from the namespace");
-            default -> followAddresses();
+            default -> requireAlive();
         }
+        followAddresses();
         OptionalLong term = server.leaderTerm();
         if (term.isEmpty()) {
             member.clearLeaderReport();
@@ -135,11 +146,19 @@ final class Membership implements Closeable {
         }
     }
 
-    private void followAddresses() throws IOException {
-        if (!server.division().getInfo().isAlive()) {
-            throw new IOException("Ratis has closed the peer " + self.getId()
-                    + ", because it was removed from the group or has failed");
+    private void requireAlive() throws IOException {
+        // A leader that removes itself must first commit that change.
+        if (!server.isConfigured() && !server.division().getInfo().isLeader()) {
+            throw new IOException("the peer " + self.getId()
+                    + " was removed from the group; use an empty storage directory to join again");
         }
+        if (!server.isAlive()) {
+            throw new IOException("Ratis has closed the peer " + self.getId()
+                    + ", because it has failed or was removed from the group; see Ratis's log");
+        }
+    }
+
+    private void followAddresses() throws IOException {
         storage.remember(nodes());
         Optional<RaftPeer> moved =
                 group().getPeers().stream().filter(server::hasMoved).findFirst();
@@ -162,11 +181,11 @@ final class Membership implements Closeable {
     }
 
     private void restartFor(RaftPeer moved) throws IOException {
-        log.info(
-                "Restarting the Ratis server {}, because {} has moved to {}",
-                self.getId(),
-                moved.getId(),
-                moved.getAddress());
+        restart(moved.getId() + " has moved to " + moved.getAddress());
+    }
+
+    private void restart(String reason) throws IOException {
+        log.info("Restarting the Ratis server {}, because {}", self.getId(), reason);
         member.clearLeaderReport();
         server.close();
         storage.remember(nodes());

@@ -48,7 +48,7 @@ abstract class FrameworkScenarios {
     private final String policy;
     private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private GatewayBuilder builder;
+    GatewayBuilder builder;
 
     FrameworkScenarios(Framework framework, String policy) {
         this.framework = framework;

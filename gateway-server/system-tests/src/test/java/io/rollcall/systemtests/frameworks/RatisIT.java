@@ -1,7 +1,321 @@
 package io.rollcall.systemtests.frameworks;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.rollcall.client.EpochEndedException;
+import io.rollcall.client.EpochFile;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.Leadership;
+import io.rollcall.client.Node;
+import io.rollcall.ratis.RatisMember;
+import io.rollcall.systemtests.frameworks.RatisFramework.Running;
+import io.rollcall.systemtests.harness.JvmSetup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Adds the scenarios of a cluster with disks and terms. */
 class RatisIT extends FrameworkScenarios {
+    /** The members that run in this JVM, by node id. */
+    private final Map<Integer, Running> running = new TreeMap<>();
+
+    /** The values whose writes were acknowledged, in order. */
+    private final List<String> written = new ArrayList<>();
+
     RatisIT() {
         super(new RatisFramework(), "once");
+    }
+
+    @Test
+    @Tag("long")
+    void l1_aLeaderThatRestartsWithItsDisk_isTheSamePeer_andTheGatewayShowsEachTerm() throws Exception {
+        formGroup(3);
+        Leadership first = awaitReportedLeader();
+        int leader = first.leader().orElseThrow().id();
+        List<RaftPeerId> peers = peerIds(leader);
+
+        stop(leader);
+        assertThat(awaitReportedLeader().term()).isGreaterThan(first.term());
+        start(leader);
+
+        assertAllReplicate();
+        assertThat(peerIds(leader)).containsExactlyInAnyOrderElementsOf(peers);
+    }
+
+    @ParameterizedTest(name = "leader: {0}, new address: {1}")
+    @CsvSource({"true, false", "false, false", "false, true"})
+    @Tag("long")
+    void aMemberThatLostItsDisk_replacesItsOldPeer(boolean isLeader, boolean moves) throws Exception {
+        formGroup(3);
+        int leader = awaitReportedLeader().leader().orElseThrow().id();
+        int id = isLeader ? leader : leader % 3 + 1;
+        RaftPeerId oldPeer = running.get(id).ratis().division().getId();
+
+        stop(id);
+        deleteStorage(id);
+        if (moves) {
+            RatisFramework.move(storage(id));
+        }
+        start(id);
+
+        assertAllReplicate();
+        assertThat(peerIds(id)).hasSize(3).doesNotContain(oldPeer);
+    }
+
+    @ParameterizedTest(name = "new addresses: {0}")
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void b4_whenAllAreKilledAndOneNeverReturns_theDataIsKept(boolean moves) throws Exception {
+        List<MemberProcess> processes = startProcesses(1, 2, 3);
+        awaitOneCluster(processes);
+        int leader = awaitLeader(processes).id();
+        try (RaftClient client = RaftClient.newBuilder()
+                .setProperties(new RaftProperties())
+                .setRaftGroup(RatisMember.findGroup(operator).orElseThrow())
+                .build()) {
+            assertThat(client.io().send(Message.valueOf("before the crash")).isSuccess())
+                    .isTrue();
+        }
+        written.add("before the crash");
+        processes.forEach(MemberProcess::close);
+
+        for (int id : List.of(leader % 3 + 1, (leader + 1) % 3 + 1)) {
+            if (moves) {
+                RatisFramework.move(storage(id));
+            }
+            start(id);
+        }
+
+        assertAllReplicate();
+        assertThat(running.values()).allMatch(member -> member.memberCount() == 3);
+        assertThat(epoch()).isEqualTo(1);
+    }
+
+    @Test
+    @Tag("long")
+    void aGroupThatRestartsOnNewAddresses_remembersThemForARestartWithoutTheGateway() throws Exception {
+        formGroup(3);
+        stop(1, 2, 3);
+        for (int id = 1; id <= 3; id++) {
+            RatisFramework.move(storage(id));
+        }
+
+        start(1, 2, 3);
+        assertAllReplicate();
+
+        stop(1, 2, 3);
+        gateway.close();
+        start(1, 2, 3);
+        assertAllReplicate();
+
+        gateway = builder.start();
+        awaitReportedLeader();
+    }
+
+    @Test
+    @Tag("long")
+    void aSingleMemberThatMoves_catchesUp_andIsReachedByAMemberThatJoinsLater() throws Exception {
+        formGroup(2);
+        stop(2);
+        RatisFramework.move(storage(2));
+
+        start(2);
+        assertAllReplicate();
+
+        // The log that node 3 receives begins with the old address of node 2.
+        start(3);
+        stop(1, 2);
+        start(2);
+        running.get(3).write("through the new member");
+        written.add("through the new member");
+        await().until(() -> {
+            running.get(3).ratis().client().admin().transferLeadership(peerId(3), JvmSetup.TIMEOUT.toMillis());
+            return running.get(3).isLeader();
+        });
+        assertAllReplicate();
+        assertThat(running.get(3).ratis().group().getPeer(peerId(2)).getAddress())
+                .isEqualTo("127.0.0.1:" + RatisFramework.port(storage(2)));
+    }
+
+    @Test
+    @Tag("long")
+    void aRemovedMember_stops_andReturnsOnlyWithAnEmptyDisk() throws Exception {
+        formGroup(3);
+        int leader = awaitReportedLeader().leader().orElseThrow().id();
+        int other = leader % 3 + 1;
+
+        running.get(other).ratis().removeMember(leader);
+
+        assertStops(leader, "removed from the group");
+        assertAllReplicate();
+        assertThat(peerIds(other)).hasSize(2);
+        assertThatThrownBy(() -> start(leader)).hasMessageContaining("use an empty storage directory");
+
+        deleteStorage(leader);
+        start(leader);
+        assertAllReplicate();
+        assertThat(peerIds(leader)).hasSize(3);
+    }
+
+    @Test
+    @Tag("long")
+    void b7_aMemberOfAnEndedEpoch_isRefused_andItsStorageIsUntouched() throws Exception {
+        formGroup(1);
+        operator.resetBootstrap("test", true);
+        assertStops(1, "epoch 1 has ended");
+        Map<Path, HashCode> before = checksums(storage(1));
+        start(2);
+
+        assertThatThrownBy(() -> start(1)).isInstanceOf(EpochEndedException.class);
+
+        assertThat(checksums(storage(1))).hasSizeGreaterThan(3).isEqualTo(before);
+        assertThat(operator.nodes().nodes()).extracting(Node::id).containsExactly(2);
+        assertThat(running.get(2).values()).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void b5_aNodeThatCannotBeAdded_doesNotServe_andStartsOverAfterAReset() throws Exception {
+        formGroup(2);
+        stop(2);
+        FutureTask<Running> joining = new FutureTask<>(() -> launch(3));
+        new Thread(joining).start();
+        await().until(() -> EpochFile.in(storage(3)).epoch().isPresent());
+        await().until(() -> !running.get(1).isLeader());
+        assertThat(joining).isNotDone();
+        assertThat(RatisMember.findGroup(operator).orElseThrow().getPeers())
+                .extracting(RaftPeer::getId)
+                .containsExactly(peerId(1));
+
+        operator.resetBootstrap("test", true);
+
+        Running member = joining.get(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        member.write("new");
+        assertThat(member.values()).containsExactly("new");
+        assertThat(member.ratis().division().getRaftServer().getGroupIds()).hasSize(1);
+    }
+
+    /** Raft cannot elect two leaders in one term, so the split needs two groups, and a gateway that lost its data. */
+    @Test
+    @Tag("long")
+    void l2_twoGroupsThatClaimTheSameTerm_areAConflict_andAreNotMerged() throws Exception {
+        formGroup(1);
+        stop(1);
+        gateway.close();
+        MoreFiles.deleteRecursively(gateway.dataDir(), RecursiveDeleteOption.ALLOW_INSECURE);
+        gateway = builder.start();
+        start(2);
+        stop(2);
+        start(2);
+        long term = awaitReportedLeader().term();
+
+        start(1);
+
+        await().untilAsserted(() ->
+                assertThat(operator.leader().conflict()).contains(new Leadership.Conflict(term, 2, 1, 1)));
+        start(3);
+        assertThat(peerIds(3)).containsExactlyInAnyOrder(peerId(2), peerId(3));
+        assertThat(peerIds(1)).containsExactly(peerId(1));
+        assertThat(running.get(1).values()).isEqualTo(written);
+
+        stop(1, 2);
+        start(2);
+        assertThat(awaitReportedLeader().conflict()).isEmpty();
+    }
+
+    private void formGroup(int size) throws Exception {
+        for (Framework.Member member : startConcurrently(size)) {
+            running.put(running.size() + 1, (Running) member);
+        }
+        assertAllReplicate();
+    }
+
+    private void start(int... ids) throws Exception {
+        for (int id : ids) {
+            running.put(id, launch(id));
+        }
+    }
+
+    private Running launch(int id) throws Exception {
+        return closedAfterTest(new RatisFramework().start(id, settings(id), storage(id)));
+    }
+
+    private void stop(int... ids) {
+        for (int id : ids) {
+            running.remove(id).close();
+        }
+    }
+
+    private void assertStops(int id, String reason) {
+        assertThat(running.remove(id).ratis().stopped())
+                .failsWithin(JvmSetup.TIMEOUT)
+                .withThrowableThat()
+                .withMessageContaining(reason);
+    }
+
+    /** Writes through each member, and waits until each has applied all acknowledged writes. */
+    private void assertAllReplicate() {
+        for (Running member : running.values()) {
+            String value = "value " + written.size();
+            // A write fails, and may still be applied, if the member's server restarts because a peer has moved.
+            await().ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> member.write(value));
+            written.add(value);
+        }
+        await().untilAsserted(() -> assertThat(running.values())
+                .allSatisfy(member -> assertThat(member.values()).containsSubsequence(written)));
+    }
+
+    /** Waits until the gateway shows the same leader and term as Ratis. */
+    private Leadership awaitReportedLeader() {
+        return await().ignoreExceptionsInstanceOf(GatewayException.class)
+                .until(operator::leader, leadership -> leadership
+                        .leader()
+                        .map(node -> running.get(node.id()))
+                        .filter(Running::isLeader)
+                        .filter(leader -> leader.ratis().division().getInfo().getCurrentTerm() == leadership.term())
+                        .isPresent());
+    }
+
+    private RaftPeerId peerId(int id) {
+        return running.get(id).ratis().division().getId();
+    }
+
+    private List<RaftPeerId> peerIds(int id) {
+        return running.get(id).ratis().group().getPeers().stream()
+                .map(RaftPeer::getId)
+                .toList();
+    }
+
+    private static Map<Path, HashCode> checksums(Path directory) throws IOException {
+        Map<Path, HashCode> checksums = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                checksums.put(file, MoreFiles.asByteSource(file).hash(Hashing.sha256()));
+            }
+        }
+        return checksums;
     }
 }
