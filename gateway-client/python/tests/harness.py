@@ -370,7 +370,7 @@ class GatewayCase(unittest.TestCase):
         if not LONG:
             # Increase the client's heartbeat timeout, because on a busy machine a call can take longer than the
             # default of one second.
-            patch = mock.patch("rollcall._session._MIN_CALL_TIMEOUT", TIMEOUT)
+            patch = mock.patch("rollcall._session_loop._MIN_CALL_TIMEOUT", TIMEOUT)
             patch.start()
             self.addCleanup(patch.stop)
 

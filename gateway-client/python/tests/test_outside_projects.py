@@ -73,8 +73,11 @@ class OutsideProjectTest(GatewayCase):
         eventually(lambda: any(line.startswith("members:") for line in lines), "the member list")
         self.assertRegex(next(line for line in lines if line.startswith("members:")), r"members: \[?1?\]?;")
 
-    def assert_joins_watches_and_leaves(self, commands):
-        """Asserts that an example's node joins, sees membership changes, and leaves."""
+    def assert_joins_watches_and_leaves(self, commands, is_member=False):
+        """Asserts that an example's node joins, sees membership changes, and leaves.
+
+        After a reset, a node that ``is_member`` of the old cluster must leave, and is then started again (B5).
+        """
         gateway = self.shared()
         relay = self.relay(gateway)
         node, lines = self.start_example(commands, relay.target)
@@ -92,6 +95,10 @@ class OutsideProjectTest(GatewayCase):
         eventually(lambda: re.match(ONE_MEMBER, lines[-1]), "node 2 has left")
         operator = self.operator(gateway)
         self.assertEqual(1, operator.reset_bootstrap("test", force=True).epoch - other.registration.revision.epoch)
+        if is_member:
+            eventually(lambda: not operator.nodes(), "node 1 has left with its epoch")
+            node, lines = self.start_example(commands, relay.target)
+            await_line(ONE_MEMBER)
         eventually(lambda: operator.stats().bootstrap_initiated, "node 1 gets the next bootstrap grant")
         node.send_signal(signal.SIGINT)
         node.wait(TIMEOUT)
@@ -102,8 +109,22 @@ class OutsideProjectTest(GatewayCase):
         (program,) = code_blocks(CLIENTS / "python" / "README.md", "Use")
         (self.directory / "join.py").write_text(program)
         run = f"{sys.executable} join.py localhost:8090 alpha/node-1"
-        self.assert_joins_watches_and_leaves(run)
+        self.assert_joins_watches_and_leaves(run, is_member=True)
         self.assert_omits_failed_nodes(run)
+
+    @long_form
+    def test_python_member(self):
+        (program,) = code_blocks(CLIENTS / "python" / "README.md", "Form one cluster")
+        (self.directory / "member.py").write_text(program)
+        gateway = self.shared()
+        first, lines = self.start_example(f"{sys.executable} member.py localhost:8090 alpha/node-1", gateway.target)
+        eventually(lambda: lines == ["creating the cluster\n", "serving in epoch 1\n"], "the first node serves")
+        second, others = self.start_example(f"{sys.executable} member.py localhost:8090 alpha/node-2", gateway.target)
+        eventually(lambda: others == ["joining ['10.0.0.7:5000']\n", "serving in epoch 1\n"], "the second node serves")
+        operator = self.operator(gateway)
+        eventually(lambda: operator.stats().leader_id == 1, "the leader is reported")
+        operator.reset_bootstrap("test", force=True)
+        self.assertEqual([0, 0, []], [first.wait(TIMEOUT), second.wait(TIMEOUT), operator.nodes()])
 
     @needs_node
     def test_node(self):

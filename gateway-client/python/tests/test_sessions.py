@@ -11,6 +11,7 @@ from unittest import mock
 import grpc
 from harness import SHORT_LEASES, TIMEOUT, GatewayCase, await_heartbeats, eventually, long_form
 from rollcall import GatewayError, SessionListener, SessionState
+from rollcall._calls import REGISTER_NODE
 
 
 class RecordingListener(SessionListener):
@@ -36,6 +37,9 @@ class RecordingListener(SessionListener):
 
     def removed(self):
         self.events.append("removed")
+
+    def epoch_ended(self):
+        self.events.append("epoch ended")
 
 
 class SessionTest(GatewayCase):
@@ -98,16 +102,35 @@ class SessionTest(GatewayCase):
         eventually(lambda: session.state is SessionState.REMOVED, "the session has ended")
         self.assertFalse(other.remove(1))
 
-    def test_session_registers_again_after_a_reset(self):
-        gateway = self.shared()
-        session = self.client(1, gateway.target).register("10.0.0.1", 5000)
-        self.assertTrue(session.report_leader(1, 1).accepted)
+    def test_b5_after_a_reset_a_member_ends_and_any_other_session_registers_again(self):
+        gateway, listener = self.shared(), RecordingListener()
+        clients = [self.client(node_id, gateway.target) for node_id in (1, 2)]
+        member = clients[0].register("10.0.0.1", 5000, listener=listener)
+        session = clients[1].register("10.0.0.2", 5000)
+        self.assertTrue(member.report_leader(1, 1).accepted)
         operator = self.operator(gateway)
         with self.assertRaisesRegex(GatewayError, "FAILED_PRECONDITION"):
             operator.reset_bootstrap("test")
         epoch = operator.reset_bootstrap("test", force=True).epoch
+        with self.assertRaisesRegex((GatewayError, ValueError), "(?i)EPOCH_ENDED"):  # A heartbeat may come first.
+            member.update(metadata={"zone": "a"})
+        clients[1].stats()
         eventually(lambda: session.registration.revision.epoch == epoch, "the new epoch")
         self.assertTrue(session.is_bootstrap)
+        eventually(lambda: listener.events == ["registered", "epoch ended"], "the member has ended")
+        self.assertIs(SessionState.EPOCH_ENDED, member.state)
+        with self.assertRaisesRegex(GatewayError, "EPOCH_ENDED"):
+            clients[0].register("10.0.0.1", 5000, member_of_epoch=epoch - 1)
+        self.assertEqual([2], [node.id for node in operator.nodes()])
+
+    def test_b7_member_of_an_unknown_epoch_is_refused_once(self):
+        client = self.client(1, self.shared().target)
+        client.register("10.0.0.1", 5000).report_leader(1)
+        with mock.patch.object(client._calls, "call", wraps=client._calls.call) as call:
+            with self.assertRaisesRegex(GatewayError, "EPOCH_UNKNOWN") as raised:
+                client.register("10.0.0.1", 5000, member_of_epoch=7)
+        self.assertTrue(raised.exception.needs_intervention)
+        self.assertEqual(1, sum(arguments[0] is REGISTER_NODE for arguments, _ in call.call_args_list))
 
     def test_session_registers_again_after_its_lease_expires(self):
         gateway = self.shared(SHORT_LEASES)
@@ -163,6 +186,8 @@ class SessionTest(GatewayCase):
     def test_forked_process_can_neither_use_nor_close_the_client(self):
         client = self.client(1, self.shared().target)
         session = client.register("10.0.0.1", 5000)
+        member = self.client(2, self.shared().target).join("10.0.0.2", 5000)
+        start = member.wait_for_start()
         watch = client.watch()
         changes = iter(watch)
         next(changes)
@@ -172,6 +197,10 @@ class SessionTest(GatewayCase):
                 client.nodes,
                 client.watch,
                 lambda: client.register("10.0.0.1", 5000),
+                lambda: client.join("10.0.0.1", 5000),
+                member.wait_for_start,
+                lambda: member.report_ready(start),
+                lambda: member.report_leader(1),
                 session.heartbeat,
                 session.update,
                 session.mark_joined,
@@ -180,9 +209,9 @@ class SessionTest(GatewayCase):
                 lambda: next(changes),
             ):
                 self.assertRaisesRegex(RuntimeError, "create a new client in this process", call)
-            for resource in (watch, session, client):
+            for resource in (watch, member, session, client):
                 resource.close()
-        self.assertIs(SessionState.REGISTERED, session.state)
+        self.assertEqual([SessionState.REGISTERED] * 2, [session.state, member.state])
         self.assertTrue(session.heartbeat())
         self.assertIn(1, next(iter(watch)).view.nodes)
 
@@ -190,6 +219,10 @@ class SessionTest(GatewayCase):
         client = self.client(1, self.shared().target)
         with self.assertRaisesRegex(TypeError, "capabilities: 'raft'"):
             client.register("10.0.0.1", 5000, "raft")
+        with self.assertRaisesRegex(TypeError, "leader_eligible: str"):
+            client.register("10.0.0.1", 5000, leader_eligible="false")
+        with self.assertRaisesRegex(TypeError, "epoch_file: str"):
+            client.join("10.0.0.1", 5000, epoch_file="/var/lib/node")
         session = client.register("10.0.0.1", 5000, ["raft"], {"round": "6"})
         for details, message in (
             ({"metadata": {"round": 7}}, r"metadata\['round'\]: int"),

@@ -17,8 +17,9 @@ from unittest import mock
 import grpc
 from fake_gateway import FakeGateway
 from harness import ROOT, TIMEOUT, await_heartbeats, eventually, needs, untrusted_files
-from rollcall import ClusterWatch, Credentials, GatewayClient, GatewayError, NodeSession, SessionListener, SessionState
+from rollcall import ClusterWatch, Credentials, GatewayClient, GatewayError, SessionListener, SessionState
 from rollcall._freshness import SearchSchedule
+from rollcall._session_loop import SessionLoop
 from rollcall.legacy import GRPCGatewayClient
 from rollcall.v1 import gateway_pb2 as pb
 from rollcall.v1 import refusal_pb2
@@ -160,18 +161,30 @@ class SharedCasesTest(unittest.TestCase):
         self.client(gateway.target).reset_bootstrap("test")
         self.assertEqual(pb.ResetBootstrapRequest(reason="test", epoch=2), gateway.requests[-1])
 
+    def test_b5_higher_epoch_that_another_thread_sees_during_a_registration_is_not_lost(self):
+        gateway = self.gateway()
+        client = self.client(gateway.target)
+
+        def read_a_higher_epoch(_):
+            with mock.patch.dict(gateway.state, epoch=3):
+                client.stats()
+
+        with mock.patch.object(SessionLoop, "_schedule") as schedule:
+            _register_without_thread(client, listener=mock.Mock(registered=read_a_higher_epoch))
+        self.assertEqual(mock.call(0.0), schedule.call_args)
+
     @cases("failed-updates")
     def test_session_whose_update_failed_registers_again(self, update_refusal, registration_refusal, details):
         gateway = self.gateway()
         session = _register_without_thread(self.client(gateway.target))
-        session._state = SessionState.REJOINING
+        session._loop._state = SessionState.REJOINING
         _refuse(gateway, *update_refusal.split())
         self.assertRaises(GatewayError, session.update, ("10.0.0.1", 9000))
         if registration_refusal:
             _refuse(gateway, *registration_refusal.split())
-            session._step()
+            session._loop._step()
         gateway.recover()
-        session._step()
+        session._loop._step()
         self.assertIs(SessionState.REGISTERED, session.state)
         self.assertEqual({"old": 5000, "new": 9000}[details], gateway.requests[-1].port)
 
@@ -220,9 +233,10 @@ class SharedCasesTest(unittest.TestCase):
         if caller == "session":
             session = _register_without_thread(client)
             gateway.refuse(code, requested)
-            with mock.patch.object(session, "_schedule") as wait, mock.patch.object(session, "_call_timeout") as limit:
+            loop = session._loop
+            with mock.patch.object(loop, "_schedule") as wait, mock.patch.object(loop, "_call_timeout") as limit:
                 limit.return_value = TIMEOUT
-                session._step()
+                loop._step()
         else:
             gateway.refuse(code, requested)
             watch = client.watch()
@@ -375,11 +389,11 @@ def _position(text):
     return {"registry_id": registry_id, "branch": int(branch), "revision": int(revision)}
 
 
-def _register_without_thread(client):
+def _register_without_thread(client, **options):
     """Returns a session whose steps the test runs itself."""
-    with mock.patch.object(NodeSession, "_run"):
-        session = client.register("10.0.0.1", 5000)
-        session._thread.join()
+    with mock.patch.object(SessionLoop, "_run"):
+        session = client.register("10.0.0.1", 5000, **options)
+        session._loop._thread.join()
     return session
 
 

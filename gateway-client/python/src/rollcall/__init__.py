@@ -11,24 +11,32 @@
             else:
                 ...  # join session.members
 
+To form exactly one cluster even if its first node fails early, use :meth:`GatewayClient.join`.
 A node without credentials obtains them with :func:`enroll`.
 For nodes that were written against the legacy client, see :mod:`rollcall.legacy`.
 """
 
 from ._credentials import Credentials
 from ._enrollment import enroll
-from ._errors import CredentialsError, GatewayError
-from ._model import Health, Leadership, LeaderReport, Node, NodeList, Registration, Revision, Stats
-from ._session import NodeSession, SessionListener, SessionState
+from ._epoch_file import EpochFile
+from ._errors import CredentialsError, EpochEndedError, GatewayError
+from ._member import ClusterMember
+from ._model import ClusterStart, Health, Leadership, LeaderReport, Node, NodeList, Registration, Revision, Stats
+from ._session import NodeSession
+from ._session_events import SessionListener, SessionState
 from ._watch import Change, ClusterView, ClusterWatch
 from .client import GatewayClient
 
 __all__ = [
     "Change",
+    "ClusterMember",
+    "ClusterStart",
     "ClusterView",
     "ClusterWatch",
     "Credentials",
     "CredentialsError",
+    "EpochEndedError",
+    "EpochFile",
     "GatewayClient",
     "GatewayError",
     "Health",

@@ -47,6 +47,7 @@ GET_STATS = Method("GetStats", pb.GetStatsResponse)
 KEEP_ALIVE = Method("KeepAlive", pb.HeartbeatResponse)
 WATCH_NODES = Method("WatchNodes", pb.WatchNodesResponse)
 RESET_BOOTSTRAP = Method("ResetBootstrap", pb.ResetBootstrapResponse)
+REPORT_READY = Method("ReportReady", pb.ReportReadyResponse)
 
 
 class Attempts:

@@ -12,10 +12,11 @@ class NodeDescription:
     address: Tuple[str, int]
     capabilities: Tuple[str, ...]
     metadata: Mapping[str, str]
+    leader_eligible: bool
 
     @classmethod
     def of(
-        cls, address: Tuple[str, int], capabilities: Sequence[str], metadata: Mapping[str, str]
+        cls, address: Tuple[str, int], capabilities: Sequence[str], metadata: Mapping[str, str], leader_eligible: bool
     ) -> "NodeDescription":
         """Copies the arguments. Raises a TypeError that names the argument if one has the wrong type."""
         # A string is itself a sequence of strings, so it would be split into letters.
@@ -23,6 +24,8 @@ class NodeDescription:
             raise TypeError(f"address: {address!r} (expected: a pair of host and port)")
         if isinstance(capabilities, str):
             raise TypeError(f"capabilities: {capabilities!r} (expected: a list, such as [{capabilities!r}])")
+        if not isinstance(leader_eligible, bool):  # The string "false" would count as true.
+            raise TypeError(f"leader_eligible: {type(leader_eligible).__name__} (expected: bool)")
         host, port = address
         if not hasattr(port, "__index__"):  # Unlike isinstance(), this check accepts NumPy's integers.
             raise TypeError(f"port: {type(port).__name__} (expected: int)")
@@ -30,6 +33,7 @@ class NodeDescription:
             (_text("host", host), operator.index(port)),
             tuple(_text("capability", name) for name in capabilities),
             {_text("metadata key", key): _text(f"metadata[{key!r}]", value) for key, value in dict(metadata).items()},
+            leader_eligible,
         )
 
 

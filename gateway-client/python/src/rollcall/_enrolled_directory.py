@@ -16,6 +16,7 @@ from typing import Any, Callable, Iterator, Mapping, Optional, Tuple
 
 from ._credentials import ENROLLMENT_STATE, current_issue, read_file
 from ._errors import CredentialsError
+from ._files import sync_directory
 from ._hosts import address_list
 
 _LINKED_FILES = ("cert.pem", "token.jwt", "ca.pem", "bundle.pem", ENROLLMENT_STATE)
@@ -99,7 +100,7 @@ class EnrolledDirectory:
                     os.link(temporary, self.key)  # Unlike a rename, a link never replaces an existing key.
             finally:
                 temporary.unlink(missing_ok=True)
-            _sync(self.path)
+            sync_directory(self.path)
 
     def _is_foreign(self, name: str) -> bool:
         """The links into ``current`` are not foreign: an interrupted or a concurrent enrollment has created them."""
@@ -117,7 +118,7 @@ class EnrolledDirectory:
                 issued.chmod(0o755 | self._group_permission(stat.S_IWGRP))
                 for name, text in {**files, ENROLLMENT_STATE: state.to_json()}.items():
                     _write(issued / name, text.encode(), 0o644)
-                _sync(issued)
+                sync_directory(issued)
                 # Create the links first, so that a crash cannot leave an enrolled directory without them.
                 for name in _LINKED_FILES:
                     with contextlib.suppress(FileExistsError):
@@ -127,7 +128,7 @@ class EnrolledDirectory:
             except OSError:
                 shutil.rmtree(issued, ignore_errors=True)
                 raise
-            _sync(self.path)
+            sync_directory(self.path)
         self._delete_old(issued, previous)
 
     def _group_permission(self, permission: int) -> int:
@@ -156,11 +157,3 @@ def _write(path: Path, content: bytes, mode: int) -> None:
         file.write(content)
         file.flush()
         os.fsync(file.fileno())
-
-
-def _sync(directory: Path) -> None:
-    descriptor = os.open(directory, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)

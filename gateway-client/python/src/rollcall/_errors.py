@@ -54,7 +54,7 @@ class GatewayError(Exception):
     @property
     def needs_intervention(self) -> bool:
         """Whether retrying is pointless until the credentials, the address or the gateway's setup are corrected."""
-        return not self.is_transient and self.code in _PERMANENT
+        return not self.is_transient and (self.code in _PERMANENT or self.reason == "EPOCH_UNKNOWN")
 
     @classmethod
     def of(cls, error: grpc.RpcError, target: str, token: Path) -> "GatewayError":
@@ -69,6 +69,29 @@ class GatewayError(Exception):
         token_hint = f" (token file: {token})" if (reason or "").startswith("TOKEN_") else ""
         message = f"gateway {target}: {label}{': ' if text else ''}{text}{token_hint}"
         return cls(message, code, reason, _retry_after(error))
+
+
+class EpochEndedError(Exception):
+    """The cluster that a node has created or joined is no longer the namespace's cluster (B3, B5, B7).
+
+    The application must leave that cluster. If ``has_been_ready`` is true, the node's storage may hold data that exists
+    nowhere else, and must never be deleted automatically. Otherwise the node has never served in ``epoch``, and may
+    discard its storage.
+    """
+
+    def __init__(self, node_id: int, epoch: int, has_been_ready: bool) -> None:
+        super().__init__(node_id, epoch, has_been_ready)  # Unpickling passes these arguments to the constructor.
+        self.node_id = node_id
+        self.epoch = epoch
+        self.has_been_ready = has_been_ready
+
+    def __str__(self) -> str:
+        remedy = (
+            "stop the node, and delete its storage only if the namespace was reset on purpose"
+            if self.has_been_ready
+            else "discard what the node has created for that epoch, and start again"
+        )
+        return f"node {self.node_id} belongs to the cluster of epoch {self.epoch}, which has ended; {remedy}"
 
 
 def combine_failures(failures: List[GatewayError]) -> GatewayError:

@@ -36,7 +36,12 @@ class Revision:
 
 @dataclass(frozen=True)
 class Node:
-    """A registered node. ``status`` is ``active``, ``suspected`` or ``failed``."""
+    """A registered node. ``status`` is ``active``, ``suspected`` or ``failed``.
+
+    ``incarnation`` identifies the node's current session, and ``epoch`` is the epoch in which that session registered.
+    ``joining`` is true until the node reports ready; see :class:`ClusterMember`. ``leader_eligible`` is false for a
+    node that can neither bootstrap nor lead the cluster.
+    """
 
     id: int
     host: str
@@ -48,6 +53,9 @@ class Node:
     joined_at: datetime
     incarnation: int
     revision: int
+    epoch: int
+    joining: bool
+    leader_eligible: bool
 
     @classmethod
     def of(cls, node: pb.NodeInfo) -> "Node":
@@ -62,6 +70,9 @@ class Node:
             datetime.fromtimestamp(node.join_timestamp, timezone.utc),
             node.incarnation,
             node.revision,
+            node.epoch,
+            node.joining,
+            not node.leader_ineligible,
         )
 
     @classmethod
@@ -119,6 +130,8 @@ class Leadership:
 
 
 def conflict_text(conflict: pb.LeaderConflict) -> str:
+    if conflict.term == 0:
+        return f"nodes {conflict.leader_id} and {conflict.claimant_id} both keep reporting themselves as the leader"
     return (
         f"node {conflict.reported_by} reported node {conflict.claimant_id} as the leader of term {conflict.term}, but"
         f" the recorded leader of that term is node {conflict.leader_id}"
@@ -235,3 +248,20 @@ class Registration:
             reply.message,
             Revision.of(reply),
         )
+
+
+@dataclass(frozen=True)
+class ClusterStart:
+    """Specifies how a node must start its part of the cluster of ``epoch``. See :class:`ClusterMember`.
+
+    If ``is_restart`` is true, the node must start from its storage, because its :class:`EpochFile` names this epoch.
+    ``is_bootstrap`` then means that the node created the cluster, but stopped before its ready report was acknowledged.
+
+    Otherwise, the node must create the cluster if ``is_bootstrap`` is true, or else join it through ``members``. These
+    are the other ready members, ordered by id. ``members`` is empty unless the node must join, and never empty then.
+    """
+
+    epoch: int
+    is_bootstrap: bool
+    is_restart: bool
+    members: Tuple[Node, ...] = ()

@@ -31,8 +31,8 @@ class ClusterView:
     ``nodes`` holds the live nodes. ``all_nodes`` also holds failed nodes that the gateway has not removed yet.
 
     ``leader_id`` and ``bootstrap_node_id`` are None if there is no such node. ``is_bootstrapped`` is true once the
-    choice of bootstrap node (the node that creates the cluster) is final. ``confirmed_at`` is the time at which this
-    state was last known to be current.
+    choice of bootstrap node (the node that creates the cluster) is final in the current ``epoch``. ``confirmed_at`` is
+    the time at which this state was last known to be current.
     """
 
     all_nodes: Mapping[int, Node]
@@ -41,6 +41,7 @@ class ClusterView:
     conflict: Optional[str]
     bootstrap_node_id: Optional[int]
     is_bootstrapped: bool
+    epoch: int
     revision: Revision
     confirmed_at: datetime
 
@@ -48,6 +49,21 @@ class ClusterView:
     def nodes(self) -> Mapping[int, Node]:
         """The live nodes by id. A suspected node is live, and a failed node is not."""
         return {node_id: node for node_id, node in self.all_nodes.items() if node.is_live}
+
+    @property
+    def ready_members(self) -> Tuple[Node, ...]:
+        """The nodes through which a new node may join the cluster, ordered by id.
+
+        These are the leader-eligible nodes of the current epoch that are ready and not suspected. There are none until
+        the bootstrap is confirmed.
+        """
+        if not self.is_bootstrapped:
+            return ()
+        return tuple(
+            node
+            for _, node in sorted(self.all_nodes.items())
+            if node.status == "active" and node.epoch == self.epoch and node.leader_eligible and not node.joining
+        )
 
     @property
     def leader(self) -> Optional[Node]:
@@ -285,6 +301,7 @@ class _ViewBuilder:
             _conflict(part.leader),
             _bootstrap_node_id(part.bootstrap),
             part.bootstrap.confirmed,
+            part.bootstrap.epoch,
             revision,
             confirmed_at,
         )
@@ -350,7 +367,12 @@ def _apply_change(
         return view, Change("leader", view)
     if kind == "bootstrap":
         bootstrap = message.bootstrap
-        view = replace(view, bootstrap_node_id=_bootstrap_node_id(bootstrap), is_bootstrapped=bootstrap.confirmed)
+        view = replace(
+            view,
+            bootstrap_node_id=_bootstrap_node_id(bootstrap),
+            is_bootstrapped=bootstrap.confirmed,
+            epoch=bootstrap.epoch,
+        )
         return view, Change("bootstrap", view)
     return view, None  # A newer gateway may send other kinds of changes. They only advance the revision.
 

@@ -2,7 +2,7 @@
 
 import threading
 from pathlib import Path
-from typing import Any, List, Mapping, Optional, Sequence, Union
+from typing import Any, Callable, List, Mapping, Optional, Sequence, Union
 
 from ._calls import (
     GET_LEADER,
@@ -17,11 +17,15 @@ from ._connections import Connections
 from ._credentials import Credentials
 from ._description import NodeDescription
 from ._enrolled_directory import EnrolledDirectory, EnrollmentState
+from ._epoch_file import EpochFile
 from ._hosts import canonical
+from ._member import ClusterMember
 from ._model import Health, Leadership, NodeList, Revision, Stats
 from ._reads import Reads
 from ._renewal import Renewal
-from ._session import NodeSession, SessionListener
+from ._session import NodeSession
+from ._session_events import SessionListener
+from ._session_loop import SessionLoop
 from ._watch import ClusterWatch
 from .v1 import gateway_pb2 as pb
 
@@ -55,8 +59,8 @@ class GatewayClient:
     This class is thread-safe. Methods that call the gateway raise :class:`GatewayError` if the gateway refuses the call
     or is unreachable, and :class:`CredentialsError` if a credential file cannot be used.
 
-    A client belongs to the process that created it. In a forked process, closing the client or its sessions and watches
-    does nothing, and their other methods raise RuntimeError.
+    A client belongs to the process that created it. In a forked process, closing the client or its members, sessions
+    and watches does nothing, and their other methods raise RuntimeError.
     """
 
     def __init__(
@@ -106,38 +110,81 @@ class GatewayClient:
         member_of_epoch: int = 0,
         listener: Optional[SessionListener] = None,
         timeout: float = _DEFAULT_REGISTER_TIMEOUT,
+        leader_eligible: bool = True,
     ) -> NodeSession:
         """Registers the node that the client's certificate identifies, and keeps the node registered.
 
         ``host`` and ``port`` are the node's own address. The registration ends any earlier session of the same node.
         A nonzero ``member_of_epoch`` declares that the node already belongs to the cluster that was bootstrapped in
-        that epoch. Such a node is never told to bootstrap.
+        that epoch. Such a node is never told to bootstrap, and is refused with the reason EPOCH_ENDED if that epoch has
+        ended (B7). Pass ``leader_eligible=False`` for a node that is only listed, such as a client or an HTTP service.
+        Such a node never bootstraps the cluster, is never its leader, and does not count as a member (B8).
 
         Transient failures are retried for up to ``timeout`` seconds, after which the last failure is raised. All other
         failures are raised immediately. An argument of the wrong type, such as a metadata value that is not a string,
         raises TypeError.
         """
+        description = NodeDescription.of((host, port), capabilities, metadata or {}, leader_eligible)
+        loop: SessionLoop = SessionLoop(
+            self._calls,
+            self._require_node_id(),
+            description,
+            listener or SessionListener(),
+            on_end=lambda: self._forget(loop),
+        )
+        loop.member_of_epoch = member_of_epoch
+        loop.start(timeout)
+        self._adopt(loop)
+        return NodeSession(self._calls, loop)
+
+    def join(
+        self,
+        host: str,
+        port: int,
+        capabilities: Sequence[str] = (),
+        metadata: Optional[Mapping[str, str]] = None,
+        *,
+        epoch_file: Optional[EpochFile] = None,
+        listener: Optional[SessionListener] = None,
+        leader_eligible: bool = True,
+    ) -> ClusterMember:
+        """Starts to register this node as a joining member of its namespace's cluster, and returns immediately.
+
+        A cluster that keeps its state on disk passes an ``epoch_file``, and its namespace must have the bootstrap
+        policy ``once``. A cluster that keeps its state in memory passes none, and should have ``when-empty``. The other
+        arguments are as in :meth:`register`. Raises OSError if the epoch file is unreadable or damaged.
+        """
+        self._connections.require_own_process()
+        if not isinstance(epoch_file, (EpochFile, type(None))):
+            raise TypeError(f"epoch_file: {type(epoch_file).__name__} (expected: EpochFile(directory))")
+        member = ClusterMember(
+            self._calls,
+            self._reads,
+            self._require_node_id(),
+            NodeDescription.of((host, port), capabilities, metadata or {}, leader_eligible),
+            epoch_file,
+            listener or SessionListener(),
+            self._forget,
+        )
+        self._adopt(member, member._start)
+        return member
+
+    def _require_node_id(self) -> int:
         node_id = self.node_id
         if node_id is None:
             identity = self._connections.identity.uri
             raise ValueError(f"{identity} is not a node; registering requires a node certificate")
-        session = NodeSession(
-            self._calls,
-            node_id,
-            NodeDescription.of((host, port), capabilities, metadata or {}),
-            member_of_epoch,
-            listener or SessionListener(),
-            self._forget,
-        )
-        session.start(timeout)
+        return node_id
+
+    def _adopt(self, resource: Union[SessionLoop, ClusterMember], start: Callable[[], None] = lambda: None) -> None:
+        """Makes :meth:`close` close the resource, and calls ``start`` unless the client has been closed already."""
         with self._lock:
-            is_closed = self._is_closed
-            if not is_closed:
-                self._open.append(session)
-        if is_closed:
-            session.close()
-            raise ValueError("the client is closed")
-        return session
+            if not self._is_closed:
+                self._open.append(resource)
+                start()
+                return
+        resource.close()
+        raise ValueError("the client is closed")
 
     def watch(self) -> ClusterWatch:
         """Returns an iterator over the namespace's changes; see :class:`ClusterWatch`."""
@@ -190,7 +237,7 @@ class GatewayClient:
                 self._open.remove(resource)
 
     def close(self) -> None:
-        """Closes all watches, sessions and connections. Closing a session deregisters its node. Never raises."""
+        """Closes all members, sessions, watches and connections, which deregisters the node. Never raises."""
         if self._connections.is_inherited:
             return
         with self._lock:

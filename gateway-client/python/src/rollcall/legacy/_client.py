@@ -9,7 +9,8 @@ from typing import Any, Callable, Dict, List, Optional, Tuple, TypeVar
 
 from .._errors import CredentialsError, GatewayError
 from .._model import Node, Registration
-from .._session import NodeSession, SessionListener
+from .._session import NodeSession
+from .._session_events import SessionListener
 from ..client import GatewayClient
 from ..v1 import gateway_pb2 as pb
 

@@ -1,0 +1,278 @@
+"""Creates or joins a namespace's cluster, so that exactly one cluster forms."""
+
+import logging
+import math
+import operator
+import threading
+import time
+from typing import Callable, Optional, TypeVar
+
+from ._calls import Calls
+from ._description import NodeDescription
+from ._epoch_file import Content, EpochFile, State
+from ._errors import EpochEndedError, GatewayError
+from ._member_reports import MemberReports, is_same_cluster
+from ._model import ClusterStart
+from ._reads import Reads
+from ._session_events import SessionListener, SessionState
+from ._session_loop import SessionLoop
+from ._watch import ClusterView, ClusterWatch
+
+_log = logging.getLogger("rollcall")
+_FIRST_LOG_DELAY = 10.0
+
+T = TypeVar("T")
+
+
+class ClusterMember:
+    """A node that is registered in the background, and is listed as joining until it reports ready (B3).
+
+    ::
+
+        with client.join("10.0.0.7", 5000) as member:
+            while True:
+                start = member.wait_for_start()
+                ...  # create the cluster if start.is_bootstrap, or else join start.members
+                try:
+                    member.report_ready(start)
+                    break  # Serve only from here on.
+                except EpochEndedError:
+                    ...  # discard that cluster, because another node has taken over
+
+    A member that has an :class:`EpochFile` or has been ready belongs to one epoch. When that epoch ends, waiting calls
+    raise :class:`EpochEndedError`, and keep doing so. To start again, leave the old cluster, close the member and
+    create a new one. A running member learns of the end through :meth:`SessionListener.epoch_ended`.
+
+    Leaving the ``with`` block calls :meth:`close`. This class is thread-safe. Only :meth:`wait_for_start`,
+    :meth:`report_ready` and :meth:`close` block.
+    """
+
+    def __init__(
+        self,
+        calls: Calls,
+        reads: Reads,
+        node_id: int,
+        description: NodeDescription,
+        epoch_file: Optional[EpochFile],
+        listener: SessionListener,
+        on_close: Callable[["ClusterMember"], None],
+    ) -> None:
+        self._connections = calls.connections
+        self._epoch_file = epoch_file
+        self._on_close = on_close
+        self._loop = SessionLoop(calls, node_id, description, listener, on_event=self._on_session_event)
+        self._reports = MemberReports(calls, self._loop, self._wake_up)
+        self._watch = ClusterWatch(calls, reads, lambda _: None)
+        self._watcher = threading.Thread(target=self._follow, name=f"rollcall-member-watch-{node_id}", daemon=True)
+        # Guards the fields below, and is notified whenever a waiting call may be able to return.
+        self._changed = threading.Condition()
+        self._stored: Optional[ClusterStart] = None  # The start that the epoch file records.
+        self._latest: Optional[ClusterStart] = None
+        self._has_been_ready = False
+        content = None if epoch_file is None else epoch_file._read()
+        if content is not None:
+            self._remember(content)
+
+    @property
+    def node_id(self) -> int:
+        return self._loop.node_id
+
+    @property
+    def state(self) -> SessionState:
+        """The state of the session, which is REJOINING before the first registration."""
+        return self._loop.state
+
+    @property
+    def view(self) -> Optional[ClusterView]:
+        """The namespace's latest known state, which is kept during an outage, or None if none is known yet."""
+        return self._watch.view
+
+    def wait_for_start(self, timeout: Optional[float] = None) -> ClusterStart:
+        """Waits until this node must either bootstrap the cluster or join at least one ready member.
+
+        May be called again to get the current members. If the epoch file names an epoch, returns a restart immediately,
+        even without a gateway. Otherwise the file is written before this method returns.
+
+        After ``timeout`` seconds, raises a TimeoutError that states what the node is waiting for. Also raises:
+
+        - GatewayError or CredentialsError if the first registration fails permanently;
+        - EpochEndedError if the member has ended with its epoch;
+        - ValueError if the member was closed, replaced or removed;
+        - OSError if the epoch file cannot be written.
+        """
+        self._connections.require_own_process()
+        with self._changed:
+            start = self._wait(timeout, self._find_start, self._describe_wait)
+            if self._latest and not self._has_been_ready and not is_same_cluster(self._latest, start):
+                self._reports.clear_leader()  # The report describes a cluster that has been discarded (B5).
+            if not start.is_restart:
+                self._store(start.epoch, "bootstrapping" if start.is_bootstrap else "joining")
+            self._latest = start
+            return start
+
+    def has_ended(self, start: ClusterStart) -> bool:
+        """Returns whether it is already known that :meth:`report_ready` cannot succeed for this start.
+
+        Check this while waiting for the cluster to admit the node.
+        """
+        registration = self._loop.latest
+        is_superseded = registration is not None and registration.revision.epoch > start.epoch
+        return self.state.is_terminal or is_superseded or self._reports.is_refused(start)
+
+    def report_ready(self, start: ClusterStart, timeout: Optional[float] = None) -> None:
+        """Reports that this node has acted on ``start``, and waits for the gateway's acknowledgment.
+
+        The node must not serve before this method returns. If the node has been ready before, according to its epoch
+        file, this method returns immediately and the report is sent in the background.
+
+        Raises EpochEndedError if the node must discard the cluster that it has created or joined. After ``timeout``
+        seconds, raises TimeoutError, but the report is still retried. Other errors are as in :meth:`wait_for_start`.
+        """
+        self._connections.require_own_process()
+        report = self._reports.report_ready(start)
+        with self._changed:
+            if self._has_been_ready:
+                self._require_open()
+                return
+            self._wait(timeout, lambda: None if report.is_pending else report, self._describe_gateway)
+            if report.refusal is not None:
+                if report.refusal.reason == "EPOCH_ENDED":
+                    raise EpochEndedError(self.node_id, start.epoch, False) from report.refusal
+                raise report.refusal
+            self._store(start.epoch, "ready")
+            self._has_been_ready = True
+
+    def report_leader(self, leader_id: int, term: Optional[int] = None) -> None:
+        """Reports which node leads the cluster, and in which Raft term. Never blocks, so any callback may call it.
+
+        The latest report is sent once this node is ready, and again after each registration. A report without a term is
+        also repeated every heartbeat interval, so that the gateway can detect a split (L5).
+        """
+        self._connections.require_own_process()
+        leader_id, term = operator.index(leader_id), None if term is None else operator.index(term)
+        if not 0 <= leader_id < 2**31:
+            raise ValueError(f"leader_id: {leader_id} (expected: a node id, which is 0 or more)")
+        if term is not None and not 1 <= term < 2**63:
+            raise ValueError(f"term: {term} (expected: 1 or more, or None if the cluster has no terms)")
+        self._reports.report_leader(leader_id, term)
+
+    def clear_leader_report(self) -> None:
+        """Stops sending the latest leader report. Call this when this node has stepped down. Never blocks."""
+        self._connections.require_own_process()
+        self._reports.clear_leader()
+
+    def close(self) -> None:
+        """Ends the session and deregisters the node. Waiting calls fail. Never raises, and keeps the epoch file."""
+        if self._connections.is_inherited:
+            return
+        self._loop.close()
+        self._wake_up()
+        self._watch.close()
+        self._reports.close()
+        if self._watcher.is_alive():
+            self._watcher.join()
+        self._on_close(self)
+
+    def __enter__(self) -> "ClusterMember":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    # --- Internals ---
+
+    def _start(self) -> None:
+        self._reports.start()
+        self._watcher.start()
+        self._loop.start_joining()
+
+    def _follow(self) -> None:
+        for _ in self._watch:
+            self._wake_up()
+
+    def _on_session_event(self) -> None:
+        self._reports.send_soon()
+        self._wake_up()
+
+    def _wake_up(self) -> None:
+        with self._changed:
+            self._changed.notify_all()
+
+    def _store(self, epoch: int, state: State) -> None:
+        if self._epoch_file is not None:
+            content = Content(epoch, state)
+            self._epoch_file._write(content)
+            self._remember(content)
+
+    def _remember(self, content: Content) -> None:
+        is_bootstrapping = content.state == "bootstrapping"
+        self._stored = self._latest = ClusterStart(content.epoch, is_bootstrapping, is_restart=True)
+        self._has_been_ready = content.state == "ready"
+        # An unconfirmed bootstrap is no proof that a cluster exists, so a registry must not adopt its epoch (B7).
+        if not is_bootstrapping:
+            self._loop.member_of_epoch = content.epoch
+
+    def _find_start(self) -> Optional[ClusterStart]:
+        if self._stored is not None:
+            if self.has_ended(self._stored):
+                self._require_open()
+                raise EpochEndedError(self.node_id, self._stored.epoch, self._has_been_ready)
+            return self._stored
+        start = self._find_new_start()
+        return None if start is None or self.has_ended(start) else start
+
+    def _find_new_start(self) -> Optional[ClusterStart]:
+        registration, view = self._loop.latest, self.view
+        if registration is None or self.state is SessionState.REJOINING:
+            return None
+        registered = registration.revision
+        if view and (view.revision.registry_id != registered.registry_id or view.revision.number < registered.number):
+            view = None  # The view is older than the registration.
+        if view and view.epoch != registered.epoch:
+            return None  # The session is about to register again.
+        if registration.is_bootstrap:
+            return ClusterStart(registered.epoch, is_bootstrap=True, is_restart=False)
+        members = tuple(node for node in view.ready_members if node.id != self.node_id) if view else ()
+        if not members:
+            return None
+        return ClusterStart(registered.epoch, is_bootstrap=False, is_restart=False, members=members)
+
+    def _describe_wait(self) -> str:
+        view = self.view
+        if self._loop.notifier.outage is not None or view is None:
+            return self._describe_gateway()
+        if not view.is_bootstrapped:
+            holder = "a node" if view.bootstrap_node_id is None else f"node {view.bootstrap_node_id}"
+            return f"{holder} to bootstrap the cluster"
+        return (
+            f"a ready member of epoch {view.epoch}; if that cluster is gone, its leases must expire and the namespace"
+            " needs bootstrap-policy: when-empty, or an operator must reset it"
+        )
+
+    def _describe_gateway(self) -> str:
+        outage = self._loop.notifier.outage
+        return "the gateway" if outage is None else f"the gateway ({outage})"
+
+    def _wait(self, timeout: Optional[float], result: Callable[[], Optional[T]], missing: Callable[[], str]) -> T:
+        """Waits until there is a result, and logs regularly what is missing. The caller must hold ``_changed``."""
+        began, limit, next_log = time.monotonic(), math.inf if timeout is None else timeout, _FIRST_LOG_DELAY
+        while True:
+            self._require_open()
+            found = result()
+            if found is not None:
+                return found
+            outage = self._loop.notifier.outage
+            if outage and self._loop.latest is None and not (isinstance(outage, GatewayError) and outage.is_transient):
+                raise outage
+            waited = time.monotonic() - began
+            if waited >= limit:
+                raise TimeoutError(f"node {self.node_id} is still waiting for {missing()}")
+            if waited >= next_log:
+                _log.info("Node %s is waiting for %s", self.node_id, missing())
+                next_log = 2 * waited
+            self._changed.wait(min(limit, next_log) - waited)
+
+    def _require_open(self) -> None:
+        if self.state is SessionState.EPOCH_ENDED:
+            raise EpochEndedError(self.node_id, self._loop.member_of_epoch, self._has_been_ready)
+        self._loop.require_open()

@@ -1,0 +1,159 @@
+"""Sends a cluster member's ready report, and after that its leader report, in the background."""
+
+import logging
+import threading
+from dataclasses import dataclass
+from typing import Callable, NamedTuple, Optional
+
+from ._backoff import retry_delay
+from ._calls import REPORT_READY, UPDATE_LEADER, Calls
+from ._errors import CredentialsError, GatewayError
+from ._model import ClusterStart, Registration
+from ._session_loop import SessionLoop
+from .v1 import gateway_pb2 as pb
+
+_log = logging.getLogger("rollcall")
+_MAX_BACKOFF = 5.0
+
+
+@dataclass
+class ReadyReport:
+    """A ready report, which is pending until the gateway acknowledges it or refuses it permanently."""
+
+    start: ClusterStart
+    is_acknowledged: bool = False
+    refusal: Optional[GatewayError] = None
+    refused_in: Optional[Registration] = None
+
+    @property
+    def is_pending(self) -> bool:
+        return not self.is_acknowledged and self.refusal is None
+
+
+class _Leader(NamedTuple):
+    id: int
+    term: Optional[int]
+
+
+class MemberReports:
+    """Retries each report until the gateway has responded to it. Thread-safe; only :meth:`close` blocks.
+
+    ``on_result`` is called when a ready report is no longer pending.
+    """
+
+    def __init__(self, calls: Calls, loop: SessionLoop, on_result: Callable[[], None]) -> None:
+        self._calls = calls
+        self._loop = loop
+        self._on_result = on_result
+        self._lock = threading.Lock()  # Never held during a call.
+        self._ready: Optional[ReadyReport] = None
+        self._leader: Optional[_Leader] = None
+        # The registration in which the leader report needs no repetition. The gateway forgets the leader when its
+        # session ends (L3), so the report is due again after the next registration.
+        self._settled_in: Optional[Registration] = None
+        self._failures = 0
+        self._has_news = threading.Event()
+        self._thread = threading.Thread(target=self._run, name=f"rollcall-reports-{loop.node_id}", daemon=True)
+
+    def start(self) -> None:
+        self._thread.start()
+
+    def report_ready(self, start: ClusterStart) -> ReadyReport:
+        with self._lock:
+            report = self._ready
+            if report is None or report.refusal or (report.is_pending and not is_same_cluster(report.start, start)):
+                report = self._ready = ReadyReport(start)
+                self.send_soon()
+            return report
+
+    def is_refused(self, start: ClusterStart) -> bool:
+        """Returns whether the gateway has refused this start with EPOCH_ENDED since the latest registration."""
+        report = self._ready
+        if report is None or report.refusal is None or report.refused_in is not self._loop.latest:
+            return False
+        return report.refusal.reason == "EPOCH_ENDED" and is_same_cluster(report.start, start)
+
+    def report_leader(self, leader_id: int, term: Optional[int]) -> None:
+        with self._lock:
+            if self._leader != (leader_id, term):
+                self._leader, self._settled_in = _Leader(leader_id, term), None
+                self.send_soon()
+
+    def clear_leader(self) -> None:
+        with self._lock:
+            self._leader = None
+
+    def send_soon(self) -> None:
+        """Makes the thread check what is due. Must also be called after each registration."""
+        self._has_news.set()
+
+    def close(self) -> None:
+        """Waits for the thread to terminate. The session's loop must have ended."""
+        self.send_soon()
+        if self._thread.is_alive():
+            self._thread.join()
+
+    def _run(self) -> None:
+        while not self._loop.state.is_terminal:
+            self._has_news.wait(self._step())
+            self._has_news.clear()
+
+    def _step(self) -> Optional[float]:
+        """Sends what is due. Returns the seconds until the next step, or None if nothing has to be repeated."""
+        ready, registration = self._ready, self._loop.latest
+        if ready is None or registration is None:
+            return None
+        try:
+            if ready.is_pending:
+                self._send_ready(ready, registration)
+            must_repeat = ready.is_acknowledged and self._send_leader(registration)
+        except (GatewayError, CredentialsError) as e:
+            _log.debug("A report of node %s failed; retrying: %s", self._loop.node_id, e)
+            self._failures += 1
+            max_backoff = min(_MAX_BACKOFF, self._loop.heartbeat_interval)
+            return retry_delay(e, self._failures - 1, max_backoff, registration.node_timeout)
+        except Exception:  # pylint: disable=broad-except
+            _log.exception("Unexpected error in a report of node %s; retrying", self._loop.node_id)
+            return _MAX_BACKOFF
+        self._failures = 0
+        return self._loop.heartbeat_interval if must_repeat or ready.is_pending else None
+
+    def _send_ready(self, report: ReadyReport, registration: Registration) -> None:
+        request = pb.ReportReadyRequest(
+            node_id=self._loop.node_id,
+            incarnation=registration.incarnation,
+            epoch=report.start.epoch,
+            bootstrapped=report.start.is_bootstrap,
+        )
+        try:
+            self._calls.call(REPORT_READY, request)
+        except GatewayError as e:
+            if e.reason != "EPOCH_ENDED" and e.code != "UNIMPLEMENTED":
+                raise
+            report.refused_in, report.refusal = registration, e
+        else:
+            # If the node has begun a new session in the meantime, that session is joining and must report again.
+            report.is_acknowledged = self._loop.mark_ready(registration.incarnation, report.start.epoch)
+        self._on_result()
+
+    def _send_leader(self, registration: Registration) -> bool:
+        """Sends the leader report if it is due, and returns whether it must be repeated."""
+        with self._lock:
+            leader = self._leader
+            if leader is None or self._settled_in is registration:
+                return False
+        request = pb.UpdateLeaderRequest(leader_id=leader.id, incarnation=registration.incarnation, term=leader.term)
+        reply = self._calls.call(UPDATE_LEADER, request)
+        # A report without a term is always repeated, so that the gateway can detect a split (L5). One with a term is
+        # repeated only if it may still succeed, for example after the reported leader has become ready.
+        if leader.term is None or (reply.status != "updated" and reply.term <= leader.term):
+            return True
+        with self._lock:
+            if self._leader is leader:
+                self._settled_in = registration
+        return False
+
+
+def is_same_cluster(first: ClusterStart, second: ClusterStart) -> bool:
+    """The epoch does not suffice, because a bootstrap grant can become void without a change of epoch (B7)."""
+    return (first.epoch, first.is_bootstrap) == (second.epoch, second.is_bootstrap)

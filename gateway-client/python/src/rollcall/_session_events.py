@@ -1,0 +1,141 @@
+"""The states and events of a session, and their delivery to the application."""
+
+import enum
+import functools
+import logging
+import threading
+import time
+from datetime import datetime, timezone
+from typing import Callable, List, Optional, Set
+
+from ._backoff import Failure
+from ._connections import Connections
+from ._credentials import Validity
+from ._model import Registration
+
+_log = logging.getLogger("rollcall")
+
+
+class SessionState(enum.Enum):
+    """The state of a session. REPLACED, REMOVED, EPOCH_ENDED and CLOSED are terminal."""
+
+    REGISTERED = "registered"
+    REJOINING = "rejoining"
+    REPLACED = "replaced"
+    REMOVED = "removed"
+    EPOCH_ENDED = "epoch_ended"
+    CLOSED = "closed"
+
+    @property
+    def is_terminal(self) -> bool:
+        return self not in (SessionState.REGISTERED, SessionState.REJOINING)
+
+
+class SessionListener:
+    """Receives the events of a session.
+
+    Callbacks run on the session's thread, or on the thread whose call caused the event. Callbacks must return quickly,
+    because a running callback delays heartbeats. If a callback raises, the exception is logged and then ignored.
+
+    On the session's thread, this includes SystemExit, because ``sys.exit`` would terminate only that thread. On the
+    caller's thread, SystemExit and KeyboardInterrupt propagate to the caller; ``register`` first removes the node.
+    """
+
+    def registered(self, registration: Registration) -> None:
+        """Called after each registration. The epoch, the session id and ``is_bootstrap`` may have changed."""
+
+    def connection_lost(self, cause: Failure) -> None:
+        """Called when a call to the gateway fails. The session keeps retrying.
+
+        During an outage, this method is called only once for each distinct error.
+        """
+
+    def connection_restored(self) -> None:
+        """Called when the gateway responds again after an outage."""
+
+    def credentials_expire_soon(self, path: str, expires_at: datetime) -> None:
+        """Called when the client certificate or the token is about to expire.
+
+        The warning comes when less than a tenth of the lifetime is left, and less than a day.
+        """
+
+    def replaced(self) -> None:
+        """Called when another process has registered as this node. This process must stop acting as the node."""
+
+    def removed(self) -> None:
+        """Called when an operator has removed the node."""
+
+    def epoch_ended(self) -> None:
+        """Called when the cluster that this node is a member of is no longer the namespace's cluster (B5, B7).
+
+        The session has ended. The application must leave that cluster before it registers as a new node.
+        """
+
+
+class SessionNotifier:
+    """Tracks a session's outages, logs its events and calls its listener.
+
+    ``on_event`` runs before each of the listener's callbacks, and must neither block nor raise.
+    """
+
+    def __init__(
+        self, node_id: int, listener: SessionListener, session_thread: threading.Thread, on_event: Callable[[], None]
+    ) -> None:
+        self.last_response_at = 0.0
+        self.disconnected_since: Optional[datetime] = None
+        self.outage: Optional[Failure] = None
+        """The latest failure of the current outage, or None if the gateway is responding."""
+        self._node_id = node_id
+        self._listener = listener
+        self._session_thread = session_thread
+        self._on_event = on_event
+        self._reported_errors: Set[str] = set()  # The errors already reported during the current outage.
+        self._warned: List[Validity] = []
+
+    def registered(self, registration: Registration) -> None:
+        self._notify(lambda: self._listener.registered(registration))
+
+    def session_ended(self, state: SessionState) -> None:
+        _log.warning("The session of node %s has ended with state %s", self._node_id, state.value)
+        callbacks = {
+            SessionState.REPLACED: self._listener.replaced,
+            SessionState.REMOVED: self._listener.removed,
+            SessionState.EPOCH_ENDED: self._listener.epoch_ended,
+        }
+        self._notify(callbacks[state])
+
+    def record_failure(self, cause: Failure) -> None:
+        self.outage = cause
+        if self.disconnected_since is None:
+            self.disconnected_since = datetime.now(timezone.utc)
+        if str(cause) not in self._reported_errors:
+            self._reported_errors.add(str(cause))
+            _log.warning("A call from node %s to the gateway failed; retrying: %s", self._node_id, cause)
+            self._notify(lambda: self._listener.connection_lost(cause))
+
+    def record_response(self) -> None:
+        self.last_response_at = time.time()
+        if self._reported_errors:
+            self._reported_errors.clear()
+            self.outage = self.disconnected_since = None
+            _log.info("Node %s has reconnected to the gateway", self._node_id)
+            self._notify(self._listener.connection_restored)
+
+    def warn_about_expiry(self, connections: Connections) -> None:
+        current = (connections.certificate_validity, connections.token.validity())
+        expiring = [validity for validity in current if validity is not None and validity.expires_soon()]
+        for validity in expiring:
+            if validity not in self._warned:
+                path, expires_at = str(validity.path), validity.expires_at
+                _log.warning("%s expires at %s and has not been renewed yet", path, expires_at.isoformat())
+                self._notify(functools.partial(self._listener.credentials_expire_soon, path, expires_at))
+        self._warned = expiring
+
+    def _notify(self, callback: Callable[[], None]) -> None:
+        self._on_event()
+        try:
+            callback()
+        except BaseException as e:  # pylint: disable=broad-except
+            if not isinstance(e, Exception) and threading.current_thread() is not self._session_thread:
+                raise
+            _log.exception("The session listener of node %s raised an exception; the session continues", self._node_id)

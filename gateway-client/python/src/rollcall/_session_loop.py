@@ -1,0 +1,456 @@
+"""The state machine that keeps one node registered."""
+
+import logging
+import random
+import secrets
+import threading
+import time
+from typing import Callable, Dict, Mapping, Optional, Sequence, Tuple
+
+from ._backoff import INITIAL_BACKOFF, Failure, needs_intervention, retry_delay
+from ._calls import HEARTBEAT, REGISTER_NODE, REMOVE_NODE, Calls
+from ._description import NodeDescription
+from ._errors import CredentialsError, GatewayError
+from ._heartbeats import HeartbeatSender
+from ._model import Registration, Revision
+from ._session_events import SessionListener, SessionNotifier, SessionState
+from .v1 import gateway_pb2 as pb
+
+_log = logging.getLogger("rollcall")
+
+_MAX_REGISTER_BACKOFF = 5.0
+_MIN_CALL_TIMEOUT = 1.0
+_MIN_HEARTBEAT_INTERVAL = 0.02
+# The interval in seconds at which the credential files are checked for changes during a long backoff.
+_FILE_POLL_INTERVAL = 1.0
+
+
+class SessionLoop:
+    """Sends a node's heartbeats on a background thread, and registers the node again when necessary. Thread-safe.
+
+    ::
+
+        REJOINING  → REGISTERED   the node registers, each time with a new session id (incarnation)
+        REJOINING  → EPOCH_ENDED  the gateway refuses a member of an earlier epoch
+        REGISTERED → REJOINING    a heartbeat returns a higher epoch, or the reason EXPIRED, UNKNOWN or RESET
+        REGISTERED → EPOCH_ENDED  the session of a member was reset
+        REGISTERED → REPLACED     another process has registered as the node
+        REGISTERED → REMOVED      the node was removed
+
+    ``on_event`` is called before each callback of the listener, and ``on_end`` when the loop has stopped.
+    """
+
+    def __init__(
+        self,
+        calls: Calls,
+        node_id: int,
+        description: NodeDescription,
+        listener: SessionListener,
+        on_event: Callable[[], None] = lambda: None,
+        on_end: Callable[[], None] = lambda: None,
+    ) -> None:
+        self._thread = threading.Thread(target=self._run, name=f"rollcall-session-{node_id}", daemon=True)
+        self.node_id = node_id
+        self.notifier = SessionNotifier(node_id, listener, self._thread, on_event)
+        self.incarnation = _fresh_incarnation()
+        self.member_of_epoch = 0
+        self.latest: Optional[Registration] = None
+        """The most recent successful registration, or None before the first one."""
+        self.latest_revision: Optional[Revision] = None
+        self._calls = calls
+        self._description = description
+        self._accepted_description = description  # Differs from _description after an update failed transiently.
+        self._is_joining = False
+        self._on_end = on_end
+        self._heartbeats = HeartbeatSender(calls, self._on_stream_broken)
+        self._state = SessionState.REJOINING
+        self._failures = 0
+        # The timestamps, sizes and inodes that the credential files had before the failure that started a long backoff.
+        # The backoff ends early if the files no longer match this value.
+        self._stamp_at_fault: Optional[object] = None
+        self._interval_override = float("inf")
+        self._wake = threading.Condition()
+        self._next_step_at = 0.0
+        self._retry_not_before = 0.0
+        # The highest epoch of each registry that any reply has carried since the last heartbeat was scheduled.
+        self._seen_epochs: Dict[str, int] = {}
+        self._call_lock = threading.RLock()  # Serializes the session's registrations and heartbeats across threads.
+
+    @property
+    def state(self) -> SessionState:
+        return self._state
+
+    @property
+    def registration(self) -> Registration:
+        assert self.latest is not None, "the session has not registered yet"
+        return self.latest
+
+    @property
+    def heartbeat_interval(self) -> float:
+        specified = _MAX_REGISTER_BACKOFF if self.latest is None else self.latest.heartbeat_interval
+        return max(_MIN_HEARTBEAT_INTERVAL, min(self._interval_override, specified))
+
+    @heartbeat_interval.setter
+    def heartbeat_interval(self, seconds: float) -> None:
+        self._calls.connections.require_own_process()
+        self._interval_override = seconds
+        with self._wake:
+            self._next_step_at = min(self._next_step_at, time.monotonic() + self.heartbeat_interval)
+            self._wake.notify_all()
+
+    def start(self, timeout: float) -> None:
+        """Registers for the first time on the caller's thread, then starts the session's thread."""
+        self._calls.add_observer(self._on_revision)
+        try:
+            self._register_first(timeout)
+        except BaseException:
+            self._calls.remove_observer(self._on_revision)
+            # If the listener exited or was interrupted, the node is registered, but no thread will renew its lease.
+            self.close(remove=self.latest is not None)
+            raise
+        self._thread.start()
+
+    def _register_first(self, timeout: float) -> None:
+        give_up_at = time.monotonic() + timeout
+        call_timeout = self._calls.timeout
+        while True:
+            try:
+                with self._call_lock:
+                    self._on_registered(self._register(call_timeout))
+                return
+            except GatewayError as e:
+                delay = self._backoff(e, _MAX_REGISTER_BACKOFF)
+                if not e.is_transient or time.monotonic() + delay >= give_up_at:
+                    raise
+                _log.info("Node %s could not register; retrying in %.1f s: %s", self.node_id, delay, e)
+                time.sleep(delay)
+                call_timeout = max(_MIN_CALL_TIMEOUT, min(self._calls.timeout, give_up_at - time.monotonic()))
+
+    def start_joining(self) -> None:
+        """Registers for the first time in the background, as a joining node (B3). Retries until the loop ends."""
+        self._is_joining = True
+        self._calls.add_observer(self._on_revision)
+        self._thread.start()
+
+    def mark_ready(self, incarnation: int, epoch: int) -> bool:
+        """Makes later registrations declare that the node is a ready member of the epoch.
+
+        Changes nothing and returns False if ``incarnation``, which reported ready, is no longer the current session.
+        """
+        with self._wake:
+            if incarnation != self.incarnation:
+                return False
+            self.member_of_epoch, self._is_joining = epoch, False
+            return True
+
+    def update(
+        self,
+        address: Optional[Tuple[str, int]],
+        capabilities: Optional[Sequence[str]],
+        metadata: Optional[Mapping[str, str]],
+    ) -> Registration:
+        self._calls.connections.require_own_process()
+        with self._call_lock:
+            self.require_open()
+            previous = self._description
+            self._description = NodeDescription.of(
+                previous.address if address is None else address,
+                previous.capabilities if capabilities is None else capabilities,
+                previous.metadata if metadata is None else metadata,
+                previous.leader_eligible,
+            )
+            try:
+                updated = self._send_registration(self._calls.timeout)
+            except BaseException as e:
+                if not (isinstance(e, GatewayError) and e.is_transient) or _refuses_description(e):
+                    self._description = previous
+                if isinstance(e, GatewayError) and e.reason == "EPOCH_ENDED":
+                    self._schedule(0.0)  # The heartbeat detects the new epoch, and ends the session.
+                raise
+            if updated.revision.epoch > self.registration.revision.epoch:
+                # A new epoch has begun. Send a heartbeat now; its response will make the session register again.
+                self._schedule(0.0)
+            else:
+                self._on_registered(updated)
+        return updated
+
+    def heartbeat(self) -> bool:
+        self._calls.connections.require_own_process()
+        with self._call_lock:
+            if self._state is SessionState.CLOSED:
+                reply = self._calls.call(HEARTBEAT, self._heartbeat_request())
+                self.latest_revision = Revision.of(reply)
+                self.notifier.last_response_at = time.time()
+                return bool(reply.status == "acknowledged")
+            self.require_open()
+            return self._send_heartbeat()
+
+    def require_open(self) -> None:
+        if self._state.is_terminal:
+            raise ValueError(f"the session of node {self.node_id} has ended with state {self._state.value}")
+
+    def close(self, remove: bool = True) -> None:
+        if self._calls.connections.is_inherited:
+            return
+        was_open = self._transition_to(SessionState.CLOSED)
+        self._heartbeats.close()
+        if self._thread.is_alive() and self._thread is not threading.current_thread():
+            # Wait for the thread before removing the node, because a registration in flight could add the node again.
+            self._thread.join()
+        if was_open and remove:
+            self._leave(self.incarnation, self._calls.timeout)
+        self._on_end()
+
+    def _leave(self, incarnation: int, timeout: float) -> None:
+        try:
+            self._calls.call(REMOVE_NODE, pb.RemoveNodeRequest(node_id=self.node_id, incarnation=incarnation), timeout)
+        except (GatewayError, CredentialsError, ValueError) as e:
+            _log.info(
+                "Node %s could not deregister, so it stays registered until its lease expires: %s", self.node_id, e
+            )
+
+    def _run(self) -> None:
+        try:
+            while self._wait():
+                self._step()
+        finally:
+            self._calls.remove_observer(self._on_revision)
+            self._heartbeats.close()
+            if self._state is not SessionState.CLOSED:
+                self._on_end()
+
+    def _wait(self) -> bool:
+        """Blocks until the next heartbeat or registration is due. Returns False if the session ends first."""
+        with self._wake:
+            while not self._state.is_terminal:
+                remaining = self._next_step_at - time.monotonic()
+                if remaining <= 0:
+                    self._next_step_at = float("inf")
+                    return True
+                fault = self._stamp_at_fault
+                self._wake.wait(remaining if fault is None else min(remaining, _FILE_POLL_INTERVAL))
+                if fault is not None and self._calls.connections.credentials.stamp_with_token() != fault:
+                    return True
+        return False
+
+    def _step(self) -> None:
+        """Sends one heartbeat or registration, and schedules the next.
+
+        Never raises, because an exception would terminate the session's thread and silently stop the heartbeats.
+        """
+        stamp = self._calls.connections.credentials.stamp_with_token()
+        self._stamp_at_fault = None
+        try:
+            with self._call_lock:
+                if self._state is SessionState.REGISTERED:
+                    self._send_heartbeat()
+                elif not self._state.is_terminal:
+                    self._rejoin()
+            self.notifier.warn_about_expiry(self._calls.connections)
+        except (GatewayError, CredentialsError) as e:
+            if not self._state.is_terminal:
+                self._on_failure(e, stamp)
+        except Exception:  # pylint: disable=broad-except
+            if not self._state.is_terminal:
+                _log.exception("Unexpected error in the session of node %s; the session continues", self.node_id)
+                self._schedule(self.heartbeat_interval)
+
+    def _send_heartbeat(self) -> bool:
+        reply = self._heartbeats.send(self._heartbeat_request(), self._call_timeout())
+        self._on_response()
+        if reply.status != "acknowledged":
+            if not self._end_if_final(reply.ended):
+                self._register_again()
+            return False
+        if reply.epoch > self.registration.revision.epoch:
+            self._register_again()
+        else:
+            self._schedule_heartbeat()
+        return True
+
+    def _end_if_final(self, cause: int) -> bool:
+        """Ends the loop if the cause of the session's end forbids another registration. Returns whether it ended."""
+        if cause == pb.REPLACED:
+            self._end(SessionState.REPLACED)
+        elif cause == pb.REMOVED:
+            self._end(SessionState.REMOVED)
+        elif cause == pb.RESET and self.member_of_epoch != 0:
+            # RESET voids a bootstrap grant even if the epoch stays the same, so the gateway would not refuse a member.
+            self._end(SessionState.EPOCH_ENDED)
+        return self._state.is_terminal
+
+    def _end(self, state: SessionState) -> None:
+        if self._transition_to(state):
+            self.notifier.session_ended(state)
+
+    def _register_again(self) -> None:
+        self._renew_incarnation()
+        if self._transition_to(SessionState.REJOINING):
+            _log.info("The registration of node %s is no longer valid; registering again", self.node_id)
+            self._rejoin()
+
+    def _renew_incarnation(self) -> None:
+        with self._wake:
+            self.incarnation = _fresh_incarnation()
+
+    def _rejoin(self) -> None:
+        """Registers in the background. Ends the loop if the gateway refuses a member of an earlier epoch (B7)."""
+        try:
+            registration = self._register_with_acceptable_details()
+        except GatewayError as e:
+            if e.reason != "EPOCH_ENDED":
+                raise
+            if self.latest is not None:  # The previous session may still be listed.
+                self._leave(self.latest.incarnation, self._call_timeout())
+            self._end(SessionState.EPOCH_ENDED)
+        else:
+            self._on_registered(registration)
+
+    def _register_with_acceptable_details(self) -> Registration:
+        """Discards the details of an update that the gateway had not received and now refuses."""
+        try:
+            return self._register(self._call_timeout())
+        except GatewayError as e:
+            if not _refuses_description(e) or self._description == self._accepted_description:
+                raise
+            _log.warning("The update of node %s was refused; using the previous details: %s", self.node_id, e)
+            self._description = self._accepted_description
+            return self._register(self._call_timeout())
+
+    def _register(self, timeout: float) -> Registration:
+        try:
+            return self._send_registration(timeout)
+        except GatewayError as e:
+            if e.code == "FAILED_PRECONDITION" and e.reason not in ("EPOCH_ENDED", "EPOCH_UNKNOWN"):
+                return self._resolve_in_doubt(e, timeout)
+            raise
+
+    def _send_registration(self, timeout: float) -> Registration:
+        request = pb.RegisterNodeRequest(
+            node_id=self.node_id,
+            ip_address=self._description.address[0],
+            port=self._description.address[1],
+            capabilities=self._description.capabilities,
+            metadata=self._description.metadata,
+            incarnation=self.incarnation,
+            member_of_epoch=self.member_of_epoch,
+            joining=self._is_joining,
+            leader_ineligible=not self._description.leader_eligible,
+        )
+        reply = self._calls.call(REGISTER_NODE, request, timeout)
+        self._accepted_description = self._description
+        return Registration.of(request.incarnation, reply)
+
+    def _resolve_in_doubt(self, refusal: GatewayError, timeout: float) -> Registration:
+        """Handles the case in which a registration's reply was lost, and the gateway then refused the retry.
+
+        The refusal means that the first attempt did create a session, which has since ended. This method sends a
+        heartbeat to find out why. If that reason ends the loop, the method raises ``refusal``. Otherwise it registers
+        again with a new session id (incarnation).
+        """
+        reply = self._calls.call(HEARTBEAT, self._heartbeat_request(), self._call_timeout())
+        if self._end_if_final(reply.ended):
+            raise refusal
+        self._renew_incarnation()
+        return self._send_registration(timeout)
+
+    def _heartbeat_request(self) -> pb.HeartbeatRequest:
+        return pb.HeartbeatRequest(node_id=self.node_id, incarnation=self.incarnation)
+
+    def _on_registered(self, registration: Registration) -> None:
+        self.latest = registration
+        self.latest_revision = registration.revision
+        if not self._transition_to(SessionState.REGISTERED):
+            return
+        self._on_response()
+        self.notifier.registered(registration)
+        self._schedule_heartbeat()
+
+    def _schedule_heartbeat(self) -> None:
+        """The heartbeat is due immediately if another thread has seen a higher epoch during the last call."""
+        known = self.registration.revision
+        with self._wake:
+            has_epoch_ended = self._seen_epochs.get(known.registry_id, 0) > known.epoch
+            self._seen_epochs.clear()
+            self._schedule(0.0 if has_epoch_ended else self._jittered(self.heartbeat_interval))
+
+    def _on_revision(self, revision: Revision) -> None:
+        """Handles the revision from any reply. Schedules an immediate heartbeat if a new epoch has begun (B5)."""
+        self.latest_revision = revision
+        with self._wake:
+            seen = self._seen_epochs.get(revision.registry_id, 0)
+            self._seen_epochs[revision.registry_id] = max(seen, revision.epoch)
+            if self._state is SessionState.REGISTERED and revision.epoch > self.registration.revision.epoch:
+                self._schedule(0.0)
+
+    def _on_stream_broken(self, cause: GatewayError) -> None:
+        """Schedules an early heartbeat, which opens a new stream. Runs on the stream's reader thread."""
+        if self._state is SessionState.REGISTERED:
+            self._honor_retry_delay(cause)
+            self._schedule(min(INITIAL_BACKOFF * random.uniform(0.2, 1.0), self.heartbeat_interval))
+
+    def _on_failure(self, cause: Failure, stamp: object) -> None:
+        """Reports a failure and schedules a retry.
+
+        ``stamp`` identifies the version of the credential files before the failed attempt. If the failure needs
+        intervention, the session retries after a long backoff, or as soon as the files no longer match ``stamp``.
+        """
+        self.notifier.record_failure(cause)
+        if needs_intervention(cause):
+            self._stamp_at_fault = stamp
+        if isinstance(cause, GatewayError):
+            self._honor_retry_delay(cause)
+        self._schedule(self._backoff(cause, self.heartbeat_interval))
+
+    def _on_response(self) -> None:
+        self._failures = 0
+        self.notifier.record_response()
+
+    def _transition_to(self, state: SessionState) -> bool:
+        with self._wake:
+            if self._state.is_terminal:
+                return False
+            self._state = state
+            self._wake.notify_all()
+            return True
+
+    def _schedule(self, delay: float) -> None:
+        """Schedules the next heartbeat or registration to run in ``delay`` seconds.
+
+        If the gateway has requested a retry delay that ends later, that delay is used instead.
+        """
+        with self._wake:
+            self._next_step_at = max(time.monotonic() + delay, self._retry_not_before)
+            self._wake.notify_all()
+
+    def _honor_retry_delay(self, refusal: GatewayError) -> None:
+        if refusal.retry_after is not None:
+            with self._wake:
+                self._retry_not_before = max(self._retry_not_before, time.monotonic() + refusal.retry_after)
+
+    def _backoff(self, failure: Failure, max_backoff: float) -> float:
+        """Counts a failure, and returns the seconds to wait before the next retry."""
+        lease = float("inf") if self.latest is None else self.latest.node_timeout
+        self._failures += 1
+        return retry_delay(failure, self._failures - 1, max_backoff, lease)
+
+    def _call_timeout(self) -> float:
+        """Returns the timeout of a background call, in seconds.
+
+        The timeout is at most about one heartbeat interval, so that a call that hangs does not delay the next attempt.
+        """
+        return min(self._calls.timeout, max(_MIN_CALL_TIMEOUT, self.heartbeat_interval))
+
+    @staticmethod
+    def _jittered(interval: float) -> float:
+        """Adds up to 10% of jitter, so that nodes that started together do not send heartbeats in lockstep."""
+        return interval * random.uniform(0.9, 1.1)
+
+
+def _refuses_description(error: BaseException) -> bool:
+    """Returns whether the gateway refused a registration because of the node's address, capabilities or metadata."""
+    return isinstance(error, GatewayError) and (error.code == "INVALID_ARGUMENT" or error.reason == "TOO_MUCH_METADATA")
+
+
+def _fresh_incarnation() -> int:
+    return secrets.randbelow((1 << 64) - 1) + 1

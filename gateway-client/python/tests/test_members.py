@@ -1,0 +1,351 @@
+"""Tests cluster members against a running gateway: the ready step, epochs, the epoch file and leader reports."""
+
+import contextlib
+import pickle
+import subprocess
+import sys
+import tempfile
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from unittest import mock
+
+from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, eventually, long_form, needs
+from rollcall import EpochEndedError, EpochFile, GatewayError, SessionState
+from rollcall._calls import GET_STATS, REPORT_READY, UPDATE_LEADER
+from rollcall.v1 import gateway_pb2 as pb
+from test_sessions import RecordingListener
+
+# These programs print their start, and report ready when they receive a line.
+PYTHON_MEMBER = """
+import sys
+from rollcall import GatewayClient
+member = GatewayClient(*sys.argv[1:]).join("10.0.0.9", 5000)
+start = member.wait_for_start()
+print(start.is_bootstrap, flush=True)
+input()
+member.report_ready(start)
+"""
+JAVA_MEMBER = """
+import io.rollcall.client.*;
+import java.nio.file.Path;
+
+public class Member {
+    public static void main(String[] args) throws Exception {
+        try (GatewayClient client = GatewayClient.builder()
+                .target(args[0]).credentials(NodeCredentials.fromDirectory(Path.of(args[1]))).build()) {
+            ClusterMember member = client.join(
+                    NodeDescription.of("10.0.0.9", 5000), EpochFile.in(Path.of(args[2])), new SessionListener() {});
+            ClusterStart start = member.awaitStart();
+            System.out.println("restart=" + start.restart() + " " + start.members().stream().map(Node::id).toList());
+            System.in.read();
+            member.reportReady(start);
+            System.in.read();
+        }
+    }
+}
+"""
+
+
+class EpochFileTest(unittest.TestCase):
+    def test_damaged_file_is_an_error_and_a_missing_file_is_a_new_node(self):
+        with tempfile.TemporaryDirectory() as directory:
+            file = EpochFile(directory)
+            for content in (b"", b"epoch=0 state=ready\n", b"epoch=3 state=rea", b"epoch=3 state=ready\n\xff"):
+                file.path.write_bytes(content)
+                self.assertRaisesRegex(OSError, "rollcall-epoch is damaged", file.epoch)
+            file.path.write_bytes(b"epoch=31 state=joining\r\n")
+            self.assertEqual(31, file.epoch())
+            file.delete()
+            file.delete()
+            self.assertIsNone(file.epoch())
+
+
+class MemberTest(GatewayCase):
+    def setUp(self):
+        super().setUp()
+        self.gateway = self.shared()
+        self.directory = Path(tempfile.mkdtemp(dir=self.files.directory))
+        self.file = EpochFile(self.directory / "storage")
+
+    def join(self, node_id, target=None, **options):
+        client = self.client(node_id, target or self.gateway.target)
+        member = client.join(f"10.0.0.{node_id}", 5000, **options)
+        member._loop.heartbeat_interval = 0.05
+        return member
+
+    def ready(self, node_id, target=None, **options):
+        member = self.join(node_id, target, **options)
+        member.report_ready(member.wait_for_start())
+        return member
+
+    def assert_waits_for(self, member, expected):
+        def message():
+            with self.assertRaises(TimeoutError) as raised:
+                member.wait_for_start(0)
+            return str(raised.exception)
+
+        eventually(lambda: member.state is SessionState.REGISTERED and expected in message(), expected)
+
+    def assert_epoch_ended(self, has_been_ready, call, *arguments):
+        with self.assertRaises(EpochEndedError) as raised:
+            call(*arguments)
+        self.assertEqual(has_been_ready, pickle.loads(pickle.dumps(raised.exception)).has_been_ready)
+
+    @contextlib.contextmanager
+    def recording(self, member, method):
+        """Yields a function that counts the member's calls of a method."""
+        calls = member._reports._calls
+        with mock.patch.object(calls, "call", wraps=calls.call) as call:
+            yield lambda: sum(arguments[0] is method for arguments, _ in call.call_args_list)
+
+    def await_heartbeats(self, member, count):
+        notifier = member._loop.notifier
+        for _ in range(count):
+            eventually(lambda before=notifier.last_response_at: notifier.last_response_at != before, "a heartbeat")
+
+    def use_when_empty(self):
+        config, section = self.files.certs / "gateway.yaml", f"  {self.namespace}:\n"
+        config.write_text(config.read_text().replace(section, f"{section}    bootstrap-policy: when-empty\n"))
+        self.gateway.reload()
+        calls = self.operator(self.gateway)._calls
+        eventually(lambda: calls.call(GET_STATS, pb.GetStatsRequest()).bootstrap_policy == "when-empty", "the reload")
+
+    def spawn(self, *command):
+        process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1)
+        for cleanup in (process.stdin.close, process.stdout.close, process.wait, process.kill):
+            self.addCleanup(cleanup)
+        return process
+
+    def test_b3_b8_nodes_join_only_through_ready_leader_eligible_members(self):
+        service = self.client(0, self.gateway.target).register("10.0.0.0", 80, leader_eligible=False)
+        service.update(metadata={"path": "/"})
+        first = self.join(1)
+        start = first.wait_for_start()
+        self.assertEqual((1, True, False, ()), (start.epoch, start.is_bootstrap, start.is_restart, start.members))
+        second = self.join(2)
+        self.assert_waits_for(second, "node 2 is still waiting for node 1 to bootstrap the cluster")
+        self.assertEqual(
+            [(0, 1, False, False), (1, 1, True, True), (2, 1, True, True)],
+            [(node.id, node.epoch, node.joining, node.leader_eligible) for node in self.operator(self.gateway).nodes()],
+        )
+        first.report_ready(start)
+        start = second.wait_for_start()
+        self.assertEqual((False, [1]), (start.is_bootstrap, [node.id for node in start.members]))
+        self.assertEqual([1], [node.id for node in second.view.ready_members])
+        second.report_ready(start)
+        eventually(lambda: [node.id for node in first.view.ready_members] == [1, 2], "two ready members")
+
+    def test_b3_b5_nodes_that_are_not_ready_start_again_in_the_next_epoch_without_their_leader_report(self):
+        first = self.join(1)
+        first.wait_for_start()
+        second = self.join(2)
+        self.assert_waits_for(second, "node 1")
+        first.close()
+        void = second.wait_for_start()
+        self.assertEqual((2, True, False), (void.epoch, void.is_bootstrap, second.has_ended(void)))
+        second.report_leader(2, term=9)
+        operator = self.operator(self.gateway)
+        operator.reset_bootstrap("test", force=True)
+        eventually(lambda: second.has_ended(void), "the end of the epoch is known")
+        self.assert_epoch_ended(False, second.report_ready, void)
+        with self.recording(second, UPDATE_LEADER) as leader_reports:
+            second.report_ready(second.wait_for_start())
+            second.close()
+            self.assertEqual(0, leader_reports())
+
+    def test_b7_returning_member_voids_a_grant_of_the_same_epoch(self):
+        newcomer = self.join(1)
+        void = newcomer.wait_for_start()
+        self.file.path.parent.mkdir()
+        self.file.path.write_text("epoch=1 state=ready\n")
+        self.ready(2, epoch_file=self.file)
+        eventually(lambda: not newcomer._loop.registration.is_bootstrap, "the newcomer has registered again")
+        self.assert_epoch_ended(False, newcomer.report_ready, void)
+        self.assertTrue(newcomer.has_ended(void))
+        start = newcomer.wait_for_start()
+        self.assertEqual((1, [2]), (start.epoch, [node.id for node in start.members]))
+        newcomer.report_ready(start)
+
+    def test_b4_only_when_empty_bootstraps_again_after_all_members_have_gone(self):
+        self.ready(1).close()
+        member = self.join(2)
+        self.assert_waits_for(member, "a ready member of epoch 1; if that cluster is gone")
+        member.close()
+        self.use_when_empty()
+        start = self.join(2).wait_for_start()
+        self.assertEqual((2, True), (start.epoch, start.is_bootstrap))
+
+    def test_b7_member_of_an_ended_epoch_stops_and_keeps_its_file(self):
+        listener, operator = RecordingListener(), self.operator(self.gateway)
+        member = self.ready(1, epoch_file=self.file, listener=listener)
+        operator.reset_bootstrap("test", force=True)
+        eventually(lambda: listener.events[-1] == "epoch ended", "the listener is notified")
+        self.assert_epoch_ended(True, member.wait_for_start)
+        returned = self.join(1, epoch_file=self.file)
+        eventually(lambda: returned.state is SessionState.EPOCH_ENDED, "the returning member is refused")
+        self.assert_epoch_ended(True, returned.wait_for_start)
+        self.assertEqual(([], "epoch=1 state=ready\n"), (operator.nodes(), self.file.path.read_text()))
+
+    def test_b3_bootstrap_node_that_restarts_before_it_is_ready_must_discard_its_storage(self):
+        with self.join(1, epoch_file=self.file) as member:
+            member.wait_for_start()
+        self.assertEqual("epoch=1 state=bootstrapping\n", self.file.path.read_text())
+        with self.join(1, epoch_file=self.file) as member:
+            self.assert_epoch_ended(False, lambda: member.report_ready(member.wait_for_start()))
+            self.assert_epoch_ended(False, member.wait_for_start)
+        self.file.delete()
+        self.assertTrue(self.join(1, epoch_file=self.file).wait_for_start().is_bootstrap)
+
+    def test_b7_unconfirmed_bootstrap_is_not_adopted_by_an_empty_registry(self):
+        self.file.path.parent.mkdir()
+        self.file.path.write_text("epoch=5 state=bootstrapping\n")
+        member = self.join(1, epoch_file=self.file)
+        self.assert_epoch_ended(False, lambda: member.report_ready(member.wait_for_start()))
+        self.assertEqual(1, self.operator(self.gateway).stats().revision.epoch)
+
+    def test_only_a_node_that_has_been_ready_starts_while_the_gateway_is_down(self):
+        self.ready(1, epoch_file=self.file).close()
+        relay = self.relay(self.gateway)
+        relay.cut()
+        restarted, new = self.join(1, relay.target, epoch_file=self.file), self.join(2, relay.target)
+        start = restarted.wait_for_start(0)
+        self.assertEqual((1, False, True), (start.epoch, start.is_bootstrap, start.is_restart))
+        restarted.report_ready(start, 0)
+        restarted.report_leader(1, term=4)
+        eventually(lambda: new._loop.notifier.outage, "the outage is noticed")
+        self.assertRaisesRegex(TimeoutError, r"waiting for the gateway \(.+\)", new.wait_for_start, 0.01)
+        relay.restore()
+        self.assertEqual([1], [node.id for node in new.wait_for_start().members])
+        eventually(lambda: (new.view.leader_id, new.view.term) == (1, 4), "the leader is reported")
+
+    def test_ready_report_is_repeated_after_a_timeout_and_the_file_waits_for_its_acknowledgment(self):
+        self.ready(1)
+        member = self.join(2, epoch_file=self.file)
+        start = member.wait_for_start()
+        calls = member._reports._calls
+
+        def lose_ready_reports(method, *arguments, call=calls.call):
+            if method is REPORT_READY:
+                raise GatewayError("the request was lost", "UNAVAILABLE")
+            return call(method, *arguments)
+
+        with mock.patch.object(calls, "call", lose_ready_reports):
+            self.assertRaises(TimeoutError, member.report_ready, start, 0.05)
+        eventually(lambda: len(member.view.ready_members) == 2, "the report is repeated")
+        self.assertEqual("epoch=1 state=joining\n", self.file.path.read_text())
+        member.report_ready(start)
+        self.assertEqual("epoch=1 state=ready\n", self.file.path.read_text())
+
+    def test_waiting_call_fails_if_the_first_registration_is_refused_or_the_member_is_closed(self):
+        with self.client(1, self.gateway.target).join("10.0.0.1", 70000) as invalid:
+            self.assertRaisesRegex(GatewayError, "INVALID_ARGUMENT", invalid.wait_for_start)
+            self.assertRaisesRegex(ValueError, "term: 0", invalid.report_leader, 1, 0)
+            self.assertRaisesRegex(ValueError, "leader_id: -1", invalid.report_leader, -1)
+        client = self.client(2, self.gateway.target)
+        member = client.join("10.0.0.2", 5000, leader_eligible=False)
+        with ThreadPoolExecutor(1) as executor:
+            waiting = executor.submit(member.wait_for_start, TIMEOUT)
+            self.assert_waits_for(member, "a node to bootstrap")
+            client.close()
+            self.assertRaisesRegex(ValueError, "state closed", waiting.result)
+        self.assertEqual([], self.operator(self.gateway).nodes())
+
+    def test_l3_report_with_a_term_is_sent_once_for_each_registration(self):
+        relay = self.relay(self.gateway)
+        member = self.ready(1, relay.target)
+        stats = self.operator(self.gateway).stats
+        with self.recording(member, UPDATE_LEADER) as leader_reports:
+            member.report_leader(1, term=3)
+            eventually(lambda: member._reports._settled_in, "the report is accepted")
+            member.report_leader(1, term=3)
+            self.await_heartbeats(member, 3)
+            self.assertEqual(1, leader_reports())
+        with member._loop._call_lock:  # A lease that expires has the same effect, but takes longer.
+            member._loop._register_again()
+        eventually(lambda: stats().leader_id == 1, "the leader is reported again")
+        self.assertEqual([False], [node.joining for node in self.operator(self.gateway).nodes()])
+
+    def test_l5_two_leaders_without_terms_are_a_conflict(self):
+        members = [self.ready(1), self.ready(2)]
+        for member in members:
+            member.report_leader(member.node_id)
+        eventually(lambda: members[0].view.conflict, "the conflict")
+        self.assertRegex(members[0].view.conflict, "nodes [12] and [12] both keep reporting themselves")
+        members[1].clear_leader_report()
+        with self.recording(members[1], UPDATE_LEADER) as leader_reports:
+            self.await_heartbeats(members[1], 4)
+            self.assertLessEqual(leader_reports(), 1)  # One report may have been due already.
+
+    @long_form
+    def test_l5_conflict_clears_when_one_leader_steps_down(self):
+        members = [self.client(node_id, self.gateway.target).join("10.0.0.1", 5000) for node_id in (1, 2)]
+
+        def lead(member):
+            member.report_ready(member.wait_for_start())
+            member.report_leader(member.node_id)
+
+        with ThreadPoolExecutor(2) as executor:
+            list(executor.map(lead, members))
+        leader = self.operator(self.gateway).leader
+        eventually(lambda: leader().conflict, "the conflict")
+        members[0].clear_leader_report()
+        eventually(lambda: not leader().conflict and leader().leader.id == 2, "only node 2 leads")
+
+    @long_form
+    def test_b3_another_node_takes_over_from_a_killed_bootstrap_node(self):
+        self.gateway = self.shared(SHORT_LEASES)
+        process = self.spawn(sys.executable, "-c", PYTHON_MEMBER, self.gateway.target, self.node(1))
+        self.assertEqual("True\n", process.stdout.readline())
+        waiting = [self.join(2), self.join(3)]
+        for member in waiting:
+            self.assert_waits_for(member, "node 1 to bootstrap")
+        process.kill()
+
+        def start(member):
+            result = member.wait_for_start(TIMEOUT)
+            member.report_ready(result, TIMEOUT)
+            return result.epoch, result.is_bootstrap
+
+        with ThreadPoolExecutor(2) as executor:
+            self.assertEqual([(2, False), (2, True)], sorted(executor.map(start, waiting)))
+
+    @long_form
+    def test_b4_when_empty_bootstraps_again_after_the_lease_of_a_lost_member_has_expired(self):
+        self.gateway = self.start(*SHORT_LEASES, "--bootstrap-policy", "when-empty")
+        relay, listener = self.relay(self.gateway), RecordingListener()
+        self.ready(1, relay.target, listener=listener)
+        relay.cut()
+        member = self.join(2)
+        eventually(lambda: member.wait_for_start().is_bootstrap, "the next epoch")
+        relay.restore()
+        eventually(lambda: listener.events[-1] == "epoch ended", "the lost member is refused")
+
+    @long_form
+    def test_member_starts_before_the_gateway_and_survives_its_restart(self):
+        with self.killed(self.gateway):
+            member = self.join(1)
+            self.assertRaisesRegex(TimeoutError, "the gateway", member.wait_for_start, 1)
+        member.report_ready(member.wait_for_start())
+        with self.killed(self.gateway):
+            member.report_leader(1, term=2)
+            self.assertEqual([1], list(member.view.nodes))
+        eventually(lambda: member.view.leader_id == 1, "the leader is reported")
+
+    @long_form
+    @needs("default-jdk-headless", "javac")
+    def test_java_and_python_members_form_one_cluster_and_share_the_file_format(self):
+        source = self.directory / "Member.java"
+        source.write_text(JAVA_MEMBER)
+        command = ["java", "-cp", f"{ROOT}/gateway-client/cli/target/lib/*", source, self.gateway.target]
+        first = self.ready(1, epoch_file=self.file)
+        java = self.spawn(*command, self.node(2), self.directory / "java")
+        self.assertEqual("restart=false [1]\n", java.stdout.readline())
+        self.assertEqual(1, EpochFile(self.directory / "java").epoch())
+        java.stdin.write("\n")
+        eventually(lambda: len(first.view.ready_members) == 2, "the Java member is ready")
+        first.close()
+        with self.join(3) as third:
+            self.assertEqual([2], [node.id for node in third.wait_for_start().members])
+        restarted = self.spawn(*command, self.node(1), self.file.path.parent)
+        self.assertEqual("restart=true []\n", restarted.stdout.readline())
