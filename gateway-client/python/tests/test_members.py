@@ -7,12 +7,14 @@ import sys
 import tempfile
 import unittest
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 from pathlib import Path
 from unittest import mock
 
 from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, eventually, long_form, needs
 from rollcall import EpochEndedError, EpochFile, GatewayError, SessionState
 from rollcall._calls import GET_STATS, REPORT_READY, UPDATE_LEADER
+from rollcall._start_finder import find_start
 from rollcall.v1 import gateway_pb2 as pb
 from test_sessions import RecordingListener
 
@@ -55,7 +57,7 @@ class EpochFileTest(unittest.TestCase):
                 file.path.write_bytes(content)
                 self.assertRaisesRegex(OSError, "rollcall-epoch is damaged", file.epoch)
             file.path.write_bytes(b"epoch=31 state=joining\r\n")
-            self.assertEqual(31, file.epoch())
+            self.assertEqual((31, False), (file.epoch(), file.has_been_ready()))
             file.delete()
             file.delete()
             self.assertIsNone(file.epoch())
@@ -135,6 +137,8 @@ class MemberTest(GatewayCase):
         self.assertEqual([1], [node.id for node in second.view.ready_members])
         second.report_ready(start)
         eventually(lambda: [node.id for node in first.view.ready_members] == [1, 2], "two ready members")
+        start = first.wait_for_start()
+        self.assertEqual((False, [2]), (start.is_bootstrap, [node.id for node in start.members]))
 
     def test_b3_b5_nodes_that_are_not_ready_start_again_in_the_next_epoch_without_their_leader_report(self):
         first = self.join(1)
@@ -153,6 +157,28 @@ class MemberTest(GatewayCase):
             second.report_ready(second.wait_for_start())
             second.close()
             self.assertEqual(0, leader_reports())
+
+    def test_start_ignores_an_old_view_and_members_that_are_suspected_or_of_another_epoch(self):
+        self.ready(1)
+        member = self.join(2)
+        member.wait_for_start()
+        registration, view = member._loop.registration, member.view
+
+        def with_node(node_id, **fields):
+            return replace(view, all_nodes={**view.all_nodes, node_id: replace(view.nodes[node_id], **fields)})
+
+        self.assertIsNotNone(find_start(registration, view, False))
+        for unusable in (
+            replace(view, revision=replace(view.revision, number=registration.revision.number - 1)),
+            replace(view, revision=replace(view.revision, registry_id="other")),
+            replace(view, is_bootstrapped=False),
+            with_node(1, status="suspected"),
+            with_node(1, epoch=2),
+            with_node(2, status="failed"),
+            with_node(2, incarnation=registration.incarnation ^ 1),
+        ):
+            self.assertIsNone(find_start(registration, unusable, False), unusable)
+        self.assertRaisesRegex(GatewayError, "upgrade", find_start, registration, with_node(2, epoch=0), False)
 
     def test_b7_returning_member_voids_a_grant_of_the_same_epoch(self):
         newcomer = self.join(1)
@@ -185,6 +211,7 @@ class MemberTest(GatewayCase):
         returned = self.join(1, epoch_file=self.file)
         eventually(lambda: returned.state is SessionState.EPOCH_ENDED, "the returning member is refused")
         self.assert_epoch_ended(True, returned.wait_for_start)
+        self.assertTrue(self.file.has_been_ready())
         self.assertEqual(([], "epoch=1 state=ready\n"), (operator.nodes(), self.file.path.read_text()))
 
     def test_b3_bootstrap_node_that_restarts_before_it_is_ready_must_discard_its_storage(self):
@@ -231,7 +258,9 @@ class MemberTest(GatewayCase):
             return call(method, *arguments)
 
         with mock.patch.object(calls, "call", lose_ready_reports):
-            self.assertRaises(TimeoutError, member.report_ready, start, 0.05)
+            self.assertRaises(TimeoutError, member.report_ready, start, 0)
+            eventually(lambda: member._reports.failure, "the report has failed")
+            self.assertRaisesRegex(TimeoutError, "the request was lost", member.report_ready, start, 0)
         eventually(lambda: len(member.view.ready_members) == 2, "the report is repeated")
         self.assertEqual("epoch=1 state=joining\n", self.file.path.read_text())
         member.report_ready(start)
@@ -327,6 +356,7 @@ class MemberTest(GatewayCase):
             member = self.join(1)
             self.assertRaisesRegex(TimeoutError, "the gateway", member.wait_for_start, 1)
         member.report_ready(member.wait_for_start())
+        eventually(lambda: member.view, "the view")
         with self.killed(self.gateway):
             member.report_leader(1, term=2)
             self.assertEqual([1], list(member.view.nodes))

@@ -123,6 +123,15 @@ class SessionTest(GatewayCase):
             clients[0].register("10.0.0.1", 5000, member_of_epoch=epoch - 1)
         self.assertEqual([2], [node.id for node in operator.nodes()])
 
+    def test_b1_update_that_receives_the_grant_of_a_new_epoch_keeps_it(self):
+        session = self.client(1, self.shared().target).register("10.0.0.1", 5000)
+        with session._loop._call_lock:  # Otherwise a heartbeat could notice the reset first.
+            epoch = self.operator(self.shared()).reset_bootstrap("test", force=True).epoch
+            updated = session.update(metadata={"zone": "a"})
+        self.assertEqual((True, epoch), (updated.is_bootstrap, updated.revision.epoch))
+        self.assertTrue(session.heartbeat())
+        self.assertIs(updated, session.registration)
+
     def test_b7_member_of_an_unknown_epoch_is_refused_once(self):
         client = self.client(1, self.shared().target)
         client.register("10.0.0.1", 5000).report_leader(1)

@@ -35,6 +35,11 @@ class EpochFile:
         content = self._read()
         return None if content is None else content.epoch
 
+    def has_been_ready(self) -> bool:
+        """Returns whether the node has been ready in the recorded epoch, so that its storage must be kept."""
+        content = self._read()
+        return content is not None and content.state == "ready"
+
     def delete(self) -> None:
         """Makes the node a new node. Call this method only after the storage itself has been deleted."""
         try:

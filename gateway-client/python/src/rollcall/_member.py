@@ -16,6 +16,7 @@ from ._model import ClusterStart
 from ._reads import Reads
 from ._session_events import SessionListener, SessionState
 from ._session_loop import SessionLoop
+from ._start_finder import describe_wait, find_start, is_outdated
 from ._watch import ClusterView, ClusterWatch
 
 _log = logging.getLogger("rollcall")
@@ -39,12 +40,13 @@ class ClusterMember:
                 except EpochEndedError:
                     ...  # discard that cluster, because another node has taken over
 
-    A member that has an :class:`EpochFile` or has been ready belongs to one epoch. When that epoch ends, waiting calls
-    raise :class:`EpochEndedError`, and keep doing so. To start again, leave the old cluster, close the member and
-    create a new one. A running member learns of the end through :meth:`SessionListener.epoch_ended`.
+    A member belongs to one epoch once it has been ready, or has written its :class:`EpochFile`. When that epoch ends,
+    the member cannot be used anymore, and waiting calls raise :class:`EpochEndedError`. If the member has been ready,
+    its listener also receives :meth:`SessionListener.epoch_ended`. To start again, leave the old cluster, close the
+    member and create a new one.
 
     Leaving the ``with`` block calls :meth:`close`. This class is thread-safe. Only :meth:`wait_for_start`,
-    :meth:`report_ready` and :meth:`close` block.
+    :meth:`report_ready` and :meth:`close` block. The listener may call ``close``, but must not wait in the other two.
     """
 
     def __init__(
@@ -90,12 +92,13 @@ class ClusterMember:
     def wait_for_start(self, timeout: Optional[float] = None) -> ClusterStart:
         """Waits until this node must either bootstrap the cluster or join at least one ready member.
 
-        May be called again to get the current members. If the epoch file names an epoch, returns a restart immediately,
-        even without a gateway. Otherwise the file is written before this method returns.
+        May be called again to get the current members; a node that has been ready is not told to bootstrap again. If
+        the epoch file names an epoch, returns a restart immediately, even without a gateway. Otherwise the file is
+        written before this method returns.
 
         After ``timeout`` seconds, raises a TimeoutError that states what the node is waiting for. Also raises:
 
-        - GatewayError or CredentialsError if the first registration fails permanently;
+        - GatewayError or CredentialsError if the first registration fails permanently, or the gateway is too old;
         - EpochEndedError if the member has ended with its epoch;
         - ValueError if the member was closed, replaced or removed;
         - OSError if the epoch file cannot be written.
@@ -103,7 +106,8 @@ class ClusterMember:
         self._connections.require_own_process()
         with self._changed:
             start = self._wait(timeout, self._find_start, self._describe_wait)
-            if self._latest and not self._has_been_ready and not is_same_cluster(self._latest, start):
+            is_settled = start.is_restart or self._has_been_ready
+            if self._latest and not is_settled and not is_same_cluster(self._latest, start):
                 self._reports.clear_leader()  # The report describes a cluster that has been discarded (B5).
             if not start.is_restart:
                 self._store(start.epoch, "bootstrapping" if start.is_bootstrap else "joining")
@@ -111,13 +115,16 @@ class ClusterMember:
             return start
 
     def has_ended(self, start: ClusterStart) -> bool:
-        """Returns whether it is already known that :meth:`report_ready` cannot succeed for this start.
+        """Returns whether the node must give up the cluster of this start, because its epoch or the session has ended.
 
         Check this while waiting for the cluster to admit the node.
         """
+        if self.state.is_terminal:
+            return True
         registration = self._loop.latest
-        is_superseded = registration is not None and registration.revision.epoch > start.epoch
-        return self.state.is_terminal or is_superseded or self._reports.is_refused(start)
+        # A registration in a lower epoch means that the gateway has lost its data.
+        is_other_epoch = registration is not None and registration.revision.epoch != start.epoch
+        return not self._has_been_ready and (is_other_epoch or self._reports.is_refused(start))
 
     def report_ready(self, start: ClusterStart, timeout: Optional[float] = None) -> None:
         """Reports that this node has acted on ``start``, and waits for the gateway's acknowledgment.
@@ -187,7 +194,10 @@ class ClusterMember:
         self._loop.start_joining()
 
     def _follow(self) -> None:
-        for _ in self._watch:
+        for change in self._watch:
+            registration = self._loop.latest
+            if registration is not None and is_outdated(registration, change.view):
+                self._loop.send_heartbeat_soon()  # The response states why the session has ended.
             self._wake_up()
 
     def _on_session_event(self) -> None:
@@ -206,7 +216,7 @@ class ClusterMember:
 
     def _remember(self, content: Content) -> None:
         is_bootstrapping = content.state == "bootstrapping"
-        self._stored = self._latest = ClusterStart(content.epoch, is_bootstrapping, is_restart=True)
+        self._stored = ClusterStart(content.epoch, is_bootstrapping, is_restart=True)
         self._has_been_ready = content.state == "ready"
         # An unconfirmed bootstrap is no proof that a cluster exists, so a registry must not adopt its epoch (B7).
         if not is_bootstrapping:
@@ -214,43 +224,23 @@ class ClusterMember:
 
     def _find_start(self) -> Optional[ClusterStart]:
         if self._stored is not None:
-            if self.has_ended(self._stored):
+            if self._latest is not None and self.has_ended(self._stored):
                 self._require_open()
                 raise EpochEndedError(self.node_id, self._stored.epoch, self._has_been_ready)
             return self._stored
-        start = self._find_new_start()
-        return None if start is None or self.has_ended(start) else start
-
-    def _find_new_start(self) -> Optional[ClusterStart]:
-        registration, view = self._loop.latest, self.view
+        registration = self._loop.latest
         if registration is None or self.state is SessionState.REJOINING:
             return None
-        registered = registration.revision
-        if view and (view.revision.registry_id != registered.registry_id or view.revision.number < registered.number):
-            view = None  # The view is older than the registration.
-        if view and view.epoch != registered.epoch:
-            return None  # The session is about to register again.
-        if registration.is_bootstrap:
-            return ClusterStart(registered.epoch, is_bootstrap=True, is_restart=False)
-        members = tuple(node for node in view.ready_members if node.id != self.node_id) if view else ()
-        if not members:
-            return None
-        return ClusterStart(registered.epoch, is_bootstrap=False, is_restart=False, members=members)
+        start = find_start(registration, self.view, self._has_been_ready)
+        # The gateway can refuse a ready report before the session or the watch has noticed the new epoch.
+        return None if start is None or self._reports.is_refused(start) else start
 
     def _describe_wait(self) -> str:
         view = self.view
-        if self._loop.notifier.outage is not None or view is None:
-            return self._describe_gateway()
-        if not view.is_bootstrapped:
-            holder = "a node" if view.bootstrap_node_id is None else f"node {view.bootstrap_node_id}"
-            return f"{holder} to bootstrap the cluster"
-        return (
-            f"a ready member of epoch {view.epoch}; if that cluster is gone, its leases must expire and the namespace"
-            " needs bootstrap-policy: when-empty, or an operator must reset it"
-        )
+        return self._describe_gateway() if self._loop.notifier.outage or view is None else describe_wait(view)
 
     def _describe_gateway(self) -> str:
-        outage = self._loop.notifier.outage
+        outage = self._loop.notifier.outage or self._reports.failure
         return "the gateway" if outage is None else f"the gateway ({outage})"
 
     def _wait(self, timeout: Optional[float], result: Callable[[], Optional[T]], missing: Callable[[], str]) -> T:

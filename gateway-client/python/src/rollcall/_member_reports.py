@@ -5,7 +5,7 @@ import threading
 from dataclasses import dataclass
 from typing import Callable, NamedTuple, Optional
 
-from ._backoff import retry_delay
+from ._backoff import Failure, retry_delay
 from ._calls import REPORT_READY, UPDATE_LEADER, Calls
 from ._errors import CredentialsError, GatewayError
 from ._model import ClusterStart, Registration
@@ -42,6 +42,8 @@ class MemberReports:
     """
 
     def __init__(self, calls: Calls, loop: SessionLoop, on_result: Callable[[], None]) -> None:
+        self.failure: Optional[Failure] = None
+        """The reason why a report is being retried, or None."""
         self._calls = calls
         self._loop = loop
         self._on_result = on_result
@@ -109,13 +111,14 @@ class MemberReports:
             must_repeat = ready.is_acknowledged and self._send_leader(registration)
         except (GatewayError, CredentialsError) as e:
             _log.debug("A report of node %s failed; retrying: %s", self._loop.node_id, e)
+            self.failure = e
             self._failures += 1
             max_backoff = min(_MAX_BACKOFF, self._loop.heartbeat_interval)
             return retry_delay(e, self._failures - 1, max_backoff, registration.node_timeout)
         except Exception:  # pylint: disable=broad-except
             _log.exception("Unexpected error in a report of node %s; retrying", self._loop.node_id)
             return _MAX_BACKOFF
-        self._failures = 0
+        self.failure, self._failures = None, 0
         return self._loop.heartbeat_interval if must_repeat or ready.is_pending else None
 
     def _send_ready(self, report: ReadyReport, registration: Registration) -> None:
@@ -128,7 +131,9 @@ class MemberReports:
         try:
             self._calls.call(REPORT_READY, request)
         except GatewayError as e:
-            if e.reason != "EPOCH_ENDED" and e.code != "UNIMPLEMENTED":
+            if e.code == "UNIMPLEMENTED":
+                _log.warning("Node %s cannot report ready; upgrade the gateway: %s", self._loop.node_id, e)
+            elif e.reason != "EPOCH_ENDED":
                 raise
             report.refused_in, report.refusal = registration, e
         else:

@@ -167,7 +167,9 @@ class SessionLoop:
                 if isinstance(e, GatewayError) and e.reason == "EPOCH_ENDED":
                     self._schedule(0.0)  # The heartbeat detects the new epoch, and ends the session.
                 raise
-            if updated.revision.epoch > self.registration.revision.epoch:
+            # The gateway counts an update as a registration in the current epoch. If the update has received the
+            # bootstrap grant, the session continues, because a new session would lose the grant.
+            if updated.revision.epoch > self.registration.revision.epoch and not updated.is_bootstrap:
                 # A new epoch has begun. Send a heartbeat now; its response will make the session register again.
                 self._schedule(0.0)
             else:
@@ -184,6 +186,10 @@ class SessionLoop:
                 return bool(reply.status == "acknowledged")
             self.require_open()
             return self._send_heartbeat()
+
+    def send_heartbeat_soon(self) -> None:
+        if self._state is SessionState.REGISTERED:
+            self._schedule(0.0)
 
     def require_open(self) -> None:
         if self._state.is_terminal:

@@ -1,0 +1,50 @@
+"""Derives from a joining node's registration and its view of the namespace how the node must start (B3)."""
+
+from typing import Optional
+
+from ._errors import GatewayError
+from ._model import ClusterStart, Registration
+from ._watch import ClusterView
+
+
+def find_start(registration: Registration, view: Optional[ClusterView], is_ready: bool) -> Optional[ClusterStart]:
+    """Returns the start, or None if the node must wait. A node that ``is_ready`` has used its bootstrap grant.
+
+    Raises GatewayError if the gateway is too old to record which nodes are ready.
+    """
+    if view is not None and not _includes(view, registration):
+        view = None
+    if view is not None:
+        if is_outdated(registration, view):
+            return None
+        if view.nodes[registration.node_id].epoch == 0:
+            raise GatewayError("the gateway does not support ready reports; upgrade the gateway", "UNIMPLEMENTED")
+    epoch = registration.revision.epoch
+    if registration.is_bootstrap and not is_ready:
+        return ClusterStart(epoch, is_bootstrap=True, is_restart=False)
+    members = tuple(node for node in view.ready_members if node.id != registration.node_id) if view else ()
+    return ClusterStart(epoch, is_bootstrap=False, is_restart=False, members=members) if members else None
+
+
+def is_outdated(registration: Registration, view: ClusterView) -> bool:
+    """Returns whether the view proves that the registration's session or epoch has ended."""
+    node = view.all_nodes.get(registration.node_id)
+    is_listed = node is not None and node.is_live and node.incarnation == registration.incarnation
+    return _includes(view, registration) and (view.epoch != registration.revision.epoch or not is_listed)
+
+
+def _includes(view: ClusterView, registration: Registration) -> bool:
+    """Returns whether the view is at least as recent as the registration."""
+    registered = registration.revision
+    return view.revision.registry_id == registered.registry_id and view.revision.number >= registered.number
+
+
+def describe_wait(view: ClusterView) -> str:
+    """Completes the sentence "The node is waiting for"."""
+    if not view.is_bootstrapped:
+        holder = "a node" if view.bootstrap_node_id is None else f"node {view.bootstrap_node_id}"
+        return f"{holder} to bootstrap the cluster"
+    return (
+        f"a ready member of epoch {view.epoch}; if that cluster is gone, its leases must expire and the namespace"
+        " needs bootstrap-policy: when-empty, or an operator must reset it"
+    )
