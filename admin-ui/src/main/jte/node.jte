@@ -8,7 +8,7 @@
 <div class="heading">
 <div>
     <p class="small"><a href="/namespaces/${model.namespace()}">${model.namespace()}</a></p>
-    <h1 class="title">Node ${model.id()}@if(report.isPresent()) @template.part.state(state = report.get().node().state())@if(report.get().node().leader()) <span class="leader"><span aria-hidden="true">★</span> leader</span>@endif@if(report.get().node().bootstrapNode()) <span class="tag">bootstrap node</span>@endif@endif</h1>
+    <h1 class="title">Node ${model.id()}@if(report.isPresent()) @template.part.state(state = report.get().node().state())@if(report.get().node().leader()) <span class="leader"><span aria-hidden="true">★</span> leader</span>@endif@if(report.get().node().bootstrapNode()) <span class="tag">bootstrap node</span>@endif@template.part.readiness(readiness = report.get().node().readiness())@endif</h1>
     <p class="muted reason" data-testid="reason">${model.stateExplanation()}@if(model.likelyCause().isPresent()) <strong>Likely cause: ${model.likelyCause().get()}.</strong>@endif</p>
 </div>
 @if(report.isPresent())@template.part.action(href = "/namespaces/" + model.namespace() + "/nodes/" + model.id() + "/remove", name = "Remove node…", isAllowed = model.mayRemove(), namespace = model.namespace())@endif
@@ -17,6 +17,12 @@
 <section class="card" aria-labelledby="h-problem">
     <h2 id="h-problem">Problem</h2>
     @template.part.problem(problem = model.problem().get(), now = model.now())
+</section>
+@endif
+@if(model.waiting().isPresent())
+<section class="card" aria-labelledby="h-waiting" data-testid="waiting">
+    <h2 id="h-waiting">${Formats.capitalized(model.waiting().get().label())}</h2>
+    <p class="sentence">${model.waiting().get().advice()}.</p>
 </section>
 @endif
 @if(model.isManaged())@template.enrollment.node(model = model)@endif

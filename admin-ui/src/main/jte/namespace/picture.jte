@@ -13,6 +13,7 @@
     <p class="legend">
         @if(ring.get().leader().isPresent())<span><span class="leader" aria-hidden="true">★</span>leader</span>@endif
         @if(summary.active() > 0)@template.part.state(state = NodeState.ACTIVE)@endif
+        @if(model.notReady() > 0)<span><svg class="line" viewBox="0 0 18 12" aria-hidden="true"><circle class="unready" cx="9" cy="6" r="4"/></svg>not ready</span>@endif
         @if(summary.suspected() > 0)@template.part.state(state = NodeState.SUSPECTED)@endif
         @if(summary.failed() > 0)@template.part.state(state = NodeState.FAILED)@endif
         @for(var line : List.of(Map.entry("agrees", "report agrees"), Map.entry("differs", "report differs"), Map.entry("refused", "report refused"), Map.entry("unreported", "no report")))

@@ -26,7 +26,7 @@
     </div>
     <div class="card tile wide" data-testid="members">
         <h2>Nodes</h2>
-        <p class="big num">${Formats.number(model.total())}</p>
+        <p class="big num">${Formats.number(model.total())}@if(model.notReady() > 0) <span class="tag">${Formats.number(model.notReady())} not ready</span>@endif</p>
         @template.part.counts(active = summary.active(), suspected = summary.suspected(), failed = summary.failed())
         @template.part.bar(active = summary.active(), suspected = summary.suspected(), failed = summary.failed())
     </div>
@@ -39,6 +39,7 @@
         <h2>Revision</h2>
         <p class="big num">${Formats.number(summary.revision())}</p>
         <p class="small">Epoch ${Formats.number(summary.epoch())}, ${model.bootstrapLabel()}</p>
+        <p class="small">Bootstrap policy: <span class="nowrap">${summary.bootstrapPolicy()}</span></p>
     </div>
 </section>
 @if(!summary.issues().isEmpty())

@@ -91,7 +91,8 @@ public interface ConsoleBackend extends StateFreshness {
      * The state of a namespace, without its nodes.
      *
      * @param revision the namespace's revision, which counts its changes
-     * @param epoch the current epoch, which increases each time the namespace's bootstrap state is reset
+     * @param epoch the current epoch, which increases each time the bootstrap starts over
+     * @param bootstrapPolicy {@code once} or {@code when-empty}
      * @param term the recorded Raft term, or 0 if there is none
      * @param active the number of nodes with a recent heartbeat
      * @param suspected the number of nodes that have missed heartbeats but still hold a lease
@@ -103,6 +104,7 @@ public interface ConsoleBackend extends StateFreshness {
             long revision,
             long epoch,
             BootstrapPhase bootstrap,
+            String bootstrapPolicy,
             Optional<LeaderView> leader,
             long term,
             int active,
@@ -196,7 +198,8 @@ public interface ConsoleBackend extends StateFreshness {
             Duration heartbeatAge,
             long revision,
             Optional<LeaderClaim> claim,
-            Optional<CauseView> likelyCause) {
+            Optional<CauseView> likelyCause,
+            NodeReadiness readiness) {
         public NodeView {
             capabilities = List.copyOf(capabilities);
             metadata = Map.copyOf(metadata);
@@ -236,8 +239,11 @@ public interface ConsoleBackend extends StateFreshness {
      * @param term the reported term, or 0 if the report had none
      * @param matchesRegistry whether the report matches the leader and term that the gateway currently has recorded
      * @param refusal the error that the node received if the report was refused, or empty if the report was accepted
+     * @param superseded whether the node reported itself without a term, and another node has since taken over. Such a
+     *     node only stops reporting, so its last report is not a disagreement.
      */
-    record LeaderClaim(int leader, long term, Instant at, boolean matchesRegistry, String refusal) {}
+    record LeaderClaim(
+            int leader, long term, Instant at, boolean matchesRegistry, String refusal, boolean superseded) {}
 
     /** A node's state. The JSON API uses the constant's name in lower case. */
     enum NodeState {

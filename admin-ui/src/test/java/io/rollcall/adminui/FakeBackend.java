@@ -186,6 +186,7 @@ public final class FakeBackend implements ConsoleBackend {
                 revision,
                 1,
                 leader.isPresent() ? BootstrapPhase.CONFIRMED : BootstrapPhase.GRANTED,
+                "once",
                 leader,
                 term,
                 count(nodes, NodeState.ACTIVE),
@@ -216,7 +217,8 @@ public final class FakeBackend implements ConsoleBackend {
      */
     public static NodeView withLeaderClaim(
             NodeView node, int leader, long term, boolean matchesRegistry, String refusal) {
-        LeaderClaim claim = new LeaderClaim(leader, term, Instant.now().minusSeconds(250), matchesRegistry, refusal);
+        LeaderClaim claim =
+                new LeaderClaim(leader, term, Instant.now().minusSeconds(250), matchesRegistry, refusal, false);
         return copy(node, node.leader(), Optional.of(claim));
     }
 
@@ -235,7 +237,8 @@ public final class FakeBackend implements ConsoleBackend {
                 node.heartbeatAge(),
                 node.revision(),
                 claim,
-                node.likelyCause());
+                node.likelyCause(),
+                node.readiness());
     }
 
     public static NodeView node(int id, NodeState state, Duration heartbeatAge, Map<String, String> metadata) {
@@ -253,6 +256,9 @@ public final class FakeBackend implements ConsoleBackend {
                 heartbeatAge,
                 id,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                state == NodeState.FAILED
+                        ? new NodeReadiness(false, false, true, Optional.empty())
+                        : NodeReadiness.READY_MEMBER);
     }
 }

@@ -78,8 +78,8 @@ public final class ActionPages {
                 "The leader and term are cleared. This cannot be undone."));
         if (live > 0) {
             consequences.add(
-                    "Running nodes will be notified and will register again in the new cluster. Data that the old"
-                            + " cluster committed may be lost.");
+                    "Running nodes will be notified and will register again in the new cluster, but members of the old"
+                            + " cluster are refused until they leave it. Data that the old cluster committed may be lost.");
         }
         return new ActionForm(
                         "Reset the bootstrap state of " + namespace.name() + "?",

@@ -3,6 +3,7 @@ package io.rollcall.adminui.api;
 import io.rollcall.adminui.ConsoleBackend.CauseView;
 import io.rollcall.adminui.ConsoleBackend.LeaderClaim;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
+import io.rollcall.adminui.NodeReadiness;
 import io.rollcall.adminui.page.Parameters;
 import java.time.Instant;
 import java.util.List;
@@ -33,7 +34,11 @@ record NodeJson(
         double heartbeatAge,
         long revision,
         @Nullable Claim leaderClaim,
-        @Nullable String likelyCause) {
+        @Nullable String likelyCause,
+        boolean ready,
+        boolean joining,
+        boolean leaderIneligible,
+        @Nullable Waiting waiting) {
 
     static NodeJson of(NodeView node) {
         return new NodeJson(
@@ -50,7 +55,17 @@ record NodeJson(
                 node.heartbeatAge().toMillis() / 1_000.0,
                 node.revision(),
                 node.claim().map(Claim::of).orElse(null),
-                node.likelyCause().map(CauseView::code).orElse(null));
+                node.likelyCause().map(CauseView::code).orElse(null),
+                node.readiness().ready(),
+                node.readiness().joining(),
+                !node.readiness().leaderEligible(),
+                node.readiness().waiting().map(Waiting::of).orElse(null));
+    }
+
+    record Waiting(String reason, String summary, String advice) {
+        static Waiting of(NodeReadiness.Wait wait) {
+            return new Waiting(Parameters.enumValue(wait.reason()), wait.label(), wait.advice());
+        }
     }
 
     /**
@@ -58,9 +73,15 @@ record NodeJson(
      * @param matchesRegistry whether the report matches the leader and term that the gateway currently has recorded
      * @param refusal the error that the node received if the report was refused, or empty if the report was accepted
      */
-    record Claim(int leaderId, long term, Instant at, boolean matchesRegistry, String refusal) {
+    record Claim(int leaderId, long term, Instant at, boolean matchesRegistry, String refusal, boolean superseded) {
         static Claim of(LeaderClaim claim) {
-            return new Claim(claim.leader(), claim.term(), claim.at(), claim.matchesRegistry(), claim.refusal());
+            return new Claim(
+                    claim.leader(),
+                    claim.term(),
+                    claim.at(),
+                    claim.matchesRegistry(),
+                    claim.refusal(),
+                    claim.superseded());
         }
     }
 }

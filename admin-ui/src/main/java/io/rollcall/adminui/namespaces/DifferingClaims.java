@@ -27,7 +27,7 @@ public record DifferingClaims(List<Row> rows, int more) {
         List<Row> all = nodes.stream()
                 .filter(node -> node.state() != NodeState.FAILED)
                 .flatMap(node -> node.claim().stream()
-                        .filter(claim -> !claim.matchesRegistry())
+                        .filter(claim -> !claim.matchesRegistry() && !claim.superseded())
                         .map(claim -> new Row(node.id(), claim)))
                 .sorted(Comparator.comparing((Row row) -> row.claim().refusal().isEmpty())
                         .thenComparing(row -> row.claim().at(), Comparator.reverseOrder()))

@@ -69,6 +69,14 @@ public record NamespaceModel(
         return interval <= 0 || overdue < 0 || node.state() == NodeState.FAILED ? 0 : overdue / interval;
     }
 
+    /** Returns the number of nodes that hold a lease but are not ready. */
+    public long notReady() {
+        return detail.nodes().stream()
+                .filter(node ->
+                        node.state() != NodeState.FAILED && !node.readiness().ready())
+                .count();
+    }
+
     public long nearlyFullQuotas() {
         return quotas.stream().filter(QuotaReport::isNearlyFull).count();
     }

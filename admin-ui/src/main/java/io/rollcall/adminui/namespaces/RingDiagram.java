@@ -1,6 +1,5 @@
 package io.rollcall.adminui.namespaces;
 
-import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +8,7 @@ import java.util.Optional;
 
 /**
  * The diagram of a small namespace. The nodes are on a ring, clockwise in id order from the top, and a line connects
- * the leader to every other node that has not failed. Lengths are in SVG user units, with the origin at the center of
+ * the leader to every other ready member. Lengths are in SVG user units, with the origin at the center of
  * the ring.
  *
  * @param leader the leader, or empty if there is none
@@ -39,11 +38,12 @@ public record RingDiagram(List<Mark> marks, Optional<Mark> leader, double radius
          *   <li>{@code agrees}: the report matches the recorded leader and term.
          *   <li>{@code differs}: the report names another leader or an older term.
          *   <li>{@code refused}: the report differs, and the gateway refused it.
-         *   <li>{@code unreported}: the node has sent no report.
+         *   <li>{@code unreported}: the node has sent no report, or its report is superseded.
          * </ul>
          */
         public String lineClass() {
             return node.claim()
+                    .filter(claim -> !claim.superseded())
                     .map(claim ->
                             claim.matchesRegistry() ? "agrees" : claim.refusal().isEmpty() ? "differs" : "refused")
                     .orElse("unreported");
@@ -55,7 +55,8 @@ public record RingDiagram(List<Mark> marks, Optional<Mark> leader, double radius
         return marks.stream()
                 .filter(mark -> leader.isPresent()
                         && !mark.node().leader()
-                        && mark.node().state() != NodeState.FAILED)
+                        && mark.node().readiness().ready()
+                        && mark.node().readiness().leaderEligible())
                 .toList();
     }
 

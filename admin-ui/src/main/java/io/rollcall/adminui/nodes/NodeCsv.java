@@ -43,7 +43,10 @@ public final class NodeCsv {
                 "metadata",
                 "last_seen",
                 "join_timestamp",
-                "revision")));
+                "revision",
+                "ready",
+                "leader_ineligible",
+                "waiting")));
         return Stream.concat(header, nodes.stream().map(NodeCsv::line));
     }
 
@@ -59,7 +62,13 @@ public final class NodeCsv {
                 json(new TreeMap<>(node.metadata())),
                 node.lastSeen().toString(),
                 node.joinedAt().toString(),
-                Long.toString(node.revision())));
+                Long.toString(node.revision()),
+                Boolean.toString(node.readiness().ready()),
+                Boolean.toString(!node.readiness().leaderEligible()),
+                node.readiness()
+                        .waiting()
+                        .map(wait -> Parameters.enumValue(wait.reason()))
+                        .orElse("")));
     }
 
     private static String line(Stream<String> cells) {

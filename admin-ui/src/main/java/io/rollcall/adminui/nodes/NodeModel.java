@@ -7,6 +7,7 @@ import io.rollcall.adminui.ConsoleBackend.NodeView;
 import io.rollcall.adminui.ConsoleReports.CertificateView;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.ConsoleReports.NodeReport;
+import io.rollcall.adminui.NodeReadiness;
 import io.rollcall.adminui.enrollment.IdentityRow;
 import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.CertificateLinks;
@@ -98,6 +99,10 @@ public record NodeModel(
     /** Returns a phrase such as "token expired" if the node's credentials explain why it is not active. */
     public Optional<String> likelyCause() {
         return report.flatMap(details -> details.node().likelyCause()).map(CauseView::label);
+    }
+
+    public Optional<NodeReadiness.Wait> waiting() {
+        return report.flatMap(details -> details.node().readiness().waiting());
     }
 
     public HeartbeatStrip strip() {

@@ -828,13 +828,14 @@ components:
           items: {$ref: "#/components/schemas/UnservedNamespace"}
     NamespaceSummary:
       type: object
-      required: [name, managed, revision, epoch, bootstrap, term, leader, nodes, issues]
+      required: [name, managed, revision, epoch, bootstrap, bootstrap_policy, term, leader, nodes, issues]
       properties:
         name: {type: string}
         managed: {type: boolean, description: False if files define the namespace.}
         revision: {type: integer, format: int64}
         epoch: {type: integer, format: int64}
         bootstrap: {type: string, enum: [open, granted, confirmed]}
+        bootstrap_policy: {$ref: "#/components/schemas/BootstrapPolicy"}
         term: {type: integer, format: int64}
         leader: {oneOf: [{$ref: "#/components/schemas/Leader"}, {type: "null"}]}
         nodes: {$ref: "#/components/schemas/NodeCounts"}
@@ -1077,7 +1078,7 @@ components:
     Node:
       type: object
       required: [node_id, ip_address, port, capabilities, status, last_seen, join_timestamp, metadata, leader,
-        bootstrap_node, heartbeat_age, revision, leader_claim, likely_cause]
+        bootstrap_node, heartbeat_age, revision, leader_claim, likely_cause, ready, joining, leader_ineligible, waiting]
       properties:
         node_id: {type: integer}
         ip_address: {type: string}
@@ -1095,16 +1096,33 @@ components:
         likely_cause:
           type: [string, "null"]
           description: An error reason such as TOKEN_EXPIRED, if it explains why the node is not active.
+        ready: {type: boolean, description: Whether xDS and http_sd may offer the node.}
+        joining: {type: boolean, description: Whether the node registered as joining and has not reported ready yet.}
+        leader_ineligible: {type: boolean}
+        waiting: {oneOf: [{$ref: "#/components/schemas/Waiting"}, {type: "null"}]}
+    Waiting:
+      description: The step that a node has to complete before it takes part in the current cluster.
+      type: object
+      required: [reason, summary, advice]
+      properties:
+        reason:
+          type: string
+          enum: [creating_cluster, bootstrap_pending, joining, members_suspected, no_ready_member, earlier_epoch]
+        summary: {type: string}
+        advice: {type: string}
     LeaderClaim:
       description: A node's last report of the leader.
       type: object
-      required: [leader_id, term, at, matches_registry, refusal]
+      required: [leader_id, term, at, matches_registry, refusal, superseded]
       properties:
         leader_id: {type: integer}
         term: {type: integer, format: int64}
         at: {type: string, format: date-time}
         matches_registry: {type: boolean}
         refusal: {type: string}
+        superseded:
+          type: boolean
+          description: Whether the node reported itself without a term, and another node has since taken over.
     NodeDetails:
       allOf: [{$ref: "#/components/schemas/Node"}]
       type: object

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
+import io.rollcall.adminui.NodeReadiness;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -70,6 +71,7 @@ class RingPositionsTest {
                 Duration.ZERO,
                 id,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                NodeReadiness.READY_MEMBER);
     }
 }

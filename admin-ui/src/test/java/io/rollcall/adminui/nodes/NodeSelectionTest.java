@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
+import io.rollcall.adminui.NodeReadiness;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -137,6 +138,7 @@ class NodeSelectionTest {
                 Duration.ofSeconds(heartbeatAgeSeconds),
                 id,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                NodeReadiness.READY_MEMBER);
     }
 }

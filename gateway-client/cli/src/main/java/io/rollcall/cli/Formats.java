@@ -7,7 +7,9 @@ import io.rollcall.client.Revision;
 import io.rollcall.client.Stats;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -31,11 +33,26 @@ final class Formats {
         json.put("metadata", node.metadata());
         json.put("last_seen", node.lastSeen().toString());
         json.put("joined_at", node.joinedAt().toString());
+        json.put("epoch", node.epoch());
+        json.put("joining", node.joining());
+        json.put("leader_eligible", node.leaderEligible());
         return json;
     }
 
     static String status(Node node) {
         return node.status().name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns those of the words "joining" and "ineligible" that apply to the node. */
+    static List<String> roles(Node node) {
+        List<String> roles = new ArrayList<>();
+        if (node.joining()) {
+            roles.add("joining");
+        }
+        if (!node.leaderEligible()) {
+            roles.add("ineligible");
+        }
+        return roles;
     }
 
     /** Describes why a session or a watch is retrying. Refused credentials are not an outage of the gateway. */
@@ -60,6 +77,10 @@ final class Formats {
     }
 
     static String conflict(Leadership.Conflict conflict) {
+        if (conflict.term() == 0) {
+            return "nodes " + conflict.leaderId() + " and " + conflict.claimantId()
+                    + " both keep reporting themselves as the leader; the cluster has probably split";
+        }
         return "node " + conflict.reportedBy() + " reported node " + conflict.claimantId() + " as the leader of term "
                 + conflict.term() + ", but the recorded leader is node " + conflict.leaderId();
     }

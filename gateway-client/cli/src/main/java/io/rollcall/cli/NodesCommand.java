@@ -1,16 +1,24 @@
 package io.rollcall.cli;
 
+import io.rollcall.client.ClusterView;
+import io.rollcall.client.ClusterWatch;
 import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayException;
 import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeList;
+import io.rollcall.client.WatchListener;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,6 +29,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = {
             "Lists the namespace's nodes, except those whose lease has expired.",
+            "If a node is joining, the column PROGRESS shows what it waits for.",
             "To list the nodes that are enrolled, whether or not they are running, use 'rollcall node list'."
         },
         footerHeading = Main.EXAMPLES,
@@ -29,7 +38,8 @@ import picocli.CommandLine.Option;
             "  rollcall nodes --capability raft --format '{node}={address}'"
         })
 final class NodesCommand implements Callable<Integer> {
-    private static final List<String> HEADER = List.of("NODE", "ROLE", "STATUS", "ADDRESS", "SEEN", "CAPABILITIES");
+    private static final List<String> HEADER =
+            List.of("NODE", "ROLE", "STATUS", "ADDRESS", "SEEN", "CAPABILITIES", "PROGRESS");
 
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();
@@ -61,46 +71,88 @@ final class NodesCommand implements Callable<Integer> {
         NodeFormat nodeFormat = template == null ? null : new NodeFormat(template);
         try (GatewayClient client = gateway.open()) {
             NodeList list = client.nodes();
-            List<Node> nodes = list.nodes().stream()
-                    .filter(node -> node.capabilities().containsAll(capabilities))
-                    .toList();
             if (nodeFormat == null) {
-                Leadership leadership = client.leader();
-                print(nodes, leadership, Collections.max(List.of(list.age(), leadership.age())));
+                print(client, list);
             } else {
                 output.warnIfStale(list.age());
-                nodes.forEach(node -> nodeFormat.line(node).ifPresent(output::formatted));
+                select(list.nodes()).forEach(node -> nodeFormat.line(node).ifPresent(output::formatted));
             }
         }
         return ExitCode.OK;
     }
 
-    private void print(List<Node> nodes, Leadership leadership, Duration age) {
+    private List<Node> select(Collection<Node> nodes) {
+        return nodes.stream()
+                .filter(node -> node.capabilities().containsAll(capabilities))
+                .toList();
+    }
+
+    private void print(GatewayClient client, NodeList list) {
+        Optional<ClusterView> view =
+                NodeWait.isPossible(list.nodes(), list.revision().epoch())
+                        ? Optional.of(snapshot(client))
+                        : Optional.empty();
+        List<Node> nodes = select(view.isPresent() ? view.get().nodes().values() : list.nodes());
+        Map<Integer, NodeWait> waits = view.map(NodeWait::of).orElse(Map.of());
+        Leadership leadership = client.leader();
+        Duration age = Collections.max(List.of(list.age(), leadership.age()));
         output.warnIfStale(age);
         int leader = leadership.leader().map(Node::id).orElse(-1);
         if (output.isJson()) {
-            nodes.forEach(node -> output.json(json(node, leader, age)));
-        } else {
-            Instant now = Instant.now();
-            output.table(
-                    HEADER, nodes.stream().map(node -> row(node, leader, now)).toList());
+            nodes.forEach(node -> output.json(json(node, leader, waits.get(node.id()), age)));
+            return;
+        }
+        Instant now = Instant.now();
+        int columns = waits.isEmpty() ? HEADER.size() - 1 : HEADER.size();
+        output.table(
+                HEADER.subList(0, columns),
+                nodes.stream()
+                        .map(node ->
+                                row(node, leader, waits.get(node.id()), now).subList(0, columns))
+                        .toList());
+        leadership.conflict().ifPresent(conflict -> output.note("conflict: " + Formats.conflict(conflict)));
+        if (waits.containsValue(NodeWait.NO_READY_MEMBER)) {
+            output.note(NodeWait.remedy(client.stats().bootstrapPolicy()));
         }
     }
 
-    private static Map<String, Object> json(Node node, int leader, Duration age) {
-        Map<String, Object> json = new LinkedHashMap<>(Formats.node(node));
+    /** Opens a watch briefly, because no other call returns the bootstrap state. */
+    private static ClusterView snapshot(GatewayClient client) {
+        CompletableFuture<Supplier<ClusterView>> result = new CompletableFuture<>();
+        ClusterWatch watch = client.watch(new WatchListener() {
+            @Override
+            public void snapshot(ClusterView view) {
+                result.complete(() -> view);
+            }
+
+            @Override
+            public void outage(GatewayException cause) {
+                result.complete(() -> {
+                    throw cause;
+                });
+            }
+        });
+        try (watch) {
+            return result.join().get();
+        }
+    }
+
+    private static Map<String, @Nullable Object> json(Node node, int leader, @Nullable NodeWait wait, Duration age) {
+        Map<String, @Nullable Object> json = new LinkedHashMap<>(Formats.node(node));
         json.put("is_leader", node.id() == leader);
+        json.put("waiting", wait == null ? null : wait.reason());
         json.putAll(Formats.age(age));
         return json;
     }
 
-    private static List<String> row(Node node, int leader, Instant now) {
+    private static List<String> row(Node node, int leader, @Nullable NodeWait wait, Instant now) {
         return List.of(
                 Integer.toString(node.id()),
-                node.id() == leader ? "leader" : "",
+                node.id() == leader ? "leader" : String.join(",", Formats.roles(node)),
                 Formats.status(node),
                 Formats.address(node),
                 Formats.ago(node.lastSeen(), now),
-                String.join(",", node.capabilities()));
+                String.join(",", node.capabilities()),
+                wait == null ? "" : wait.text());
     }
 }

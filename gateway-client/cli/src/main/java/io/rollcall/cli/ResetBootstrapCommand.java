@@ -32,7 +32,8 @@ final class ResetBootstrapCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "Starts the new epoch even if nodes are still running. Running nodes then register again.")
+            description =
+                    "Starts the new epoch even if nodes are still running. Running nodes then register again, but are refused if they are members of the old cluster.")
     private boolean isForced;
 
     @Override

@@ -46,6 +46,7 @@ final class StatsCommand implements Callable<Integer> {
         json.put("leader", Formats.idOrNull(stats.leaderId()));
         json.put("term", stats.term());
         json.put("bootstrapped", stats.bootstrapped());
+        json.put("bootstrap_policy", stats.bootstrapPolicy());
         json.put("uptime_seconds", stats.uptime().toSeconds());
         json.putAll(Formats.revision(stats.revision()));
         json.putAll(Formats.age(stats.age()));
@@ -60,6 +61,7 @@ final class StatsCommand implements Callable<Integer> {
                         List.of("leader", Formats.nodeOr(stats.leaderId(), "none")),
                         List.of("term", Long.toString(stats.term())),
                         List.of("bootstrapped", stats.bootstrapped() ? "yes" : "no"),
+                        List.of("bootstrap policy", stats.bootstrapPolicy()),
                         List.of("epoch", Long.toString(stats.revision().epoch())),
                         List.of("revision", Long.toString(stats.revision().number())),
                         List.of("registry", stats.revision().registryId()),

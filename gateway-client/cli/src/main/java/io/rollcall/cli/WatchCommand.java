@@ -59,6 +59,7 @@ final class WatchCommand implements Callable<Integer> {
     private final class EventPrinter implements WatchListener {
         private final ShutdownLatch shutdown;
         private int changeCount;
+        private Map<Integer, NodeWait> waits = Map.of();
 
         EventPrinter(ShutdownLatch shutdown) {
             this.shutdown = shutdown;
@@ -68,6 +69,8 @@ final class WatchCommand implements Callable<Integer> {
         public void snapshot(ClusterView view) {
             view.nodes().values().forEach(this::printNode);
             view.leaderNode().ifPresent(node -> printLeader(view.leader()));
+            waits = Map.of();
+            printWaits(view);
             Revision revision = view.revision();
             Map<String, Object> json = event("snapshot");
             json.putAll(Formats.revision(revision));
@@ -89,7 +92,23 @@ final class WatchCommand implements Callable<Integer> {
             }
             if (changeCount >= count) {
                 shutdown.stop();
+            } else {
+                printWaits(view);
             }
+        }
+
+        /** Prints the waits that are new. A node's wait also depends on the other nodes and on the bootstrap state. */
+        private void printWaits(ClusterView view) {
+            Map<Integer, NodeWait> before = waits;
+            waits = NodeWait.of(view);
+            waits.forEach((node, wait) -> {
+                if (!wait.equals(before.get(node))) {
+                    Map<String, Object> json = event("waiting");
+                    json.put("node", node);
+                    json.put("waiting", wait.reason());
+                    print(json, "node " + node + ": " + wait.text());
+                }
+            });
         }
 
         private void print(ClusterChange change) {
@@ -120,6 +139,7 @@ final class WatchCommand implements Callable<Integer> {
             Map<String, Object> json = event("leader");
             json.put("leader", Formats.idOrNull(leader.nodeId()));
             json.put("term", leader.term());
+            json.put("conflict", leader.conflict().map(Formats::conflict).orElse(null));
             print(json, leaderText(leader));
         }
 
@@ -153,14 +173,20 @@ final class WatchCommand implements Callable<Integer> {
     }
 
     private static String nodeText(Node node) {
-        return "node " + node.id() + " " + Formats.status(node) + " at " + Formats.address(node) + " "
+        List<String> roles = Formats.roles(node);
+        return "node " + node.id() + " " + Formats.status(node)
+                + (roles.isEmpty() ? "" : " (" + String.join(", ", roles) + ")") + " at " + Formats.address(node) + " "
                 + String.join(",", node.capabilities());
     }
 
     private static String leaderText(ClusterChange.Leader leader) {
         return (leader.nodeId().isEmpty()
                         ? "no leader"
-                        : "node " + leader.nodeId().getAsInt() + " is the leader") + ", term " + leader.term();
+                        : "node " + leader.nodeId().getAsInt() + " is the leader")
+                + (leader.term() == 0 ? "" : ", term " + leader.term())
+                + leader.conflict()
+                        .map(conflict -> "; conflict: " + Formats.conflict(conflict))
+                        .orElse("");
     }
 
     private static String bootstrapText(ClusterChange.BootstrapState bootstrap) {

@@ -29,6 +29,7 @@ class FormatsTest {
                 OptionalInt.empty(),
                 0,
                 true,
+                "once",
                 Duration.ZERO,
                 new Revision("registry", 0, 1, 1),
                 Duration.ZERO);

@@ -13,6 +13,7 @@ import java.util.OptionalInt;
  * @param leaderId the leader's id, or empty if there is none
  * @param term the Raft term that the gateway has recorded, or 0 if there is none
  * @param bootstrapped whether a node has been chosen to bootstrap the cluster in the current epoch
+ * @param bootstrapPolicy the namespace's bootstrap policy, {@code once} or {@code when-empty}
  * @param uptime the gateway's uptime
  * @param age zero if the gateway's state is current, or else the time since the gateway lost contact with etcd
  */
@@ -24,6 +25,7 @@ public record Stats(
         OptionalInt leaderId,
         long term,
         boolean bootstrapped,
+        String bootstrapPolicy,
         Duration uptime,
         Revision revision,
         Duration age) {
@@ -37,6 +39,8 @@ public record Stats(
                 WireIds.of(reply.hasLeaderNodeId(), reply.getLeaderNodeId(), reply.getLeaderId()),
                 reply.getTerm(),
                 reply.getBootstrapInitiated(),
+                // An older gateway sends no policy, and bootstraps only once.
+                reply.getBootstrapPolicy().isEmpty() ? "once" : reply.getBootstrapPolicy(),
                 WireTime.duration(reply.getUptime()),
                 Revision.of(reply),
                 GatewayState.ageOf(reply));

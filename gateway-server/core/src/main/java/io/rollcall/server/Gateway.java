@@ -459,7 +459,14 @@ public final class Gateway implements AutoCloseable {
         threads.repeat(heartbeats::poll, HeartbeatRecorder.PERIOD);
         registry.onDeleted(heartbeats::forget);
         NodeViews views = new NodeViews(
-                leases, config.settings().leases(), claims, heartbeats, auth.connections(), nodeCredentials, clock);
+                leases,
+                config.settings().leases(),
+                claims,
+                heartbeats,
+                auth.connections(),
+                nodeCredentials,
+                quotas::bootstrapPolicy,
+                clock);
         GrpcEndpoint endpoint = nodePort.endpoint();
         GatewayReports reports = new GatewayReports(
                 registry,

@@ -55,6 +55,8 @@ public final class ChangeFields {
         put("incarnation", number(node.session().incarnation()));
         put("status", lowerCaseName(node.status()));
         put("address", AuditEvent.truncate(node.details().address()));
+        put("joining", node.role().isJoining() ? true : null);
+        put("leader_ineligible", node.role().isLeaderEligible() ? null : true);
     }
 
     private void leader(LeaderRegister leader) {

@@ -9,8 +9,11 @@ import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.namespace.Session;
 import io.rollcall.server.ops.alarm.Alarm;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
+import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeRole;
+import io.rollcall.server.registry.OpenEpochIfEmpty;
 import io.rollcall.server.registry.StoreHealth;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,6 +39,7 @@ final class AttentionRules {
     /** @param lockouts the refusals that keep nodes from sending heartbeats, by node ID */
     static List<Issue> of(
             NamespaceState state,
+            BootstrapPolicy policy,
             Optional<MassFailure> massFailure,
             Optional<StoreHealth.Failure> storeFailure,
             List<Alarm> alarms,
@@ -43,34 +47,8 @@ final class AttentionRules {
         List<Issue> found = new ArrayList<>();
         alarms.forEach(alarm -> found.add(of(alarm, "")));
         storeFailure.map(AttentionRules::unwritable).ifPresent(found::add);
-        LeaderRegister leader = state.leader();
-        LeaderConflict conflict = leader.conflict();
-        if (conflict != null) {
-            found.add(new Issue(
-                    Severity.PROBLEM,
-                    "node " + conflict.claimant() + " was reported as a second leader of term " + conflict.term(),
-                    conflict.since(),
-                    "the gateway refused the report and keeps node " + leader.elected() + " as the leader of this term",
-                    "compare the logs of both nodes; two clusters may have formed, or a node may have lost"
-                            + " its Raft state and voted twice"));
-        }
-        if (isBootstrapNodeLost(state)) {
-            found.add(
-                    new Issue(
-                            Severity.PROBLEM,
-                            "the bootstrap node was lost before any leader was reported",
-                            leader.since(),
-                            "the gateway will not choose a new bootstrap node, because that could create a second cluster",
-                            "check whether the remaining nodes elect a leader; if the cluster was never created, click"
-                                    + " 'Reset bootstrap' on the namespace's page so that another node can create the cluster"));
-        } else if (leader.term() > 0 && leader.leader() == null && state.liveCount() > 0) {
-            found.add(new Issue(
-                    Severity.PROBLEM,
-                    "the cluster has had no leader since term " + leader.term(),
-                    leader.since(),
-                    "clients that look up the leader get an empty result",
-                    "if no leader is elected within a few seconds, check the nodes' logs"));
-        }
+        ofConflict(state.leader()).ifPresent(found::add);
+        ofMissingLeader(state, policy).ifPresent(found::add);
         massFailure.map(failure -> ofMassFailure(failure, lockouts.values())).ifPresent(found::add);
         if (state.failed() > 0) {
             List<Refused> refusals = lockouts.values().stream()
@@ -86,6 +64,70 @@ final class AttentionRules {
         }
         found.sort(Comparator.comparing(Issue::severity));
         return found;
+    }
+
+    private static Optional<Issue> ofConflict(LeaderRegister leader) {
+        LeaderConflict conflict = leader.conflict();
+        if (conflict == null) {
+            return Optional.empty();
+        }
+        if (conflict.term() == 0) {
+            return Optional.of(new Issue(
+                    Severity.PROBLEM,
+                    "nodes " + leader.incumbent() + " and " + conflict.claimant()
+                            + " both keep reporting themselves as the leader",
+                    conflict.since(),
+                    "the cluster has probably split; the gateway lists node " + leader.incumbent() + " as the leader",
+                    "check the network between these nodes, and restart one side if the two do not merge; the conflict"
+                            + " clears when one node stops reporting itself"));
+        }
+        return Optional.of(new Issue(
+                Severity.PROBLEM,
+                "node " + conflict.claimant() + " was reported as a second leader of term " + conflict.term(),
+                conflict.since(),
+                "the gateway refused the report and keeps node " + leader.elected() + " as the leader of this term",
+                "compare the logs of both nodes; two clusters may have formed, or a node may have lost"
+                        + " its Raft state and voted twice"));
+    }
+
+    /** Under when-empty, a cluster that is gone needs no attention, because a new one forms automatically. */
+    private static Optional<Issue> ofMissingLeader(NamespaceState state, BootstrapPolicy policy) {
+        LeaderRegister leader = state.leader();
+        if (policy == BootstrapPolicy.ONCE && OpenEpochIfEmpty.appliesTo(state)) {
+            return Optional.of(new Issue(
+                    Severity.PROBLEM,
+                    "nodes are waiting to join, but no ready member is left",
+                    waitingSince(state),
+                    "the bootstrap policy is once, so the gateway will not let a waiting node create a new cluster",
+                    ReadinessRules.NO_READY_MEMBER_REMEDY));
+        }
+        if (policy == BootstrapPolicy.ONCE && isBootstrapNodeLost(state)) {
+            return Optional.of(
+                    new Issue(
+                            Severity.PROBLEM,
+                            "the bootstrap node was lost, and no leader is reported",
+                            leader.since(),
+                            "the gateway will not choose a new bootstrap node, because that could create a second cluster",
+                            "check whether the remaining nodes elect a leader; if the cluster was never created, click"
+                                    + " 'Reset bootstrap' on the namespace's page so that another node can create the cluster"));
+        }
+        if (leader.term() > 0 && leader.leader() == null && !state.isClusterGone()) {
+            return Optional.of(new Issue(
+                    Severity.PROBLEM,
+                    "the cluster has had no leader since term " + leader.term(),
+                    leader.since(),
+                    "clients that look up the leader get an empty result",
+                    "if no leader is elected within a few seconds, check the nodes' logs"));
+        }
+        return Optional.empty();
+    }
+
+    private static Instant waitingSince(NamespaceState state) {
+        return state.liveNodes()
+                .filter(node -> node.role() == NodeRole.JOINING)
+                .map(Node::joinedAt)
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
     }
 
     /** Returns a suffix for a summary that names the most frequent likely cause, or an empty string. */
@@ -174,7 +216,7 @@ final class AttentionRules {
 
     /**
      * Returns whether the cluster has lost its bootstrap node. This is the case if the bootstrap was confirmed, the
-     * bootstrap node's session has ended, and no leader has been reported yet. After a bootstrap is confirmed, the
+     * bootstrap node's session has ended, and no leader or term is recorded. After a bootstrap is confirmed, the
      * gateway does not choose another bootstrap node (B4).
      */
     private static boolean isBootstrapNodeLost(NamespaceState state) {

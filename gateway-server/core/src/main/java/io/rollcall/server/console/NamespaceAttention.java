@@ -3,6 +3,7 @@ package io.rollcall.server.console;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.rollcall.adminui.ConsoleBackend.Issue;
+import io.rollcall.adminui.ConsoleBackend.NodeView;
 import io.rollcall.adminui.ConsoleReports;
 import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
@@ -13,6 +14,7 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.alarm.Alarm;
 import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.StoreHealth;
@@ -73,12 +75,19 @@ public final class NamespaceAttention {
      * inputs change.
      */
     private record Inputs(
-            Optional<MassFailure> massFailure, Optional<StoreHealth.Failure> storeFailure, List<Alarm> alarms) {}
+            BootstrapPolicy policy,
+            Optional<MassFailure> massFailure,
+            Optional<StoreHealth.Failure> storeFailure,
+            List<Alarm> alarms) {}
 
     private record CachedResult(Inputs inputs, List<Issue> attention, Instant computedAt) {}
 
     List<Issue> of(NamespaceName name, NamespaceState state) {
-        Inputs current = new Inputs(massFailure.apply(name), store.failure(), alarms.forNamespace(Optional.of(name)));
+        Inputs current = new Inputs(
+                views.policies().apply(name),
+                massFailure.apply(name),
+                store.failure(),
+                alarms.forNamespace(Optional.of(name)));
         CachedResult cached = cache.getIfPresent(state);
         boolean hasUnresponsiveNodes =
                 state.failed() > 0 || current.massFailure().isPresent();
@@ -88,6 +97,7 @@ public final class NamespaceAttention {
                 || (hasUnresponsiveNodes && now.isAfter(cached.computedAt().plus(MAX_ADVICE_AGE)))) {
             List<Issue> issues = AttentionRules.of(
                     state,
+                    current.policy(),
                     current.massFailure(),
                     current.storeFailure(),
                     current.alarms(),
@@ -113,9 +123,10 @@ public final class NamespaceAttention {
                 event.node().ifPresent(node -> latest.putIfAbsent(node, event));
             }
         }
+        Function<Node, NodeView> describe = views.in(namespace, state);
         latest.entrySet().removeIf(refusal -> state.node(NodeId.of(refusal.getKey()))
-                .map(node -> views.of(namespace, state, node)
-                        .wasActiveAfter(refusal.getValue().time()))
+                .map(node ->
+                        describe.apply(node).wasActiveAfter(refusal.getValue().time()))
                 .orElse(true));
         Map<Integer, Refused> lockouts = new TreeMap<>();
         latest.forEach(

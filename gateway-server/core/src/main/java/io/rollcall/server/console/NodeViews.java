@@ -9,6 +9,7 @@ import io.rollcall.adminui.ConsoleReports.ConnectionView;
 import io.rollcall.adminui.ConsoleReports.JoinReport;
 import io.rollcall.adminui.ConsoleReports.NodeReport;
 import io.rollcall.adminui.ConsoleReports.TokenView;
+import io.rollcall.adminui.NodeReadiness;
 import io.rollcall.server.auth.ConnectionInfo;
 import io.rollcall.server.auth.Connections;
 import io.rollcall.server.auth.cert.CertificateInfo;
@@ -20,6 +21,7 @@ import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.namespace.Incarnation;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.LeaderClaims;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
@@ -29,6 +31,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Describes a node for the console: its record in the registry, its heartbeats and its connections. Thread-safe. */
 public record NodeViews(
@@ -38,6 +41,7 @@ public record NodeViews(
         HeartbeatRecorder heartbeats,
         Connections connections,
         NodeCredentialMonitor credentials,
+        Function<NamespaceName, BootstrapPolicy> policies,
         Clock clock) {
     /**
      * A lease renewal within this time after a node's registration is not counted as a heartbeat. Registering a node
@@ -46,7 +50,13 @@ public record NodeViews(
      */
     private static final int REGISTRATION_MARGIN_MILLIS = 250;
 
-    NodeView of(NamespaceName namespace, NamespaceState state, Node node) {
+    /** Returns a function that describes the nodes of one snapshot, and scans that snapshot at most once. */
+    Function<Node, NodeView> in(NamespaceName namespace, NamespaceState state) {
+        ReadinessRules rules = new ReadinessRules(state, policies.apply(namespace));
+        return node -> of(namespace, state, node, rules.of(node));
+    }
+
+    private NodeView of(NamespaceName namespace, NamespaceState state, Node node, NodeReadiness readiness) {
         Instant now = clock.instant();
         Instant lastSeen = leases.lastSeen(namespace, node, now);
         return new NodeView(
@@ -63,7 +73,8 @@ public record NodeViews(
                 Duration.between(lastSeen, now),
                 node.revision(),
                 claims.of(namespace, node.session()).map(claim -> view(claim, state)),
-                likelyCause(namespace, node));
+                likelyCause(namespace, node),
+                readiness);
     }
 
     Optional<CauseView> likelyCause(NamespaceName namespace, Node node) {
@@ -77,7 +88,7 @@ public record NodeViews(
     NodeReport report(NamespaceName namespace, NamespaceState state, Node node) {
         Incarnation incarnation = node.session().incarnation();
         return new NodeReport(
-                of(namespace, state, node),
+                in(namespace, state).apply(node),
                 state.revision(),
                 node.statusSince(),
                 node.epoch(),
@@ -94,10 +105,11 @@ public record NodeViews(
         return new JoinReport(
                 open.isEmpty() ? Optional.empty() : Optional.of(open.get(open.size() - 1)),
                 live.map(Node::joinedAt),
-                live.map(node -> of(name, state, node).lastSeen())
+                live.map(in(name, state))
+                        .map(NodeView::lastSeen)
                         .filter(lastSeen ->
                                 lastSeen.isAfter(live.get().joinedAt().plusMillis(REGISTRATION_MARGIN_MILLIS))),
-                state.node(id).map(node -> of(name, state, node)));
+                state.node(id).map(in(name, state)));
     }
 
     private List<ConnectionView> connectionsOf(NamespaceName namespace, NodeId node) {
@@ -123,6 +135,11 @@ public record NodeViews(
 
     private static LeaderClaim view(LeaderClaims.Claim claim, NamespaceState state) {
         return new LeaderClaim(
-                claim.leader().value(), claim.term(), claim.at(), claim.agreesWith(state.leader()), claim.refusal());
+                claim.leader().value(),
+                claim.term(),
+                claim.at(),
+                claim.agreesWith(state.leader()),
+                claim.refusal(),
+                claim.isSupersededIn(state));
     }
 }

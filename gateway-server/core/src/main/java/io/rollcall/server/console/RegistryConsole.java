@@ -87,7 +87,7 @@ public record RegistryConsole(
         return new NamespaceDetail(
                 summary(namespace.name(), state),
                 state.nodes().values().stream()
-                        .map(node -> views.of(namespace.name(), state, node))
+                        .map(views.in(namespace.name(), state))
                         .toList(),
                 views.settings().heartbeatInterval(),
                 views.settings().nodeTimeout());
@@ -99,6 +99,7 @@ public record RegistryConsole(
                 state.revision(),
                 state.bootstrap().epoch(),
                 phase(state.bootstrap()),
+                views.policies().apply(name).wireName(),
                 state.leaderNode().map(node -> leader(state, node)),
                 state.leader().term(),
                 state.liveCount() - state.suspected(),

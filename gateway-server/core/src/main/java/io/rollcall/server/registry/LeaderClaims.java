@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import io.rollcall.server.leader.LeaderConflict;
 import io.rollcall.server.leader.LeaderRegister;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
@@ -42,6 +43,24 @@ public final class LeaderClaims implements RegistryListener {
         public boolean agreesWith(LeaderRegister register) {
             NodeId recordedLeader = register.current().map(Session::node).orElse(register.elected());
             return term == register.term() && (recordedLeader == null || recordedLeader.equals(leader));
+        }
+
+        /**
+         * Returns whether the reporter named itself without a term, and is now neither the leader nor in a conflict.
+         * Such a node stops reporting when it steps down, and never reports its successor (L5).
+         */
+        public boolean isSupersededIn(NamespaceState state) {
+            LeaderRegister register = state.leader();
+            LeaderConflict conflict = register.conflict();
+            boolean couldLead = state.live(reporter)
+                    .filter(node -> node.role().isLeaderEligible() && state.isReady(node))
+                    .isPresent();
+            return term == 0
+                    && register.term() == 0
+                    && leader.equals(reporter.node())
+                    && couldLead
+                    && !reporter.equals(register.leader())
+                    && (conflict == null || !conflict.claimant().equals(leader));
         }
     }
 

@@ -6,7 +6,9 @@ import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.Severity;
 import io.rollcall.server.console.AttentionRules.Refused;
 import io.rollcall.server.liveness.MassFailure;
+import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.StoreHealth;
 import io.rollcall.server.registry.SynchronousNamespace;
 import java.time.Instant;
@@ -24,6 +26,7 @@ class AttentionRulesTest {
     void t5_aMassFailure_isShownWithConsequenceAndRemedy() {
         assertThat(AttentionRules.of(
                         NamespaceState.empty(NOW),
+                        BootstrapPolicy.ONCE,
                         Optional.of(new MassFailure(NOW, 12, 40, 9)),
                         Optional.empty(),
                         List.of(),
@@ -44,7 +47,12 @@ class AttentionRulesTest {
     void d3_anUnwritableStore_isShownWithARemedy() {
         StoreHealth.Failure full = new StoreHealth.Failure(NOW, "the disk is full; free up space");
         assertThat(AttentionRules.of(
-                        NamespaceState.empty(NOW), Optional.empty(), Optional.of(full), List.of(), Map.of()))
+                        NamespaceState.empty(NOW),
+                        BootstrapPolicy.ONCE,
+                        Optional.empty(),
+                        Optional.of(full),
+                        List.of(),
+                        Map.of()))
                 .singleElement()
                 .satisfies(attention -> {
                     assertThat(attention.summary()).isEqualTo("changes cannot be stored");
@@ -83,7 +91,8 @@ class AttentionRulesTest {
     private static String remedy(SynchronousNamespace namespace, Optional<MassFailure> failure, int... lockedOut) {
         Map<Integer, Refused> lockouts = new TreeMap<>();
         IntStream.of(lockedOut).forEach(node -> lockouts.put(node, expiredToken(node)));
-        List<Issue> issues = AttentionRules.of(namespace.state(), failure, Optional.empty(), List.of(), lockouts);
+        List<Issue> issues = AttentionRules.of(
+                namespace.state(), BootstrapPolicy.ONCE, failure, Optional.empty(), List.of(), lockouts);
         assertThat(issues).hasSize(1);
         return issues.get(0).remedy();
     }
@@ -100,7 +109,7 @@ class AttentionRulesTest {
         assertThat(shown(alpha)).isEmpty();
         alpha.expire(1);
         assertThat(shown(alpha))
-                .containsExactly("the bootstrap node was lost before any leader was reported", "1 node failed");
+                .containsExactly("the bootstrap node was lost, and no leader is reported", "1 node failed");
         alpha.report(2, 22, 2, 1);
         assertThat(shown(alpha)).containsExactly("1 node failed");
     }
@@ -125,8 +134,40 @@ class AttentionRulesTest {
         assertThat(shown(alpha)).containsExactly("the cluster has had no leader since term 7", "1 node failed");
     }
 
+    @Test
+    void b4_aClusterThatIsGone_needsAttention_onlyIfANodeWaitsUnderThePolicyOnce() {
+        SynchronousNamespace alpha = new SynchronousNamespace();
+        alpha.register(1, 11);
+        alpha.report(1, 11, 1, 7);
+        alpha.registerAs(NodeRole.INELIGIBLE, 2, 0);
+        alpha.expire(1);
+        alpha.forget(1);
+        assertThat(shown(alpha))
+                .as("a node that is not leader-eligible needs no leader")
+                .isEmpty();
+
+        alpha.registerAs(NodeRole.JOINING, 3, 0);
+        assertThat(shown(alpha)).containsExactly("nodes are waiting to join, but no ready member is left");
+        assertThat(shown(alpha, BootstrapPolicy.WHEN_EMPTY)).isEmpty();
+    }
+
+    @Test
+    void b4_underWhenEmpty_aLostBootstrapNode_needsNoAttention() {
+        SynchronousNamespace alpha = new SynchronousNamespace();
+        alpha.register(1, 11);
+        alpha.register(2, 22);
+        alpha.expire(1);
+
+        assertThat(shown(alpha, BootstrapPolicy.WHEN_EMPTY)).containsExactly("1 node failed");
+    }
+
     private static List<String> shown(SynchronousNamespace namespace) {
-        return AttentionRules.of(namespace.state(), Optional.empty(), Optional.empty(), List.of(), Map.of()).stream()
+        return shown(namespace, BootstrapPolicy.ONCE);
+    }
+
+    private static List<String> shown(SynchronousNamespace namespace, BootstrapPolicy policy) {
+        return AttentionRules.of(namespace.state(), policy, Optional.empty(), Optional.empty(), List.of(), Map.of())
+                .stream()
                 .map(Issue::summary)
                 .toList();
     }
@@ -134,7 +175,12 @@ class AttentionRulesTest {
     @Test
     void anEmptyNamespace_needsNoAttention() {
         assertThat(AttentionRules.of(
-                        NamespaceState.empty(NOW), Optional.empty(), Optional.empty(), List.of(), Map.of()))
+                        NamespaceState.empty(NOW),
+                        BootstrapPolicy.ONCE,
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
+                        Map.of()))
                 .isEmpty();
     }
 }

@@ -98,7 +98,7 @@ public final class SynchronousNamespace {
      * Runs a command and applies its changes. To verify that {@link Command#decide} is deterministic and has no side
      * effects, this method calls {@code Command.decide} twice and compares the results.
      */
-    <R> R decide(Command<R> command) {
+    public <R> R decide(Command<R> command) {
         Draft discarded = new Draft(state);
         R firstReply = command.decide(discarded);
         Draft draft = new Draft(state);
@@ -110,5 +110,19 @@ public final class SynchronousNamespace {
         draft.entries().forEach(entry -> history.add(entry.change()));
         state = draft.state();
         return reply;
+    }
+
+    /** Registers a node under the policy {@code once}, with its ID as the incarnation. */
+    public void registerAs(NodeRole role, int node, long memberOfEpoch) {
+        NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), Map.of());
+        var unused = decide(new RegisterNode(
+                NodeId.of(node),
+                details,
+                node,
+                memberOfEpoch,
+                Registrations.UNBOUNDED,
+                NOW,
+                role,
+                BootstrapPolicy.ONCE));
     }
 }

@@ -10,10 +10,12 @@ import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RegisterNodeResponse;
+import io.rollcall.v1.ReportReadyRequest;
 import io.rollcall.v1.UpdateLeaderRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** Helpers for the calls that a node makes. Each call has a long deadline that only serves to detect a hang. */
 public final class NodeCalls {
@@ -60,6 +62,15 @@ public final class NodeCalls {
                         .build());
     }
 
+    /** Reports, without a term, that a node which was registered with {@link #join} is the leader. */
+    public static void reportItself(MemberChannel channel, int node) {
+        var unused = stub(channel)
+                .updateLeader(UpdateLeaderRequest.newBuilder()
+                        .setLeaderId(node)
+                        .setIncarnation(node + 100)
+                        .build());
+    }
+
     public static void reportLeader(MemberChannel channel, int node, long incarnation, long term) {
         var unused = stub(channel)
                 .updateLeader(UpdateLeaderRequest.newBuilder()
@@ -78,5 +89,27 @@ public final class NodeCalls {
 
     public static String bootstrapPolicy(MemberChannel channel) {
         return stub(channel).getStats(GetStatsRequest.getDefaultInstance()).getBootstrapPolicy();
+    }
+
+    /** Registers a node with the ready step. Its incarnation is its ID plus 100. */
+    public static void join(MemberChannel channel, int node, UnaryOperator<RegisterNodeRequest.Builder> options) {
+        var unused = stub(channel)
+                .registerNode(options.apply(RegisterNodeRequest.newBuilder()
+                                .setNodeId(node)
+                                .setIpAddress(address(node))
+                                .setPort(5000)
+                                .setIncarnation(node + 100)
+                                .setJoining(true))
+                        .build());
+    }
+
+    /** Reports that a node which was registered with {@link #join} is ready. */
+    public static void reportReady(MemberChannel channel, int node, long epoch) {
+        var unused = stub(channel)
+                .reportReady(ReportReadyRequest.newBuilder()
+                        .setNodeId(node)
+                        .setIncarnation(node + 100)
+                        .setEpoch(epoch)
+                        .build());
     }
 }

@@ -46,7 +46,7 @@ final class ChangeDescriber {
     }
 
     /**
-     * @param method the name of the gRPC method that caused the changes, or empty if no request caused them
+     * @param method the name of the gRPC method or other command that caused the changes, or empty if it is unknown
      * @param changes one map of fields for each change, in order
      */
     ChangeDescriber(String method, List<?> changes) {
@@ -88,14 +88,21 @@ final class ChangeDescriber {
 
     private static Clause clause(String method, Map<?, ?> fields) {
         if (fields.containsKey("node")) {
-            return Clause.ofNode(fields.get("node"), statusChange(method, String.valueOf(fields.get("status"))));
+            return Clause.ofNode(fields.get("node"), statusChange(method, fields));
         }
-        return fields.containsKey("term") ? leader(fields) : bootstrap(fields);
+        return fields.containsKey("term") ? leader(method, fields) : bootstrap(method, fields);
     }
 
-    private static String statusChange(String method, String status) {
+    private static String statusChange(String method, Map<?, ?> fields) {
+        if (method.equals("ReportReady")) {
+            return "became ready";
+        }
+        if ("reset".equals(fields.get("ended"))) {
+            return "was dropped and had to register again";
+        }
+        String status = String.valueOf(fields.get("status"));
         return switch (status) {
-            case "active" -> method.equals("RegisterNode") ? "registered" : "became active again";
+            case "active" -> method.equals("RegisterNode") ? registration(fields) : "became active again";
             case "suspected" -> "was suspected (missed heartbeats)";
             case "failed" -> "failed (lease expired)";
             case "removed" -> method.equals("RemoveNode") ? "was removed" : "was dropped from the node list";
@@ -103,7 +110,18 @@ final class ChangeDescriber {
         };
     }
 
-    private static Clause leader(Map<?, ?> fields) {
+    private static String registration(Map<?, ?> fields) {
+        boolean isJoining = fields.containsKey("joining");
+        if (fields.containsKey("leader_ineligible")) {
+            return isJoining ? "registered as joining (not leader-eligible)" : "registered (not leader-eligible)";
+        }
+        return isJoining ? "registered as joining" : "registered";
+    }
+
+    private static Clause leader(String method, Map<?, ?> fields) {
+        if (method.equals("ClearConflict") && fields.containsKey("leader")) {
+            return Clause.ofNode(fields.get("leader"), "remained the leader when the conflict ended");
+        }
         String term = String.valueOf(fields.get("term"));
         String inTerm = term.equals("0") ? "" : " in term " + term;
         if (fields.containsKey("conflict_with")) {
@@ -114,12 +132,18 @@ final class ChangeDescriber {
                 : Clause.ofCluster("was left without a leader" + inTerm);
     }
 
-    private static Clause bootstrap(Map<?, ?> fields) {
+    private static Clause bootstrap(String method, Map<?, ?> fields) {
         String epoch = "epoch " + fields.get("epoch");
+        boolean isConfirmed = Boolean.TRUE.equals(fields.get("confirmed"));
         if (!fields.containsKey("bootstrap_node")) {
-            return Clause.ofCluster("began waiting for a bootstrap node in " + epoch);
+            if (isConfirmed) {
+                return Clause.ofCluster(
+                        "was adopted from a returning member of " + epoch + ", which voided any bootstrap grant");
+            }
+            return Clause.ofCluster((method.equals("OpenEpochIfEmpty") ? "had no ready member left and " : "")
+                    + "began waiting for a bootstrap node in " + epoch);
         }
-        return Boolean.TRUE.equals(fields.get("confirmed"))
+        return isConfirmed
                 ? Clause.ofCluster("was bootstrapped in " + epoch)
                 : Clause.ofNode(fields.get("bootstrap_node"), "was chosen as the bootstrap node for " + epoch);
     }

@@ -5,6 +5,7 @@ import io.rollcall.server.console.events.ReplicatedEvent.RegistryChange;
 import io.rollcall.server.console.events.ReplicatedEvent.Takeover;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.store.RetainedEntries;
 import java.time.Instant;
 import java.util.Iterator;
@@ -31,6 +32,7 @@ final class NamespaceTimeline {
     private final NavigableMap<EventId, RegistryChange> changes = new ConcurrentSkipListMap<>();
     private final NavigableMap<EventId, Takeover> takeovers = new ConcurrentSkipListMap<>();
     private final RetainedEntries retention = new RetainedEntries(); // guarded by this, as are the following fields
+    private final MethodInference methods = new MethodInference();
     private Instant latestTime = Instant.EPOCH;
     private long latestNumber;
 
@@ -39,9 +41,10 @@ final class NamespaceTimeline {
     }
 
     /** Adds the history that was loaded at startup. An entry without a time gets the time of the entry before it. */
-    synchronized void load(List<LogEntry> history, Predicate<LogEntry> isLogged, Instant now) {
+    synchronized void load(NamespaceState state, List<LogEntry> history, Predicate<LogEntry> isLogged, Instant now) {
         latestTime = times(history).findFirst().orElse(now);
         history.forEach(entry -> add(List.of(entry), isLogged, latestTime));
+        methods.continueFrom(state);
     }
 
     /**
@@ -58,12 +61,13 @@ final class NamespaceTimeline {
         Instant before = latestTime;
         Instant time = times(entries).filter(before::isBefore).findFirst().orElse(estimate);
         for (LogEntry entry : entries) {
+            String method = methods.next(entry.change());
             Optional<Instant> own = timeOf(entry.change());
             time = own.filter(time::isBefore).orElse(time);
             if (!isLogged.test(entry)) {
                 latestNumber = Math.max(latestNumber + 1, time.toEpochMilli() * 1_000 + CHANGE_MICROS);
                 EventId id = new EventId(namespace, latestNumber);
-                changes.put(id, new RegistryChange(id, entry, own.equals(Optional.of(time))));
+                changes.put(id, new RegistryChange(id, entry, method, own.equals(Optional.of(time))));
             }
         }
         latestTime = time;

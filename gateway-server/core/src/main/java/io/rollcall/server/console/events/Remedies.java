@@ -59,7 +59,9 @@ public final class Remedies {
             case NODES_RUNNING -> "stop the nodes before resetting the bootstrap state, or force the reset";
             case EPOCH_MISMATCH -> "the namespace's bootstrap state was already reset; check the current epoch";
             case TOO_MANY_NODES -> "remove unused nodes, or raise quota-nodes";
-            case EPOCH_ENDED -> "stop the node, and delete its storage if the namespace was reset on purpose";
+            case EPOCH_ENDED ->
+                "a node that was never ready starts over automatically; restart any other node, and if it has a disk,"
+                        + " first make sure that the new epoch is intended and delete the node's storage";
             case EPOCH_UNKNOWN -> "check whether the gateway has lost its data, or the node uses the wrong namespace";
             case BOOTSTRAP_PENDING -> "wait until the bootstrap node has reported ready";
             case TOO_MANY_NODE_IDS -> "reuse the ID of a former node, or raise quota-node-ids";

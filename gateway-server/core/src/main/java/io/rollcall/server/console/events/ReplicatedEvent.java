@@ -5,9 +5,7 @@ import io.rollcall.adminui.ConsoleReports.EventOrigin;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.EventId;
 import io.rollcall.server.audit.ChangeFields;
-import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
-import io.rollcall.server.registry.SessionEnd;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -21,31 +19,18 @@ sealed interface ReplicatedEvent {
     GatewayEvent describe();
 
     /** @param isTimeKnown false if the entry has no time, so that the time in the ID is an estimate */
-    record RegistryChange(EventId id, LogEntry entry, boolean isTimeKnown) implements ReplicatedEvent {
+    record RegistryChange(EventId id, LogEntry entry, String method, boolean isTimeKnown) implements ReplicatedEvent {
         @Override
         public GatewayEvent describe() {
             Map<String, Object> fields = ChangeFields.of(entry);
             return event(
                     id,
                     EventKind.CHANGE,
-                    new ChangeDescriber(method(), List.of(fields)).summary(),
+                    new ChangeDescriber(method, List.of(fields)).summary(),
                     "This is revision " + entry.revision() + " of the replicated history. The caller is recorded in the"
                             + " audit log of the gateway that owned the namespace."
                             + (isTimeKnown ? "" : " The time is an estimate."),
                     fields.get("node") instanceof Integer node ? OptionalInt.of(node) : OptionalInt.empty());
-        }
-
-        /** Infers the method that made the change, as far as the description depends on it. */
-        private String method() {
-            if (entry.change() instanceof Change.NodeChanged changed) {
-                return changed.node().statusSince().equals(changed.node().joinedAt()) ? "RegisterNode" : "";
-            }
-            return entry.change()
-                            .ended()
-                            .filter(end -> end.reason() == SessionEnd.Reason.REMOVED)
-                            .isPresent()
-                    ? "RemoveNode"
-                    : "";
         }
     }
 

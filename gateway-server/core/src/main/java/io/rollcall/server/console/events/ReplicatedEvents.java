@@ -78,6 +78,7 @@ public final class ReplicatedEvents implements RegistryListener {
         timelines.put(namespace.value(), timeline);
         try {
             timeline.load(
+                    state,
                     history,
                     history.isEmpty() ? entry -> false : new LoggedChanges(audit, namespace, history.size())::contains,
                     clock.instant());

@@ -105,7 +105,8 @@ public final class GatewayMetrics implements AutoCloseable {
         this.nodeGauge = MultiGauge.builder("rollcall.nodes")
                 .description(
                         "Number of listed nodes, by status: active, suspected (heartbeats are missing, but the lease"
-                                + " has not expired) or failed (the lease has expired).")
+                                + " has not expired) or failed (the lease has expired). Joining nodes and nodes that are not"
+                                + " leader-eligible are included.")
                 .register(meters);
         this.namespaceGauges = List.of(
                 new NamespaceGauge(
@@ -127,7 +128,8 @@ public final class GatewayMetrics implements AutoCloseable {
                         NamespaceState::revision),
                 gauge(
                         "rollcall.epoch",
-                        "Current epoch of the namespace. Each bootstrap reset increments the epoch.",
+                        "Current epoch of the namespace. It increases with each reset, when an unconfirmed bootstrap node is"
+                                + " lost, and when the policy when-empty starts a new cluster.",
                         state -> state.bootstrap().epoch()),
                 gauge(
                         "rollcall.term",

@@ -31,6 +31,12 @@ class ChangeDescriberTest {
                 .isEqualTo("40 nodes were suspected (missed heartbeats)");
     }
 
+    @Test
+    void aNewEpochOfAnEmptyCluster_namesItsCause() {
+        assertThat(summary("OpenEpochIfEmpty", List.of(Map.of("epoch", 2, "confirmed", false))))
+                .isEqualTo("the cluster had no ready member left and began waiting for a bootstrap node in epoch 2");
+    }
+
     private static String summary(String method, List<?> changes) {
         return new ChangeDescriber(method, changes).summary();
     }

@@ -3,6 +3,7 @@ package io.rollcall.server.console.events;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.google.common.collect.Lists;
 import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.EventOrigin;
 import io.rollcall.adminui.ConsoleReports.EventPage;
@@ -16,10 +17,15 @@ import io.rollcall.server.cluster.membership.Fitness;
 import io.rollcall.server.cluster.membership.Member;
 import io.rollcall.server.cluster.membership.Reachability;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.ClearConflict;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.registry.ReportLeader;
+import io.rollcall.server.registry.ReportReady;
 import io.rollcall.server.registry.SynchronousNamespace;
 import java.io.IOException;
 import java.time.Instant;
@@ -76,6 +82,38 @@ class ReplicatedEventsTest extends AuditTrailFixture {
             paged.addAll(page.events());
         }
         assertThat(paged).isEqualTo(all);
+    }
+
+    @Test
+    void readyReportsAdoptionsAndConflicts_areDescribed_withoutTheOwnersAuditLog() {
+        owner.registerAs(NodeRole.JOINING, 1, 0);
+        owner.registerAs(NodeRole.JOINING, 2, 0);
+        int truncated = owner.history().size();
+        replicated.begin(ALPHA, owner.state(), List.of());
+        Instant now = clock.instant();
+
+        owner.registerAs(NodeRole.MEMBER, 3, 1);
+        var unused = owner.decide(new ReportReady(NodeId.of(2), 2, 1, false, now));
+        owner.report(2, 2, 2, 0);
+        assertThat(owner.decide(new ReportLeader(NodeId.of(3), 3, NodeId.of(3), 0, now, true))
+                        .accepted())
+                .isFalse();
+        assertThat(owner.decide(new ClearConflict(owner.state().leader()))).isTrue();
+        owner.registerAs(NodeRole.JOINING_INELIGIBLE, 4, 0);
+        replicated.committed(
+                ALPHA, owner.state(), history().subList(truncated, history().size()));
+
+        assertThat(Lists.reverse(events.find(CHANGES).events()))
+                .extracting(GatewayEvent::summary)
+                .containsExactly(
+                        "Node 1 was dropped and had to register again",
+                        "Node 3 registered",
+                        "The cluster was adopted from a returning member of epoch 1, which voided any bootstrap grant",
+                        "Node 2 became ready",
+                        "Node 2 became the leader",
+                        "Node 3 was reported as a second leader",
+                        "Node 2 remained the leader when the conflict ended",
+                        "Node 4 registered as joining (not leader-eligible)");
     }
 
     @Test

@@ -1,0 +1,144 @@
+package io.rollcall.systemtests.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.hash.Hashing;
+import io.rollcall.cli.Main;
+import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Takes a cluster through each state in which a node waits, and checks that the API and the CLI explain it alike. */
+class JoiningNodesIT {
+    private static final String TOKEN = "rollcall_the-token-of-this-test";
+
+    private InProcessGateway gateway;
+    private ApiClient api;
+
+    @Test
+    void b3_l5_waitsAndConflicts_areExplained(@TempDir Path dir) throws Exception {
+        String hash = Hashing.sha256().hashString(TOKEN, StandardCharsets.UTF_8).toString();
+        try (InProcessGateway started = GatewayBuilder.in(dir)
+                        .options(
+                                "--admin-token-sha256",
+                                hash,
+                                "--heartbeat-interval=1m",
+                                "--suspect-after=5m",
+                                "--node-timeout=1d")
+                        .start();
+                MemberChannel one = NodeCalls.node(started, 1);
+                MemberChannel two = NodeCalls.node(started, 2);
+                MemberChannel three = NodeCalls.node(started, 3);
+                MemberChannel client = NodeCalls.node(started, 4)) {
+            gateway = started;
+            api = new ApiClient(ConsoleHttp.client(gateway), gateway.consoleUrl(), TOKEN);
+            NodeCalls.join(client, 4, request -> request.setJoining(false).setLeaderIneligible(true));
+            NodeCalls.join(one, 1, UnaryOperator.identity());
+            NodeCalls.join(two, 2, UnaryOperator.identity());
+            NodeCalls.join(three, 3, request -> request.setJoining(false));
+            assertWaits("creating_cluster", "bootstrap_pending", "bootstrap_pending", "");
+            assertThat(cli("nodes"))
+                    .containsPattern("2 +joining +active .* waiting for bootstrap node 1")
+                    .containsPattern("4 +ineligible +active");
+            assertThat(cli("stats")).containsPattern("bootstrap policy +once");
+            assertThat(api.ok("GET /namespaces/alpha").get("issues")).isEmpty();
+
+            StringWriter watched = new StringWriter();
+            CompletableFuture<Void> watch = CompletableFuture.runAsync(() -> run(watched, "watch", "--count=6"));
+            await().until(() -> watched.toString().contains("node 1: creating the cluster"));
+            NodeCalls.reportReady(one, 1, 1);
+            assertWaits("", "joining", "", "");
+            await().until(() -> watched.toString().contains("node 2: joining"));
+
+            for (int round = 0; round < 2; round++) {
+                NodeCalls.reportItself(one, 1);
+                NodeCalls.reportItself(three, 3);
+            }
+            String conflict = "nodes 1 and 3 both keep reporting themselves as the leader";
+            await().until(watch::isDone);
+            watch.join();
+            assertThat(List.of(cli("leader"), watched.toString(), issues())).allMatch(text -> text.contains(conflict));
+
+            gateway.elapse(Duration.ofMinutes(6));
+            await().until(() ->
+                    api.ok("GET /namespaces/alpha").at("/nodes/suspected").asInt() == 4
+                            && !issues().contains(conflict));
+            assertWaits("", "members_suspected", "", "");
+            assertThat(api.ok("GET /namespaces/alpha/nodes/3")
+                            .at("/leader_claim/superseded")
+                            .asBoolean())
+                    .isTrue();
+
+            api.ok("POST /namespaces/alpha/nodes/1/remove", "{'reason': 'a test'}");
+            api.ok("POST /namespaces/alpha/nodes/3/remove", "{'reason': 'a test'}");
+            assertWaits("no_ready_member", "");
+            assertThat(List.of(cli("nodes"), issues()))
+                    .allMatch(text -> text.contains("set its bootstrap policy to when-empty"));
+
+            api.ok("POST /namespaces/alpha/reset", "{'epoch': 1, 'force': true, 'reason': 'a test'}");
+            assertWaits("earlier_epoch", "");
+            assertThatThrownBy(() -> NodeCalls.join(two, 2, request -> request.setMemberOfEpoch(1)))
+                    .hasMessageContaining("has ended");
+            await().untilAsserted(() -> assertThat(api.ok("GET /audit").toString())
+                    .contains(
+                            "node 4 registered (not leader-eligible)",
+                            "node 2 registered as joining",
+                            "node 1 became ready",
+                            "node 1 remained the leader when the conflict ended",
+                            "RegisterNode request from node 2 was refused",
+                            "make sure that the new epoch is intended"));
+        }
+    }
+
+    /** @param reasons the reason for each listed node, or an empty string if the node waits for nothing */
+    private void assertWaits(String... reasons) throws Exception {
+        List<String> fromApi = new ArrayList<>();
+        for (JsonNode node : api.ok("GET /namespaces/alpha/nodes").get("nodes")) {
+            fromApi.add(node.at("/waiting/reason").asText());
+        }
+        assertThat(fromApi).containsExactly(reasons);
+        assertThat(new AdminCli.Result(0, cli("nodes", "--json"), "").json())
+                .map(node -> node.get("waiting").asText(""))
+                .containsExactly(reasons);
+    }
+
+    private String issues() throws Exception {
+        return api.ok("GET /namespaces/alpha").get("issues").toString();
+    }
+
+    private String cli(String... arguments) {
+        StringWriter output = new StringWriter();
+        run(output, arguments);
+        return output.toString();
+    }
+
+    private void run(StringWriter output, String... arguments) {
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.addAll(List.of(
+                "--target",
+                gateway.target(),
+                "--timeout=60",
+                "--credentials",
+                gateway.certs().dir().resolve("alpha/operator-admin").toString()));
+        PrintWriter writer = new PrintWriter(output, true);
+        assertThat(Main.run(writer, writer, all.toArray(String[]::new)))
+                .as("%s", output)
+                .isZero();
+    }
+}

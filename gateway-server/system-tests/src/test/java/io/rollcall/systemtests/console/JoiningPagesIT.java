@@ -1,0 +1,86 @@
+package io.rollcall.systemtests.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import io.rollcall.systemtests.console.PageChecks.Display;
+import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks the pages of joining nodes and of a conflict without terms, in Chromium against a real gateway. */
+@Tag("browser")
+@Tag("long")
+class JoiningPagesIT {
+    @RegisterExtension
+    static final ConsoleBrowser BROWSER = new ConsoleBrowser();
+
+    private Page page;
+
+    @Test
+    void thePages_explainWhatNodesWaitFor_inEachThemeAndWidth(@TempDir Path dir) throws Exception {
+        try (InProcessGateway gateway = GatewayBuilder.in(dir)
+                        .enrollment()
+                        .options("--heartbeat-interval=10m", "--node-timeout=1d")
+                        .start();
+                MemberChannel one = NodeCalls.node(gateway, 1);
+                MemberChannel two = NodeCalls.node(gateway, 2);
+                MemberChannel three = NodeCalls.node(gateway, 3);
+                MemberChannel client = NodeCalls.node(gateway, 4)) {
+            ConsoleHttp admin = new ConsoleHttp(gateway);
+            admin.signIn("admin", gateway.consolePassword());
+            page = BROWSER.tab(ColorScheme.LIGHT, 1440);
+            ConsoleBrowser.useSession(page, gateway.consoleUrl(), admin.cookie().split("=", 2)[1]);
+            NodeCalls.join(one, 1, UnaryOperator.identity());
+            NodeCalls.join(two, 2, UnaryOperator.identity());
+            NodeCalls.join(three, 3, UnaryOperator.identity());
+            NodeCalls.join(client, 4, request -> request.setJoining(false).setLeaderIneligible(true));
+
+            page.navigate(gateway.consoleUrl() + "/namespaces/alpha/nodes/2");
+            assertThat(page.getByTestId("waiting")).containsText("Waiting for bootstrap node 1");
+            check("joining-node");
+            page.navigate(gateway.consoleUrl() + "/namespaces/alpha");
+            assertThat(page.getByTestId("members")).containsText("3 not ready");
+            assertThat(page.locator("tr[data-node-id='1']")).containsText("creating the cluster");
+            assertThat(page.locator("tr[data-node-id='4']")).containsText("not leader-eligible");
+            check("joining-namespace");
+
+            NodeCalls.reportReady(one, 1, 1);
+            NodeCalls.reportReady(two, 2, 1);
+            NodeCalls.reportItself(one, 1);
+            NodeCalls.reportItself(two, 2);
+            assertThat(page.getByTestId("leader")).containsText("node 2");
+            assertThat(page.getByTestId("claims")).hasCount(0);
+            NodeCalls.reportItself(one, 1);
+            NodeCalls.reportItself(two, 2);
+            assertThat(page.getByTestId("attention")).containsText("both keep reporting themselves");
+            assertThat(page.getByTestId("claims")).containsText("node 2 reported node 2");
+            check("joining-conflict");
+
+            page.navigate(gateway.consoleUrl() + "/create-namespace");
+            page.fill("#name", "cache");
+            page.selectOption("#bootstrap_policy", "when-empty");
+            check("joining-form");
+            page.press("#name", "Enter");
+            page.waitForURL("**/connect?*");
+            page.navigate(gateway.consoleUrl() + "/namespaces/cache");
+            assertThat(page.getByTestId("revision-tile")).containsText("when-empty");
+        }
+    }
+
+    private void check(String name) {
+        for (Display display : Display.ALL) {
+            display.applyTo(page);
+            PageChecks.check(page, name + "-" + display);
+        }
+    }
+}
