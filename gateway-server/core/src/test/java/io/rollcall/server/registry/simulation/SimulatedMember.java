@@ -1,0 +1,128 @@
+package io.rollcall.server.registry.simulation;
+
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.NodeRole;
+import io.rollcall.server.registry.ReportReady;
+import io.rollcall.server.registry.simulation.SimulatedSession.Registration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One process of a node, which follows the rules of the Java client's {@code ClusterMember}. Each step makes at most
+ * one write to the storage, so a crash can fall between any two writes.
+ */
+final class SimulatedMember {
+    /** A node's epoch file and data. Without a disk, the storage is lost with the process. */
+    static final class Storage {
+        long epoch;
+        boolean isBootstrap;
+        boolean hasBeenReady;
+
+        @Nullable
+        Cluster cluster;
+    }
+
+    /** A cluster that a bootstrap node has created. Its members pass it on to any node that joins through them. */
+    record Cluster(long id) {}
+
+    final NodeId id;
+    final boolean isEligible;
+    final Storage storage;
+    final SimulatedSession session;
+    /** Whether the gateway has refused the ready report of a node that has never been ready. */
+    boolean mustDiscard;
+
+    private final boolean hasDisk;
+    private final SimulatedGateway gateway;
+    private final Random random;
+    private List<NodeId> peers = List.of();
+    private boolean isReporting;
+    private boolean isAcknowledged;
+
+    SimulatedMember(
+            NodeId id, boolean isEligible, boolean hasDisk, Storage storage, SimulatedGateway gateway, Random random) {
+        this.id = id;
+        this.isEligible = isEligible;
+        this.hasDisk = hasDisk;
+        this.storage = storage;
+        this.gateway = gateway;
+        this.random = random;
+        this.session = new SimulatedSession(id, isEligible, gateway, random);
+        declareStoredEpoch();
+    }
+
+    /** An unconfirmed bootstrap is no proof that a cluster exists, so the bootstrap node does not send its epoch. */
+    private void declareStoredEpoch() {
+        if (hasDisk && (storage.hasBeenReady || !storage.isBootstrap)) {
+            session.memberOfEpoch = storage.epoch;
+        }
+    }
+
+    void step(List<SimulatedMember> all, SafetyChecker checker) {
+        if (isAcknowledged) {
+            storage.hasBeenReady = true;
+        } else if (storage.cluster != null) {
+            reportReady(storage.cluster, checker);
+        } else if (storage.isBootstrap) {
+            storage.cluster = new Cluster(random.nextLong());
+        } else if (peers.isEmpty() || random.nextInt(3) == 0) {
+            awaitStart();
+        } else {
+            // The list may be stale, and the process at that address may by now be in another cluster.
+            storage.cluster = all.get(peers.get(random.nextInt(peers.size())).value()).storage.cluster;
+        }
+    }
+
+    private void awaitStart() {
+        Registration registration = session.latest;
+        if (registration == null || !session.isRegistered) {
+            return;
+        }
+        NamespaceState view = gateway.state;
+        boolean isStored = hasDisk && storage.epoch != 0;
+        if (registration.isBootstrap() && !isStored) {
+            storage.epoch = registration.epoch(); // The watch may lag, so the grant may already be void.
+            storage.isBootstrap = true;
+        } else if (registration.registryId() == gateway.registryId
+                && view.bootstrap().confirmed()
+                && view.bootstrap().epoch() == (isStored ? storage.epoch : registration.epoch())) {
+            peers = view.liveNodes()
+                    .filter(node -> node.role() == NodeRole.MEMBER
+                            && node.epoch() == view.bootstrap().epoch())
+                    .map(node -> node.id())
+                    .toList();
+            storage.epoch = peers.isEmpty() ? storage.epoch : view.bootstrap().epoch();
+        }
+        declareStoredEpoch();
+    }
+
+    private void reportReady(Cluster cluster, SafetyChecker checker) {
+        if (isReporting || session.latest == null) {
+            return;
+        }
+        isReporting = true;
+        boolean bootstrapped = storage.isBootstrap && !storage.hasBeenReady;
+        ReportReady report =
+                new ReportReady(id, session.latest.incarnation(), storage.epoch, bootstrapped, Instant.EPOCH);
+        gateway.call(
+                () -> checker.onReadyAccepted(gateway.commit(report), cluster),
+                state -> {
+                    isReporting = false;
+                    // An acknowledgment counts only for its own session, because a later one is still joining.
+                    if (session.incarnation == report.incarnationNumber()) {
+                        session.memberOfEpoch = report.epoch();
+                        session.isJoining = false;
+                        isAcknowledged = true;
+                    }
+                },
+                refusal -> {
+                    // A node that has been ready repeats its report for as long as its session lasts.
+                    mustDiscard = refusal == Refusal.EPOCH_ENDED && !storage.hasBeenReady;
+                    isReporting = false;
+                });
+    }
+}

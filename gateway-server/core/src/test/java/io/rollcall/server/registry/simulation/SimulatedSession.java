@@ -1,0 +1,114 @@
+package io.rollcall.server.registry.simulation;
+
+import io.rollcall.server.error.Refusal;
+import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeRole;
+import io.rollcall.server.registry.RegisterNode;
+import io.rollcall.server.registry.Registrations;
+import io.rollcall.server.registry.SessionEnd;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps one process registered, by the rules of the Java client's {@code SessionLoop}. */
+final class SimulatedSession {
+    private static final NodeDetails DETAILS = new NodeDetails("10.0.0.1", 5000, List.of(), Map.of());
+
+    record Registration(long incarnation, long epoch, boolean isBootstrap, int registryId, long revision) {}
+
+    private record HeartbeatReply(boolean isLive, long epoch, Optional<SessionEnd.Reason> ended) {}
+
+    long incarnation;
+    long memberOfEpoch;
+    boolean isJoining = true;
+    boolean isRegistered;
+    boolean isEvicted;
+    boolean hasEpochEnded;
+
+    @Nullable
+    Registration latest;
+
+    private final NodeId id;
+    private final boolean isEligible;
+    private final SimulatedGateway gateway;
+    private final Random random;
+    private boolean isCalling;
+    private boolean isInDoubt;
+
+    SimulatedSession(NodeId id, boolean isEligible, SimulatedGateway gateway, Random random) {
+        this.id = id;
+        this.isEligible = isEligible;
+        this.gateway = gateway;
+        this.random = random;
+        this.incarnation = random.nextLong();
+    }
+
+    void step() {
+        if (isCalling || isEvicted || hasEpochEnded) {
+            return;
+        }
+        isCalling = true;
+        long session = incarnation;
+        if (isRegistered || isInDoubt) {
+            gateway.call(() -> heartbeat(session), this::onHeartbeat, this::onFailure);
+            return;
+        }
+        RegisterNode request = new RegisterNode(
+                id,
+                DETAILS,
+                session,
+                memberOfEpoch,
+                Registrations.UNBOUNDED,
+                Instant.EPOCH,
+                NodeRole.of(isJoining, isEligible),
+                gateway.policy);
+        gateway.call(
+                () -> {
+                    RegisterNode.Registration reply = gateway.commit(request);
+                    return new Registration(
+                            session,
+                            reply.node().epoch(),
+                            reply.isBootstrapNode(),
+                            gateway.registryId,
+                            reply.state().revision());
+                },
+                registration -> {
+                    isCalling = false;
+                    isRegistered = true;
+                    latest = registration;
+                },
+                this::onFailure);
+    }
+
+    private HeartbeatReply heartbeat(long session) {
+        return new HeartbeatReply(
+                gateway.state
+                        .live(id)
+                        .filter(node -> node.session().incarnation().matches(session))
+                        .isPresent(),
+                gateway.state.bootstrap().epoch(),
+                gateway.state.endedSessions().of(id, session));
+    }
+
+    private void onHeartbeat(HeartbeatReply reply) {
+        isCalling = false;
+        SessionEnd.Reason reason = reply.ended().orElse(SessionEnd.Reason.EXPIRED);
+        isEvicted = reason == SessionEnd.Reason.REPLACED || reason == SessionEnd.Reason.REMOVED;
+        hasEpochEnded = reason == SessionEnd.Reason.RESET && memberOfEpoch != 0;
+        if (!reply.isLive() || latest == null || reply.epoch() > latest.epoch()) {
+            incarnation = random.nextLong();
+            isRegistered = false;
+            isInDoubt = false;
+        }
+    }
+
+    private void onFailure(Refusal refusal) {
+        isCalling = false;
+        isInDoubt |= refusal == Refusal.SESSION_ENDED;
+        hasEpochEnded = refusal == Refusal.EPOCH_ENDED;
+    }
+}
