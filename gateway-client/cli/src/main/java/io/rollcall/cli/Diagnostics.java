@@ -271,7 +271,9 @@ final class Diagnostics implements AutoCloseable {
                         "not tested because the cluster is not bootstrapped yet, so the test"
                                 + " node could become the bootstrap node; start the real node instead");
             }
-            try (NodeSession session = client.register(NodeDescription.of("127.0.0.1", 1))) {
+            // An eligible node could receive the grant after a concurrent reset, and joining nodes would connect to it.
+            try (NodeSession session =
+                    client.register(NodeDescription.of("127.0.0.1", 1).notLeaderEligible())) {
                 return Finding.ok(
                         "registration",
                         "as a test, node " + nodeId + " was registered in epoch " + session.epoch()
@@ -288,9 +290,9 @@ final class Diagnostics implements AutoCloseable {
     }
 
     /**
-     * Returns whether the cluster's bootstrap has been confirmed. Until then, it is unsafe to register a test node: the
-     * gateway could choose the test node as the bootstrap node, or could treat the test node's registration as
-     * confirmation of the bootstrap.
+     * Returns whether the cluster's bootstrap has been confirmed. Until then, it is unsafe to register a test node at
+     * an older gateway, which treats every node as leader-eligible. That gateway could choose the test node as the
+     * bootstrap node, or could treat the test node's registration as confirmation of the bootstrap.
      *
      * @throws CompletionException if the watch fails or times out
      */

@@ -78,6 +78,11 @@ final class JoinCommand implements Callable<Integer> {
     @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "Metadata entry of the node. Repeatable.")
     private Map<String, String> metadata = new LinkedHashMap<>();
 
+    @Option(
+            names = "--not-leader-eligible",
+            description = "Registers a node that never bootstraps or leads the cluster, such as an HTTP service.")
+    private boolean isNotLeaderEligible;
+
     @Override
     public Integer call() throws InterruptedException {
         String gatewayHost = host;
@@ -95,7 +100,7 @@ final class JoinCommand implements Callable<Integer> {
                     .capabilities(capabilities.toArray(String[]::new))
                     .metadata(metadata);
             EventPrinter printer = new EventPrinter(shutdown);
-            NodeSession session = client.register(node, printer);
+            NodeSession session = client.register(isNotLeaderEligible ? node.notLeaderEligible() : node, printer);
             if (!output.isJson()) {
                 printSummary(client, session);
             }
@@ -118,7 +123,7 @@ final class JoinCommand implements Callable<Integer> {
         return "node " + node.id() + " at " + Formats.address(node) + " " + Formats.status(node);
     }
 
-    /** Prints session events, and stops the command if the node is replaced or removed. */
+    /** Prints session events, and stops the command when the session ends. */
     private final class EventPrinter implements SessionListener {
         private final ShutdownLatch shutdown;
         private volatile boolean isTerminated;
@@ -137,10 +142,11 @@ final class JoinCommand implements Callable<Integer> {
             json.put("members", registration.members().stream().map(Node::id).toList());
             json.put("term", registration.term());
             json.putAll(Formats.revision(registration.revision()));
+            String role = isNotLeaderEligible ? " as not leader-eligible" : " to join the existing cluster";
             output.print(
                     json,
                     "node " + registration.nodeId() + " registered in epoch " + registration.epoch()
-                            + (registration.bootstrap() ? " as the bootstrap node" : " to join the existing cluster"));
+                            + (registration.bootstrap() ? " as the bootstrap node" : role));
         }
 
         @Override
@@ -171,6 +177,11 @@ final class JoinCommand implements Callable<Integer> {
         @Override
         public void removed() {
             terminate("removed", "this node was removed");
+        }
+
+        @Override
+        public void epochEnded() {
+            terminate("epoch_ended", "the epoch of this node's cluster has ended; leave that cluster and join again");
         }
 
         private void terminate(String event, String text) {

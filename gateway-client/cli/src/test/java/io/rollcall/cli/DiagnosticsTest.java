@@ -9,13 +9,16 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.rollcall.cli.Diagnostics.Finding;
+import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.NodeDescription;
 import io.rollcall.client.testing.FakeGateway;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +39,36 @@ class DiagnosticsTest {
 
         assertThat(finding.isOk()).isFalse();
         assertThat(finding.message()).contains("RESOURCE_EXHAUSTED");
+    }
+
+    @Test
+    void b8_theTestNode_takesNoGrant_evenIfTheNamespaceIsResetAfterTheCheck() {
+        AtomicReference<FakeGateway> started = new AtomicReference<>();
+        ServerInterceptor resetBeforeRegistration = new ServerInterceptor() {
+            @Override
+            public <Q, R> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                FakeGateway gateway = started.get();
+                if ("RegisterNode".equals(call.getMethodDescriptor().getBareMethodName()) && gateway != null) {
+                    gateway.reset();
+                }
+                return next.startCall(call, headers);
+            }
+        };
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        NodeCredentials unused = NodeCredentials.fromDirectory(Path.of("unused"));
+        try (FakeGateway gateway = FakeGateway.startWith(
+                        NettyServerBuilder.forAddress(address).intercept(resetBeforeRegistration));
+                GatewayClient member = gateway.client(1);
+                Diagnostics diagnostics =
+                        new Diagnostics(gateway.target(), unused, Duration.ofMinutes(1), gateway.client(7))) {
+            member.register(NodeDescription.of("10.0.0.1", 5000)).close();
+            started.set(gateway);
+            List<Diagnostics.Step> steps = diagnostics.steps(true, false);
+
+            assertThat(steps.get(steps.size() - 1).check().message()).contains("was registered in epoch 2");
+            assertThat(member.stats().bootstrapped()).isFalse();
+        }
     }
 
     @Test

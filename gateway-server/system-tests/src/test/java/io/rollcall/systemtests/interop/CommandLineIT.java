@@ -3,6 +3,7 @@ package io.rollcall.systemtests.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Status;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -537,6 +538,22 @@ class CommandLineIT {
                         withGatewayOptions(
                                 node("alpha", 4), "doctor", "--target", "rollcall_gateway_1:" + named.port()))) {
             assertThat(doctor.exitCode()).as("%s", doctor.lines()).isEqualTo(EXIT_OK);
+        }
+    }
+
+    @Test
+    void join_canRegisterAsNotLeaderEligible_andExitsIfTheGatewayRefusesItsEpoch() throws Exception {
+        try (FakeGateway fake =
+                serve(gateway.certs().serverIssuer().certificate(CertificateSpec.server("CN=gateway")))) {
+            fake.heartbeatInterval(Duration.ofMillis(20));
+            try (Command join = command(node("alpha", 4), "join", "--not-leader-eligible", "--target", fake.target())) {
+                join.awaitLine("node 4 registered in epoch 1 as not leader-eligible");
+                join.awaitLine("staying registered");
+
+                fake.refuse(Status.Code.FAILED_PRECONDITION, "EPOCH_ENDED");
+
+                assertThat(join.awaitExit(EXIT_REFUSED)).last().asString().contains("cluster has ended");
+            }
         }
     }
 
