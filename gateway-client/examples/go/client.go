@@ -151,6 +151,7 @@ func (tokenFile) RequireTransportSecurity() bool { return true }
 // StayRegistered keeps the node registered until ctx is canceled, and then deregisters the node. It returns REPLACED if
 // another process registers as this node, and REMOVED if an operator removes the node. It calls onRegistered after each
 // registration; the callback should bootstrap the cluster if IsBootstrap is true, and otherwise join the listed nodes.
+// If the epoch has changed since the previous call, the callback must first leave the old cluster.
 func (c *Client) StayRegistered(ctx context.Context, node *pb.RegisterNodeRequest,
 	onRegistered func(*pb.RegisterNodeResponse)) (pb.SessionEnd, error) {
 	node.NodeId = c.NodeID
@@ -167,11 +168,16 @@ func (c *Client) StayRegistered(ctx context.Context, node *pb.RegisterNodeReques
 		})
 		var ended pb.SessionEnd
 		if status.Code(err) == codes.FailedPrecondition {
-			// An earlier attempt to register succeeded, but its response was lost. The session that the attempt created
-			// has since ended, so send a heartbeat to find out why.
-			var reply *pb.HeartbeatResponse
-			reply, err = c.heartbeat(ctx, node.Incarnation)
-			ended = reply.GetEnded()
+			// Either the epoch of this node's cluster has ended, or an earlier attempt to register succeeded but its
+			// response was lost, and that session has since ended. A heartbeat shows which is the case.
+			reply, failure := c.heartbeat(ctx, node.Incarnation)
+			if failure != nil {
+				err = failure
+			} else if reply.Ended != pb.SessionEnd_UNKNOWN {
+				ended, err = reply.Ended, nil
+			} else if isReset(membership, reply) {
+				ended, err = pb.SessionEnd_RESET, nil
+			} // Any other refusal, such as EPOCH_UNKNOWN, needs an operator.
 		} else if err == nil && isReset(membership, session) {
 			// This node's cluster has been reset. A node that sends MemberOfEpoch never becomes the bootstrap node,
 			// so register again without that field to become eligible to bootstrap the new cluster.

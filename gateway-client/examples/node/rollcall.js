@@ -94,7 +94,7 @@ export class GatewayClient {
    *
    * @param node the node's ipAddress, port, capabilities and metadata
    * @param onRegistered called after each registration. The callback should bootstrap the cluster if isBootstrap is
-   *     true, and otherwise join the listed nodes.
+   *     true, and otherwise join the listed nodes. If the epoch has changed, it must first leave the old cluster.
    */
   async stayRegistered(node, onRegistered, signal) {
     const {nodeId} = this;
@@ -123,9 +123,16 @@ export class GatewayClient {
           await this.#leave(incarnation);
           throw error;
         }
-        // An earlier attempt to register succeeded, but its response was lost. The session that the attempt created
-        // has since ended, so send a heartbeat to find out why.
-        ({ended} = await this.call('heartbeat', {nodeId, incarnation}, signal));
+        // Either the epoch of this node's cluster has ended, or an earlier attempt to register succeeded but its
+        // response was lost, and that session has since ended. A heartbeat shows which is the case.
+        const reply = await this.call('heartbeat', {nodeId, incarnation}, signal);
+        if (reply.ended !== 'UNKNOWN') {
+          ended = reply.ended;
+        } else if (isReset(member, reply)) {
+          ended = 'RESET';
+        } else {
+          throw error; // Any other refusal, such as EPOCH_UNKNOWN, needs an operator.
+        }
       }
       if (ended === 'REPLACED' || ended === 'REMOVED') {
         return ended;

@@ -143,6 +143,25 @@ class OutsideProjectTest(GatewayCase):
     @long_form
     @needs_node
     @needs_go
+    def test_node_and_go_register_as_new_nodes_if_their_epoch_ended_after_their_lease(self):
+        gateway = self.shared(SHORT_LEASES)
+        operator = self.operator(gateway)
+        for language in ("Node.js", "Go"):
+            build, run = code_blocks(CLIENT_GUIDE, language)[-2:]
+            self.run_in_project(build)
+            node, lines = self.start_example(run, gateway.target)
+            eventually(lambda: any(line.startswith("node 1 ") for line in lines), "node 1 has registered")
+            node.send_signal(signal.SIGSTOP)
+            eventually(lambda: operator.stats().active_nodes + operator.stats().suspected_nodes == 0, "leases expire")
+            operator.reset_bootstrap("test", force=True)
+            node.send_signal(signal.SIGCONT)  # The gateway refuses the next registration with EPOCH_ENDED.
+            eventually(lambda: operator.stats().bootstrap_initiated, f"the {language} node gets the next grant")
+            node.send_signal(signal.SIGINT)
+            node.wait(TIMEOUT)
+
+    @long_form
+    @needs_node
+    @needs_go
     def test_node_and_go_outlive_their_first_certificate_in_an_enrolled_directory(self):
         gateway, name = self.shared(), f"managed-{self.namespace}"
         guides = [code_blocks(CLIENT_GUIDE, language)[-2:] for language in ("Node.js", "Go")]
