@@ -19,18 +19,13 @@
  *         .build();
  * }</pre>
  *
- * <p><b>2. Register.</b> The gateway chooses one node to bootstrap the cluster. All other nodes join the members that
- * the gateway returns. The session sends heartbeats and registers again automatically.
+ * <p><b>2. Join.</b> The gateway chooses one node to create the cluster, and the other nodes join the members that are
+ * ready. {@link io.rollcall.client.ClusterMember} shows the steps. A node that only needs to be listed registers
+ * instead. In both cases, the client sends heartbeats and registers again automatically.
  *
  * <pre>{@code
  * GatewayClient client = GatewayClient.builder().build();
- * NodeSession session = client.register(NodeDescription.of("10.0.0.7", 5000).capabilities("raft"));
- * if (session.isBootstrap()) {
- *     session.reportLeader(session.nodeId(), OptionalLong.of(1)); // after your own election
- * } else {
- *     List<Node> peers = session.members(); // join these
- *     session.markJoined();
- * }
+ * NodeSession session = client.register(NodeDescription.of("10.0.0.7", 8080).notLeaderEligible());
  * }</pre>
  *
  * <p><b>3. Listen.</b> A {@link io.rollcall.client.SessionListener} receives events about this node's registration, and
@@ -67,6 +62,9 @@
  *
  * <pre>
  *   GatewayClient → NodeSession → SessionLoop   sends heartbeats and registers again, on SharedThreads
+ *   GatewayClient → ClusterMember → SessionLoop
+ *   ClusterMember → StartFinder                 decides whether the node bootstraps, joins or waits
+ *   ClusterMember → MemberReports               sends the ready report and the leader report
  *   GatewayClient, SessionLoop → RetryingCalls  applies deadlines and retries at other addresses
  *   RetryingCalls → ChannelPool                 selects the gateway address
  *   ChannelPool → ServerChannel                 holds the connection to one address

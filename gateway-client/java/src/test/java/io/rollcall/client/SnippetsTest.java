@@ -44,8 +44,8 @@ class SnippetsTest {
     }
 
     /**
-     * Writes a source file that wraps the statements in a method. The class has {@code client} and {@code session}
-     * fields, so that a snippet can use those variables without declaring them.
+     * Writes a source file that wraps the statements in a method. The class has the fields {@code client},
+     * {@code session} and {@code member}, so that a snippet can use them without declaring them.
      */
     private Path wrapInClass(String name, String statements) throws IOException {
         return Files.writeString(dir.resolve(name + ".java"), """
@@ -57,6 +57,7 @@ class SnippetsTest {
                 class %s {
                     GatewayClient client;
                     NodeSession session;
+                    ClusterMember member;
 
                     void run() throws Exception {
                 %s
