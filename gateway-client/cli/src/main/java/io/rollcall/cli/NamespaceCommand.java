@@ -103,7 +103,9 @@ final class NamespaceCommand {
             } else {
                 output.print(
                         Json.fields(details),
-                        "namespace " + namespace + " is file-based: the gateway's configuration file defines it");
+                        "namespace " + namespace
+                                + " is file-based: the gateway's configuration file defines it, with the bootstrap policy "
+                                + text(details, "bootstrap_policy"));
             }
         }
     }

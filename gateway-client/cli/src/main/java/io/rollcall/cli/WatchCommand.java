@@ -139,7 +139,7 @@ final class WatchCommand implements Callable<Integer> {
             Map<String, Object> json = event("leader");
             json.put("leader", Formats.idOrNull(leader.nodeId()));
             json.put("term", leader.term());
-            json.put("conflict", leader.conflict().map(Formats::conflict).orElse(null));
+            leader.conflict().ifPresent(conflict -> json.put("conflict", Formats.conflict(conflict)));
             print(json, leaderText(leader));
         }
 

@@ -324,6 +324,7 @@ class AdminApiIT {
     @Test
     void b4_theBootstrapPolicy_takesEffectImmediately_andIsNotInheritedAfterADeletion() throws Exception {
         AdminCli cli = AdminCli.create(dir, gateway.consoleUrl(), ca, TOKEN);
+        assertThat(cli.ok("namespace show alpha").out()).contains("file-based", "bootstrap policy once");
         cli.ok("namespace create cache --bootstrap-policy when-empty");
         cli.ok("namespace configure cache --credential-lifetime 2h");
         assertThat(cli.ok("namespace show cache").out()).containsPattern("bootstrap policy +when-empty");

@@ -223,7 +223,7 @@ class CommandLineIT {
             assertThat(runForOutput(EXIT_REFUSED, node1, "report-leader", "1", "--term", "2"))
                     .startsWith("refused: ");
             assertThat(runForOutput(EXIT_OK, node1, "stats"))
-                    .contains("1 (1 active, 0 suspected, 0 failed)", "leader          node 1");
+                    .contains("1 (1 active, 0 suspected, 0 failed)", "leader            node 1");
             assertThat(runForOutput(EXIT_PROBLEM_FOUND, node1, "doctor", "--register"))
                     .contains("FAIL  registration: node 1 is running");
 
