@@ -21,6 +21,8 @@ import java.util.Optional;
  * both when upgrading Hazelcast.
  */
 final class LocalMember {
+    private static final long POLL_MILLIS = 20;
+
     private final Node node;
     private final ClusterServiceImpl cluster;
 
@@ -64,7 +66,10 @@ final class LocalMember {
      */
     void requestJoin(List<Address> members, Duration timeout) throws InterruptedException {
         members.forEach(cluster.getClusterJoinManager()::sendMasterQuestion);
-        cluster.blockOnJoin(timeout.toMillis());
+        // Hazelcast's blockOnJoin is unsuitable: it returns after each response, and misses a join that has completed.
+        for (long waited = 0; waited < timeout.toMillis() && !hasJoined(); waited += POLL_MILLIS) {
+            Thread.sleep(POLL_MILLIS);
+        }
     }
 
     boolean hasJoined() {

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  * Registers a Hazelcast member, and makes it create or join the namespace's cluster.
  *
  * <p>Returning addresses to Hazelcast's joiner cannot prevent a second cluster. The joiner reads the addresses once,
- * and creates a cluster as soon as none of them responds as a member. The gateway lists a killed member for several
- * seconds, so that would happen in most full restarts. The first call of {@link #discoverNodes} therefore performs the
- * join itself, and the joiner finds that the member has already joined. Later calls list the members for Hazelcast's
- * split-brain merging.
+ * and creates a cluster if none of them accepts a connection, although the gateway lists a killed member for several
+ * seconds. After five seconds, the joiner can also claim mastership, which any process that is still starting approves.
+ * The first call of {@link #discoverNodes} therefore performs the join itself, and the joiner finds that the member has
+ * already joined. Later calls list the members for Hazelcast's split-brain merging.
  */
 final class MemberDiscovery extends RollcallDiscoveryStrategy {
     private static final Duration JOIN_INTERVAL = Duration.ofSeconds(1);

@@ -31,9 +31,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
@@ -95,7 +94,8 @@ class HazelcastIT extends FrameworkScenarios {
     void unusableCredentials_failTheStartWithTheirCause() {
         assertThatThrownBy(() -> start(config(Map.of()))).hasMessageContaining("credentials: missing");
         assertThatThrownBy(() -> start(config(Map.of("credentials", reader().toString(), "targets", gateway.target()))))
-                .hasMessageContaining("node");
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("requires a node certificate");
 
         Map<String, String> wrongName = Map.of(
                 "credentials", settings(1).get("credentials"),
@@ -111,11 +111,11 @@ class HazelcastIT extends FrameworkScenarios {
     void b4_whileADeadMemberIsListedAsReady_noMemberCreatesACluster() throws Exception {
         ClusterMember dead =
                 registerReady(NodeDescription.of("127.0.0.1", CLOSED_PORT).capabilities("hazelcast"));
-        List<CompletableFuture<Instance>> starts = startAsync(List.of(config(settings(2)), config(settings(3))));
+        List<Future<Instance>> starts = startAsync(List.of(config(settings(2)), config(settings(3))));
 
         await().until(() ->
-                logged("still waiting").size() >= 2 || starts.stream().anyMatch(CompletableFuture::isDone));
-        assertThat(starts).noneMatch(CompletableFuture::isDone);
+                logged("still waiting").size() >= 2 || starts.stream().anyMatch(Future::isDone));
+        assertThat(starts).noneMatch(Future::isDone);
 
         dead.close();
         assertOneCluster(awaitStarted(starts));
@@ -150,6 +150,32 @@ class HazelcastIT extends FrameworkScenarios {
                 .singleElement()
                 .asString()
                 .contains("not leader-eligible");
+    }
+
+    /** The listed address is an alias, so it leads to a cluster whose members have other addresses. */
+    @Test
+    @Tag("long")
+    void aMemberThatJoinsAnUnlistedCluster_leavesItAndFails() throws Exception {
+        Instance unrelated = start(configWithAddressList(0, List.of()));
+        registerReady(NodeDescription.of("localhost", unrelated.port()).capabilities("hazelcast"));
+
+        assertThatThrownBy(() -> start(config(settings(2)))).hasMessage("Node failed to start!");
+
+        assertThat(logged("Cannot start this member"))
+                .singleElement()
+                .asString()
+                .contains("it has joined a cluster");
+        await().until(() -> unrelated.memberCount() == 1);
+    }
+
+    /** With the synchronous join strategy, the master responds immediately, but admits a member after five seconds. */
+    @Test
+    @Tag("long")
+    void aSlowMaster_doesNotExhaustTheJoinTimeoutEarly() {
+        Instance master = start(config(settings(1)).setProperty("hazelcast.async.join.strategy.enabled", "false"));
+        Instance joiner = start(config(settings(2)).setProperty("hazelcast.max.join.seconds", "60"));
+
+        assertOneCluster(List.of(master, joiner));
     }
 
     /** Hazelcast announces the start only when enough members have joined, so the ready report must come earlier. */
@@ -193,6 +219,7 @@ class HazelcastIT extends FrameworkScenarios {
                 .forEach(key -> removed.hazelcast().getMap("data").set(key, "value"));
         Config second = config(settings(2)).addMapConfig(withoutBackups.getMapConfig("data"));
         Instance replaced = start(second);
+        assertOneCluster(List.of(removed, replaced));
 
         operator.remove(1);
 
@@ -320,20 +347,14 @@ class HazelcastIT extends FrameworkScenarios {
         return closedAfterTest(new Instance(config));
     }
 
-    private List<CompletableFuture<Instance>> startAsync(List<Config> configs) {
-        return configs.stream()
-                .map(config -> CompletableFuture.supplyAsync(() -> start(config), task -> {
-                    Thread thread = new Thread(task);
-                    closedAfterTest(thread::interrupt);
-                    thread.start();
-                }))
-                .toList();
+    private List<Future<Instance>> startAsync(List<Config> configs) {
+        return configs.stream().map(config -> inBackground(() -> start(config))).toList();
     }
 
-    private static List<Framework.Member> awaitStarted(List<CompletableFuture<Instance>> starts) throws Exception {
+    private static List<Framework.Member> awaitStarted(List<Future<Instance>> starts) throws Exception {
         List<Framework.Member> members = new ArrayList<>();
-        for (CompletableFuture<Instance> start : starts) {
-            members.add(start.get(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+        for (Future<Instance> start : starts) {
+            members.add(result(start));
         }
         return members;
     }
