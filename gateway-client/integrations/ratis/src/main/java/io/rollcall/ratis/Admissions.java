@@ -13,8 +13,10 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SetConfigurationRequest.Arguments;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
@@ -24,10 +26,14 @@ import org.slf4j.LoggerFactory;
 final class Admissions {
     private static final Logger log = LoggerFactory.getLogger(Admissions.class);
     private static final long RETRY_MILLIS = 500;
+    private static final long STEP_DOWN_TIMEOUT_MILLIS = 3000;
+    private static final int MAX_STALLED_POLLS = 30;
 
     private final ClientId clientId = ClientId.randomId();
     private CompletableFuture<?> pending = CompletableFuture.completedFuture(null);
     private int lastNodeId = -1;
+    private int stalledPolls;
+    private long lastIndex;
 
     /** Returns the node to add next. Nodes take turns, so that an unreachable node does not block the others. */
     Optional<Node> next(List<Node> nodes, RaftGroup group) {
@@ -73,6 +79,40 @@ final class Admissions {
                             failure.toString());
                     return new CompletableFuture<>().completeOnTimeout(null, RETRY_MILLIS, TimeUnit.MILLISECONDS);
                 });
+    }
+
+    /**
+     * Ratis adds a peer only after that peer has acknowledged an entry. If an attempt that timed out has already
+     * delivered the whole log, the next attempt waits until the application writes. An election also appends an entry.
+     */
+    void stepDownIfStalled(RaftServer.Division division) {
+        long index = division.getRaftLog().getNextIndex() - 1;
+        boolean isStalled = !pending.isDone()
+                && index == lastIndex
+                && division.getCommitInfos().stream()
+                        .anyMatch(info -> info.getCommitIndex() == index
+                                && division.getGroup()
+                                                .getPeer(RaftPeerId.valueOf(
+                                                        info.getServer().getId()))
+                                        == null);
+        lastIndex = index;
+        stalledPolls = isStalled ? stalledPolls + 1 : 0;
+        if (stalledPolls == MAX_STALLED_POLLS) {
+            log.info("Stepping down, because Ratis needs a new log entry to add node {}", lastNodeId);
+            stalledPolls = 0;
+            try {
+                division.getRaftServer()
+                        .transferLeadership(new TransferLeadershipRequest(
+                                clientId,
+                                division.getId(),
+                                division.getMemberId().getGroupId(),
+                                CallId.getAndIncrement(),
+                                null,
+                                STEP_DOWN_TIMEOUT_MILLIS));
+            } catch (IOException e) {
+                log.warn("The leader could not step down; retrying: {}", e.toString());
+            }
+        }
     }
 
     /** Returns a change that replaces the node's peer, if it has one, and fails if the group has changed meanwhile. */

@@ -35,13 +35,20 @@ final class Membership implements Closeable {
     private static final Logger log = LoggerFactory.getLogger(Membership.class);
     private static final Duration GATEWAY_TIMEOUT = Duration.ofSeconds(10);
 
+    private final GatewayClient gateway;
     private final ServerSettings settings;
     private final MemberStorage storage;
     private final RaftPeer self;
-    private final ClusterMember member;
     private final ClusterStart start;
     private final RaftGroupId groupId;
+    private final SessionListener listener = new SessionListener() {
+        @Override
+        public void outage(GatewayException cause) {
+            isGatewayDown = true;
+        }
+    };
 
+    private ClusterMember member;
     private Admissions admissions = new Admissions();
     private volatile LocalServer server;
     private volatile boolean isGatewayDown;
@@ -49,19 +56,12 @@ final class Membership implements Closeable {
     /** Registers the node, waits until it may create, join or return to a group, and starts its server. */
     Membership(GatewayClient gateway, ServerSettings settings, MemberStorage storage)
             throws IOException, InterruptedException {
+        this.gateway = gateway;
         this.settings = settings;
         this.storage = storage;
         NodeDescription address = settings.address();
         this.self = Peers.of(storage.self(), address.host(), address.port());
-        this.member = gateway.join(
-                Peers.describe(address, self.getId(), !storage.epochFile().hasBeenReady()),
-                storage.epochFile(),
-                new SessionListener() {
-                    @Override
-                    public void outage(GatewayException cause) {
-                        isGatewayDown = true;
-                    }
-                });
+        this.member = gateway.join(Peers.describe(address, self.getId(), false), storage.epochFile(), listener);
         try {
             awaitGatewayBriefly();
             this.start = member.awaitStart();
@@ -97,19 +97,20 @@ final class Membership implements Closeable {
 
     /** Waits until the group has admitted this peer and the gateway has acknowledged that, unless both did earlier. */
     void awaitReady() throws IOException, InterruptedException {
-        while (!storage.epochFile().hasBeenReady() && !server.isAdmitted() && !member.hasEnded(start)) {
-            if (server.isConfigured()) {
-                requireAlive();
-            } else if (!server.isAlive()) {
-                // The leader still sends to this address for the peer of the lost disk, which starts the election
-                // timer. Ratis closes a peer whose timer expires before the peer is in the configuration.
-                restart("it timed out before it was added to the group");
-            }
+        boolean isNew = !storage.epochFile().hasBeenReady();
+        if (isNew && !start.bootstrap()) {
+            // Metadata is fixed at registration, when the node did not know yet whether it would create a group.
+            member.close();
+            member =
+                    gateway.join(Peers.describe(settings.address(), self.getId(), true), storage.epochFile(), listener);
+        }
+        while (isNew && !server.isAdmitted() && !member.hasEnded(start)) {
+            requireAlive();
             followAddresses();
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
         if (!member.hasEnded(start)) {
-            requireAlive();
+            requireConfigured();
         }
         member.reportReady(start);
         log.info(
@@ -131,8 +132,9 @@ final class Membership implements Closeable {
                 throw new IOException("epoch " + start.epoch() + " has ended, because the namespace was reset");
             case REPLACED -> throw new IOException("another process has registered as node " + member.nodeId());
             case REMOVED -> throw new IOException("node " + member.nodeId() + " was removed from the namespace");
-            default -> requireAlive();
+            default -> requireConfigured();
         }
+        requireAlive();
         followAddresses();
         OptionalLong term = server.leaderTerm();
         if (term.isEmpty()) {
@@ -146,12 +148,15 @@ final class Membership implements Closeable {
         }
     }
 
-    private void requireAlive() throws IOException {
+    private void requireConfigured() throws IOException {
         // A leader that removes itself must first commit that change.
         if (!server.isConfigured() && !server.division().getInfo().isLeader()) {
             throw new IOException("the peer " + self.getId()
                     + " was removed from the group; use an empty storage directory to join again");
         }
+    }
+
+    private void requireAlive() throws IOException {
         if (!server.isAlive()) {
             throw new IOException("Ratis has closed the peer " + self.getId()
                     + ", because it has failed or was removed from the group; see Ratis's log");
@@ -168,6 +173,7 @@ final class Membership implements Closeable {
     }
 
     private void admitNextNode() throws IOException {
+        admissions.stepDownIfStalled(server.division());
         RaftGroup group = group();
         Node node = admissions.next(nodes(), group).orElse(null);
         if (node == null) {
@@ -181,11 +187,11 @@ final class Membership implements Closeable {
     }
 
     private void restartFor(RaftPeer moved) throws IOException {
-        restart(moved.getId() + " has moved to " + moved.getAddress());
-    }
-
-    private void restart(String reason) throws IOException {
-        log.info("Restarting the Ratis server {}, because {}", self.getId(), reason);
+        log.info(
+                "Restarting the Ratis server {}, because {} has moved to {}",
+                self.getId(),
+                moved.getId(),
+                moved.getAddress());
         member.clearLeaderReport();
         server.close();
         storage.remember(nodes());
@@ -221,8 +227,10 @@ final class Membership implements Closeable {
 
     @Override
     public void close() throws IOException {
-        try (member) {
+        try {
             server.close();
+        } finally {
+            member.close();
         }
     }
 }

@@ -20,7 +20,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 final class Peers {
     private static final String CAPABILITY = "ratis";
     private static final String PEER_ID = "ratis.peer";
-    private static final String IS_NEW = "ratis.new";
+    private static final String ADMIT = "ratis.admit";
 
     private Peers() {}
 
@@ -37,10 +37,18 @@ final class Peers {
         return id.toString().startsWith("n" + nodeId + "-");
     }
 
-    /** Adds what other members need to a node's address. A node is new if its storage has never been ready. */
-    static NodeDescription describe(NodeDescription address, RaftPeerId id, boolean isNew) {
+    /**
+     * Adds what other members need to a node's address.
+     *
+     * @param wantsAdmission whether the leader should add the node. The node must have no log of its own, because two
+     *     groups can have the same id after the gateway has lost its data, and Ratis would mix their logs.
+     */
+    static NodeDescription describe(NodeDescription address, RaftPeerId id, boolean wantsAdmission) {
         return address.capabilities(CAPABILITY)
-                .metadata(isNew ? Map.of(PEER_ID, id.toString(), IS_NEW, "true") : Map.of(PEER_ID, id.toString()));
+                .metadata(
+                        wantsAdmission
+                                ? Map.of(PEER_ID, id.toString(), ADMIT, "true")
+                                : Map.of(PEER_ID, id.toString()));
     }
 
     /** Returns the live nodes that run this adapter in the given epoch. */
@@ -53,12 +61,9 @@ final class Peers {
                 .toList();
     }
 
-    /**
-     * Returns whether the node is waiting to be added to the group. A node that restarts is also listed as joining for
-     * a moment, but its log may come from another group and must not be overwritten.
-     */
+    /** Returns whether the node is waiting to be added to the group. */
     static boolean isWaiting(Node node) {
-        return node.joining() && node.metadata().containsKey(IS_NEW);
+        return node.joining() && node.metadata().containsKey(ADMIT);
     }
 
     /** Converts a node that {@link #among} has returned. */

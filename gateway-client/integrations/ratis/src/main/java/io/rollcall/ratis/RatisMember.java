@@ -116,7 +116,7 @@ public final class RatisMember implements Closeable {
                 membership.maintain();
             } while (!closing.await(Membership.POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
         } catch (Throwable e) { // A member that no longer reports or admits must not keep running unnoticed.
-            log.error("The Ratis server has stopped, and its storage is kept", e);
+            log.error("The Ratis server has stopped, and its storage is kept: {}", e.getMessage(), e);
             stopped.completeExceptionally(e);
         }
         stopped.complete(null);

@@ -18,7 +18,7 @@ class AdmissionsTest {
     private static final RaftGroup GROUP = RaftGroup.valueOf(Peers.groupId("alpha", 1), ONE, TWELVE);
 
     @Test
-    void onlyAnActiveNewNodeOfTheEpoch_isAdded() {
+    void onlyAnActiveNodeOfTheEpochThatRequestsIt_isAdded() {
         Node waiting = node(6, "n6-0000000a", true, NodeStatus.ACTIVE, 1);
         List<Node> nodes = List.of(
                 node(1, "n1-0000000a", true, NodeStatus.ACTIVE, 1), // It is already configured.
@@ -43,8 +43,9 @@ class AdmissionsTest {
         return Peers.of(RaftPeerId.valueOf(id), "10.0.0.1:6000");
     }
 
-    private static Node node(int id, String peerId, boolean isNew, NodeStatus status, long epoch) {
-        NodeDescription node = Peers.describe(NodeDescription.of("10.0.0.1", 6000), RaftPeerId.valueOf(peerId), isNew);
+    private static Node node(int id, String peerId, boolean wantsAdmission, NodeStatus status, long epoch) {
+        NodeDescription node =
+                Peers.describe(NodeDescription.of("10.0.0.1", 6000), RaftPeerId.valueOf(peerId), wantsAdmission);
         return new Node(
                 id,
                 node.host(),

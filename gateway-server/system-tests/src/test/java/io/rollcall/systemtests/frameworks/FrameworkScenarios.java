@@ -47,7 +47,7 @@ abstract class FrameworkScenarios {
     private final Framework framework;
     private final String policy;
     private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
-    private final ExecutorService threads = Executors.newCachedThreadPool();
+    final ExecutorService threads = Executors.newCachedThreadPool();
     GatewayBuilder builder;
 
     FrameworkScenarios(Framework framework, String policy) {

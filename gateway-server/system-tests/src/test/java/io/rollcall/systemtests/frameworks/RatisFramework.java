@@ -26,6 +26,10 @@ import org.apache.ratis.util.TimeDuration;
 final class RatisFramework implements Framework {
     @Override
     public Running start(int id, Map<String, String> settings, Path storage) throws Exception {
+        return new Running(RatisMember.start(properties(settings, storage), group -> new Values()));
+    }
+
+    static RaftProperties properties(Map<String, String> settings, Path storage) throws IOException {
         RaftProperties properties = new RaftProperties();
         settings.forEach((name, value) -> properties.set("rollcall." + name, value));
         GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
@@ -38,7 +42,7 @@ final class RatisFramework implements Framework {
                 properties, TimeDuration.valueOf(150, TimeUnit.MILLISECONDS));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
                 properties, TimeDuration.valueOf(300, TimeUnit.MILLISECONDS));
-        return new Running(RatisMember.start(properties, group -> new Values()));
+        return properties;
     }
 
     /** Gives the member with this storage a new port at its next start. */

@@ -10,9 +10,12 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.rollcall.client.EpochEndedException;
 import io.rollcall.client.EpochFile;
+import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.client.SessionListener;
 import io.rollcall.ratis.RatisMember;
 import io.rollcall.systemtests.frameworks.RatisFramework.Running;
 import io.rollcall.systemtests.harness.JvmSetup;
@@ -23,14 +26,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -149,9 +156,7 @@ class RatisIT extends FrameworkScenarios {
         start(3);
         stop(1, 2);
         start(2);
-        running.get(3).write("through the new member");
-        written.add("through the new member");
-        await().until(() -> {
+        await().ignoreExceptionsInstanceOf(IOException.class).until(() -> {
             running.get(3).ratis().client().admin().transferLeadership(peerId(3), JvmSetup.TIMEOUT.toMillis());
             return running.get(3).isLeader();
         });
@@ -182,6 +187,23 @@ class RatisIT extends FrameworkScenarios {
 
     @Test
     @Tag("long")
+    void aNodeThatIsRemovedFromTheGateway_stops_andStaysAPeerUntilItIsRemovedFromTheGroup() throws Exception {
+        formGroup(3);
+
+        operator.remove(3);
+        assertStops(3, "node 3 was removed from the namespace");
+        assertAllReplicate();
+        assertThat(peerIds(1)).hasSize(3);
+
+        running.get(1).ratis().removeMember(3);
+        start(3); // Its log does not contain the removal.
+
+        assertStops(3, "removed from the group");
+        assertThat(peerIds(1)).containsExactlyInAnyOrder(peerId(1), peerId(2));
+    }
+
+    @Test
+    @Tag("long")
     void b7_aMemberOfAnEndedEpoch_isRefused_andItsStorageIsUntouched() throws Exception {
         formGroup(1);
         operator.resetBootstrap("test", true);
@@ -189,7 +211,7 @@ class RatisIT extends FrameworkScenarios {
         Map<Path, HashCode> before = checksums(storage(1));
         start(2);
 
-        assertThatThrownBy(() -> start(1)).isInstanceOf(EpochEndedException.class);
+        assertThatThrownBy(() -> start(1)).hasCauseInstanceOf(EpochEndedException.class);
 
         assertThat(checksums(storage(1))).hasSizeGreaterThan(3).isEqualTo(before);
         assertThat(operator.nodes().nodes()).extracting(Node::id).containsExactly(2);
@@ -201,8 +223,7 @@ class RatisIT extends FrameworkScenarios {
     void b5_aNodeThatCannotBeAdded_doesNotServe_andStartsOverAfterAReset() throws Exception {
         formGroup(2);
         stop(2);
-        FutureTask<Running> joining = new FutureTask<>(() -> launch(3));
-        new Thread(joining).start();
+        Future<Running> joining = startInBackground(3);
         await().until(() -> EpochFile.in(storage(3)).epoch().isPresent());
         await().until(() -> !running.get(1).isLeader());
         assertThat(joining).isNotDone();
@@ -218,15 +239,30 @@ class RatisIT extends FrameworkScenarios {
         assertThat(member.ratis().division().getRaftServer().getGroupIds()).hasSize(1);
     }
 
+    @Test
+    @Tag("long")
+    void aNewPeerAtTheAddressOfAnOldPeer_doesNotCountAsBoth() throws Exception {
+        formGroup(3);
+        int leader = awaitReportedLeader().leader().orElseThrow().id();
+        int lost = leader % 3 + 1;
+        stop(lost);
+        // With another node id, the new peer does not replace the old one, so the leader keeps sending for both.
+        Files.writeString(dir.resolve("storage-4.port"), Integer.toString(RatisFramework.port(storage(lost))));
+
+        start(4);
+
+        gateway.awaitLogged("this address now belongs to " + peerId(4));
+        stop(lost % 3 + 1);
+        await().until(() -> !running.get(leader).isLeader()); // Two of four peers are not a majority.
+    }
+
     /** Raft cannot elect two leaders in one term, so the split needs two groups, and a gateway that lost its data. */
     @Test
     @Tag("long")
     void l2_twoGroupsThatClaimTheSameTerm_areAConflict_andAreNotMerged() throws Exception {
         formGroup(1);
         stop(1);
-        gateway.close();
-        MoreFiles.deleteRecursively(gateway.dataDir(), RecursiveDeleteOption.ALLOW_INSECURE);
-        gateway = builder.start();
+        loseRegistry();
         start(2);
         stop(2);
         start(2);
@@ -246,6 +282,81 @@ class RatisIT extends FrameworkScenarios {
         assertThat(awaitReportedLeader().conflict()).isEmpty();
     }
 
+    @Test
+    @Tag("long")
+    void b7_aBootstrapNodeWhoseGrantIsVoid_discardsItsLogBeforeItIsAdded() throws Exception {
+        start(1);
+        RaftPeerId voided = peerId(1);
+        stop(1);
+        Files.writeString(storage(1).resolve("rollcall-epoch"), "epoch=1 state=bootstrapping");
+        loseRegistry();
+        start(2);
+        assertAllReplicate();
+        awaitReportedLeader();
+
+        start(1);
+
+        assertAllReplicate();
+        assertThat(gateway.log())
+                .filteredOn(line -> line.contains("Adding node 1"))
+                .isNotEmpty()
+                .noneMatch(line -> line.contains(voided.toString()));
+    }
+
+    @Test
+    @Tag("long")
+    void anUnreachableNode_doesNotKeepOthersFromJoining() throws Exception {
+        formGroup(1);
+        GatewayClient client = closedAfterTest(
+                GatewayClient.builder().settings(settings(2)::get).build());
+        client.join(
+                NodeDescription.of("127.0.0.1", RatisFramework.port(storage(2)))
+                        .capabilities("ratis")
+                        .metadata(Map.of("ratis.peer", "n2-00000000", "ratis.admit", "true")),
+                new SessionListener() {});
+        gateway.awaitLogged("Adding node 2");
+
+        start(3);
+
+        assertThat(peerIds(1)).containsExactlyInAnyOrder(peerId(1), peerId(3));
+    }
+
+    @Test
+    @Tag("long")
+    void aNodeThatIsTooSlowForItsFirstAdmission_joinsAnIdleGroup() throws Exception {
+        formGroup(1);
+        StateMachine slow = new BaseStateMachine() {
+            @Override
+            public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+                gateway.awaitLogged("was not added; retrying");
+            }
+        };
+
+        Future<RatisMember> joining = threads.submit(() ->
+                closedAfterTest(RatisMember.start(RatisFramework.properties(settings(2), storage(2)), group -> slow)));
+
+        assertThat(joining).succeedsWithin(JvmSetup.TIMEOUT);
+        assertThat(peerIds(1)).hasSize(2);
+    }
+
+    /** Closes the members concurrently, because closing a Ratis server takes a second. */
+    @Override
+    List<Framework.Member> startConcurrently(int count) throws Exception {
+        List<Framework.Member> members = super.startConcurrently(count);
+        closedAfterTest(() -> CompletableFuture.allOf(members.stream()
+                        .map(member ->
+                                CompletableFuture.runAsync(((Running) member)::close, task -> new Thread(task).start()))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join());
+        return members;
+    }
+
+    private void loseRegistry() throws IOException {
+        gateway.close();
+        MoreFiles.deleteRecursively(gateway.dataDir(), RecursiveDeleteOption.ALLOW_INSECURE);
+        gateway = builder.start();
+    }
+
     private void formGroup(int size) throws Exception {
         for (Framework.Member member : startConcurrently(size)) {
             running.put(running.size() + 1, (Running) member);
@@ -255,12 +366,12 @@ class RatisIT extends FrameworkScenarios {
 
     private void start(int... ids) throws Exception {
         for (int id : ids) {
-            running.put(id, launch(id));
+            running.put(id, startInBackground(id).get(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         }
     }
 
-    private Running launch(int id) throws Exception {
-        return closedAfterTest(new RatisFramework().start(id, settings(id), storage(id)));
+    private Future<Running> startInBackground(int id) {
+        return threads.submit(() -> closedAfterTest(new RatisFramework().start(id, settings(id), storage(id))));
     }
 
     private void stop(int... ids) {

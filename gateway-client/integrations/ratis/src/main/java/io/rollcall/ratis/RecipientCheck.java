@@ -1,0 +1,74 @@
+package io.rollcall.ratis;
+
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.server.GrpcServices.Customizer;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/**
+ * Refuses log entries and snapshots that are meant for another peer, which Ratis would accept. After a node has lost
+ * its disk, the leader still sends to its address for the old peer. The new peer would receive everything twice, and
+ * its replies would count for a peer that no longer exists.
+ */
+record RecipientCheck(RaftPeerId self) implements ServerInterceptor {
+    /** Returns a view of the application's parameters that adds this check to its customizer, if it has one. */
+    Parameters addTo(Parameters parameters) {
+        Customizer original = GrpcConfigKeys.Server.servicesCustomizer(parameters);
+        Customizer customizer =
+                (builder, types) -> (original == null ? builder : original.customize(builder, types)).intercept(this);
+        return new Parameters() {
+            @Override
+            public <T> T get(String key, Class<T> type) {
+                return key.equals(GrpcConfigKeys.Server.SERVICES_CUSTOMIZER_PARAMETER)
+                        ? type.cast(customizer)
+                        : parameters.get(key, type);
+            }
+        };
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+            private boolean isRefused;
+
+            @Override
+            public void onMessage(Q message) {
+                if (isRefused) {
+                    return;
+                }
+                if (isForThisPeer(message)) {
+                    super.onMessage(message);
+                } else {
+                    isRefused = true;
+                    call.close(Status.NOT_FOUND.withDescription("this address now belongs to " + self), new Metadata());
+                }
+            }
+
+            @Override
+            public void onHalfClose() {
+                if (!isRefused) {
+                    super.onHalfClose();
+                }
+            }
+        };
+    }
+
+    private boolean isForThisPeer(Object message) {
+        if (message instanceof AppendEntriesRequestProto request) {
+            return request.getServerRequest().getReplyId().equals(self.toByteString());
+        }
+        if (message instanceof InstallSnapshotRequestProto request) {
+            return request.getServerRequest().getReplyId().equals(self.toByteString());
+        }
+        return true;
+    }
+}
