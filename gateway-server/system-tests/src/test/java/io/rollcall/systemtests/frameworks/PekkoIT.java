@@ -59,12 +59,12 @@ class PekkoIT extends FrameworkScenarios {
     void aClusterWithAMinimumSize_forms_andNoNodeIsReadyBeforeItIsUp() {
         String settings = "pekko.cluster.min-nr-of-members = 2, rollcall.targets = [\"127.0.0.1:1\", \"%s\"]"
                 .formatted(gateway.target());
-        CompletableFuture<Done> first = ready(create(1, settings));
+        CompletableFuture<Integer> nodesWhenFirstIsReady = ready(create(1, settings))
+                .thenApply(done -> operator.nodes().nodes().size());
         await().until(() -> leaderId().isPresent());
-        assertThat(first).isNotDone();
 
         assertThat(ready(create(2, settings))).succeedsWithin(JvmSetup.TIMEOUT);
-        assertThat(first).succeedsWithin(JvmSetup.TIMEOUT);
+        assertThat(nodesWhenFirstIsReady).succeedsWithin(JvmSetup.TIMEOUT).isEqualTo(2);
     }
 
     @Test
