@@ -2,6 +2,7 @@ package io.rollcall.client;
 
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.function.Consumer;
 
 /**
  * Receives the events of a {@link NodeSession}, one at a time. The events of the first registration are delivered on
@@ -62,4 +63,30 @@ public interface SessionListener {
      * has ended. The application must leave that cluster before it registers as a new node.
      */
     default void epochEnded() {}
+
+    /**
+     * Returns a listener for the events after which a member must leave its cluster: {@link #epochEnded},
+     * {@link #replaced} and {@link #removed}.
+     *
+     * @param leave receives the reason, as a clause that can follow "because" in a log message. It must not block.
+     */
+    static SessionListener onEnd(Consumer<String> leave) {
+        return new SessionListener() {
+            @Override
+            public void epochEnded() {
+                leave.accept("the cluster's epoch has ended; restart the node to join the namespace's current cluster");
+            }
+
+            @Override
+            public void replaced() {
+                leave.accept(
+                        "another process has registered with the same node ID; give each node its own credentials");
+            }
+
+            @Override
+            public void removed() {
+                leave.accept("the node has been removed from its namespace");
+            }
+        };
+    }
 }

@@ -73,7 +73,7 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
                         local().address().getHost(), local().address().getPort())
                 .capabilities(CAPABILITY)
                 .metadata(metadata);
-        member = connect().join(description, new ShutdownListener());
+        member = connect().join(description, SessionListener.onEnd(this::shutDown));
         try {
             // Wait here first, because Hazelcast passes an exception to the application only from this method.
             member().awaitStart();
@@ -164,26 +164,9 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
     }
 
     /** Shuts the member down when its session ends permanently (B5). */
-    private final class ShutdownListener implements SessionListener {
-        @Override
-        public void epochEnded() {
-            shutDown("its cluster's epoch has ended. Restart the member to join the namespace's new cluster.");
-        }
-
-        @Override
-        public void replaced() {
-            shutDown("another process has registered with its node ID. Give each member its own credentials.");
-        }
-
-        @Override
-        public void removed() {
-            shutDown("its node has been removed from the namespace.");
-        }
-
-        private void shutDown(String reason) {
-            getLogger().severe("Rollcall is shutting down this member, because " + reason);
-            // A graceful shutdown migrates the member's partitions, which takes too long for the session's thread.
-            new Thread(local().lifecycle()::shutdown, "rollcall-hazelcast-shutdown").start();
-        }
+    private void shutDown(String reason) {
+        getLogger().severe("Rollcall is shutting down this member, because " + reason);
+        // A graceful shutdown migrates the member's partitions, which takes too long for the session's thread.
+        new Thread(local().lifecycle()::shutdown, "rollcall-hazelcast-shutdown").start();
     }
 }

@@ -41,7 +41,7 @@ final class Membership implements AutoCloseable {
                 NodeDescription.of(host, address.getPort()).capabilities(CAPABILITY);
         this.client = builder.build();
         try {
-            this.member = client.join(description, new Events());
+            this.member = client.join(description, SessionListener.onEnd(this::leave));
         } catch (RuntimeException e) {
             client.close();
             throw e;
@@ -121,22 +121,5 @@ final class Membership implements AutoCloseable {
             isConnected = false;
         }
         client.close();
-    }
-
-    private final class Events implements SessionListener {
-        @Override
-        public void epochEnded() {
-            leave("its epoch has ended; discard the cluster's state before connecting again");
-        }
-
-        @Override
-        public void replaced() {
-            leave("another process has registered with the same node id; give each channel its own credentials");
-        }
-
-        @Override
-        public void removed() {
-            leave("it was removed from the namespace");
-        }
     }
 }

@@ -18,7 +18,7 @@ import org.apache.pekko.event.Logging;
 import org.apache.pekko.event.LoggingAdapter;
 
 /** Ties the node's session at the gateway to the life cycle of its actor system, so that each ends with the other. */
-final class Membership implements Extension, SessionListener {
+final class Membership implements Extension {
     private final ExtendedActorSystem system;
     private final Cluster cluster;
     private final CoordinatedShutdown shutdown;
@@ -66,7 +66,8 @@ final class Membership implements Extension, SessionListener {
         NodeDescription description = SeedNode.describe(cluster.selfUniqueAddress());
         GatewayClient client = GatewayClient.builder().settings(this::setting).build();
         closeAfterLeaving(client);
-        ClusterMember member = client.join(description, this);
+        ClusterMember member =
+                client.join(description, SessionListener.onEnd(reason -> stop(new IllegalStateException(reason))));
         system.systemActorOf(LeaderReporter.props(cluster, member), "rollcallLeaderReporter");
         startThread(() -> join(member));
     }
@@ -106,23 +107,6 @@ final class Membership implements Extension, SessionListener {
         } catch (InterruptedException | RuntimeException e) {
             stop(new IllegalStateException("the node cannot join the cluster: " + e.getMessage(), e));
         }
-    }
-
-    @Override
-    public void epochEnded() {
-        stop(new IllegalStateException("the epoch of this node's cluster has ended; restart the node to join the"
-                + " namespace's current cluster"));
-    }
-
-    @Override
-    public void replaced() {
-        stop(new IllegalStateException(
-                "another process has registered with this node's ID; give each node its own credentials"));
-    }
-
-    @Override
-    public void removed() {
-        stop(new IllegalStateException("an operator has removed this node from its namespace"));
     }
 
     /** An actor system can join only once, so the only way to leave a cluster is to shut down. */

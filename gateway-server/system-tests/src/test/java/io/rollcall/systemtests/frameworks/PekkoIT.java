@@ -107,7 +107,7 @@ class PekkoIT extends FrameworkScenarios {
 
         PekkoFramework.awaitReady(second);
         operator.remove(1);
-        assertShutsDown(second, secondLog, "has removed this node");
+        assertShutsDown(second, secondLog, "has been removed");
     }
 
     @Test
@@ -135,7 +135,7 @@ class PekkoIT extends FrameworkScenarios {
         oldMember.serve();
         relay.redirect(gateway.port());
 
-        assertShutsDown(old, log, "the epoch of this node's cluster has ended");
+        assertShutsDown(old, log, "epoch has ended");
         assertOneCluster(List.of(current));
         assertThat(operator.nodes().nodes()).extracting(Node::id).containsExactly(2);
     }
