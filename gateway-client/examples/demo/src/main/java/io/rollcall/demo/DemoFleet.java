@@ -1,6 +1,11 @@
 package io.rollcall.demo;
 
 import io.rollcall.client.CredentialsException;
+import io.rollcall.client.GatewayException;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,8 +18,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Runs demo nodes in several namespaces. Each node is a separate process. Periodically kills a node and restarts it a
- * few seconds later.
+ * Runs a Ratis group and a JGroups cluster. Each node is a separate process. Periodically kills a node and restarts it
+ * a few seconds later.
  *
  * <p>A single thread starts and kills the node processes. Each node process exits when its standard input is closed, so
  * the nodes never outlive the fleet's process.
@@ -22,10 +27,17 @@ import picocli.CommandLine.Option;
 @Command(
         name = "demo-fleet",
         mixinStandardHelpOptions = true,
-        description = "Runs demo nodes in several namespaces. Kills and restarts one node every 20 to 40 s.",
+        description = "Runs a Ratis group in the namespace alpha and a JGroups cluster in beta."
+                + " Kills and restarts one node every 20 to 40 s.",
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"2:invalid arguments or credentials", "130:interrupted by Ctrl-C", "143:terminated by SIGTERM"})
+        exitCodeList = {
+            "1:the gateway refused a call or is unavailable",
+            "2:invalid arguments or credentials",
+            "130:interrupted by Ctrl-C",
+            "143:terminated by SIGTERM"
+        })
 public final class DemoFleet implements Callable<Integer> {
+    private static final int FIRST_PORT = 5001;
 
     @Option(
             names = "--target",
@@ -37,17 +49,8 @@ public final class DemoFleet implements Callable<Integer> {
     @Option(names = "--certs", required = true, description = "Directory created by scripts/dev-certs.")
     private Path certs = Path.of("");
 
-    @Option(
-            names = "--ca",
-            description = "CA file for verifying the gateway. Default: gateway/ca.pem in the --certs directory.")
-    private @Nullable Path ca;
-
-    @Option(
-            names = "--namespaces",
-            split = ",",
-            defaultValue = "alpha,beta",
-            description = "Comma-separated namespaces to start nodes in. Default: ${DEFAULT-VALUE}.")
-    private List<String> namespaces = List.of();
+    @Option(names = "--storage", required = true, description = "Empty directory for the Raft logs.")
+    private Path storage = Path.of("");
 
     @Option(
             names = "--nodes-per-namespace",
@@ -66,33 +69,49 @@ public final class DemoFleet implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws IOException, InterruptedException {
         if (nodesPerNamespace < 1 || nodesPerNamespace > 100) {
             System.err.println("--nodes-per-namespace: " + nodesPerNamespace + " (expected: 1 to 100)");
             return CommandLine.ExitCode.USAGE;
         }
-        Path caFile = ca == null ? certs.resolve("gateway").resolve("ca.pem") : ca;
         List<NodeProcess> nodes = new ArrayList<>();
-        for (int id = 1; id <= nodesPerNamespace; id++) {
-            for (String namespace : namespaces) {
+        int port = FIRST_PORT - 1;
+        for (Framework framework : Framework.values()) {
+            String namespace = framework.namespace();
+            for (int id = 1; id <= nodesPerNamespace; id++) {
                 Path directory = NodeProcess.directory(certs, namespace, id);
                 if (!Files.isDirectory(directory)) {
                     System.err.println(directory + " does not exist; create it with scripts/dev-certs " + certs
                             + " --namespace " + namespace + ":1-" + nodesPerNamespace);
                     return CommandLine.ExitCode.USAGE;
                 }
-                nodes.add(new NodeProcess(namespace, id, targets, certs, caFile));
+                port = freePortAbove(port);
+                nodes.add(new NodeProcess(framework, id, port, targets, certs, storage));
             }
         }
-        try (LeaderLookup leaders = new LeaderLookup(targets, certs, caFile, namespaces)) {
+        try (Operator operator = new Operator(targets, certs)) {
+            operator.resetIfBootstrapped(Framework.RATIS.namespace());
             Random random = seed == null ? new Random() : new Random(seed);
-            Fleet fleet = new Fleet(nodes, leaders, new FailureSchedule(random), noKill);
+            Fleet fleet = new Fleet(nodes, operator, new FailureSchedule(random), noKill);
             Runtime.getRuntime().addShutdownHook(new Thread(fleet::stop, "fleet-shutdown"));
             fleet.run();
             return CommandLine.ExitCode.OK;
         } catch (CredentialsException | IllegalArgumentException e) {
             System.err.println(e.getMessage());
             return CommandLine.ExitCode.USAGE;
+        } catch (GatewayException e) {
+            System.err.println("cannot start the demo nodes: " + e.getMessage());
+            return CommandLine.ExitCode.SOFTWARE;
+        }
+    }
+
+    private static int freePortAbove(int port) throws IOException {
+        for (int candidate = port + 1; ; candidate++) {
+            try (ServerSocket socket = new ServerSocket(candidate, 1, InetAddress.getLoopbackAddress())) {
+                return socket.getLocalPort();
+            } catch (BindException e) {
+                System.out.println("skipping the port " + candidate + ": " + e.getMessage());
+            }
         }
     }
 }

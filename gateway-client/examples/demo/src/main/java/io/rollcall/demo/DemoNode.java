@@ -1,203 +1,146 @@
 package io.rollcall.demo;
 
-import io.rollcall.client.CredentialsException;
-import io.rollcall.client.GatewayClient;
-import io.rollcall.client.GatewayClientBuilder;
-import io.rollcall.client.GatewayException;
-import io.rollcall.client.LeaderReport;
-import io.rollcall.client.Leadership;
-import io.rollcall.client.NodeCredentials;
-import io.rollcall.client.NodeDescription;
-import io.rollcall.client.NodeSession;
-import io.rollcall.client.Registration;
-import io.rollcall.client.SessionListener;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * The main class of one demo node. The node registers with the gateway and takes part in a toy leader {@link Election}.
- */
+/** The main class of one demo node, which runs a {@link Workload} until its thread is interrupted. */
 @Command(
         name = "demo-node",
         mixinStandardHelpOptions = true,
-        description = "Runs a node that registers with the gateway and takes part in a toy election.",
+        description = "Runs a member of a Ratis group or a JGroups cluster that forms through the gateway.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:success",
-            "1:the gateway refused the node or was unavailable for too long",
-            "2:invalid arguments or credentials",
-            "3:the node was replaced by another process or removed"
+            "1:the node could not start",
+            "2:invalid arguments",
+            "3:the node was replaced or removed, or its epoch has ended"
         })
 public final class DemoNode implements Callable<Integer> {
+    private static final int EXIT_LEFT_CLUSTER = 3;
+    private static final int STEPS_PER_REPORT = 10;
 
-    private static final Logger log = LoggerFactory.getLogger(DemoNode.class);
-    private static final int EXIT_SESSION_ENDED = 3;
+    @Option(names = "--framework", required = true, description = "One of ${COMPLETION-CANDIDATES}.")
+    private Framework framework = Framework.RATIS;
 
     @Option(
             names = "--target",
-            split = ",",
             defaultValue = "localhost:8090",
             description = "Comma-separated gateway addresses. Default: ${DEFAULT-VALUE}.")
-    private List<String> targets = List.of();
+    private String targets = "";
 
-    @Option(
-            names = "--certs",
-            required = true,
-            description = "Directory with cert.pem, key.pem and token.jwt, such as dev-certs/alpha/node-1.")
+    @Option(names = "--certs", required = true, description = "Node credentials, such as dev-certs/alpha/node-1.")
     private Path certs = Path.of("");
 
-    @Option(
-            names = "--ca",
-            description =
-                    "CA file for verifying the gateway. Default: ca.pem in the --certs directory or, if that file is"
-                            + " missing, ../../gateway/ca.pem relative to the same directory.")
-    private @Nullable Path ca;
-
-    @Option(
-            names = "--host",
-            defaultValue = "127.0.0.1",
-            description = "Host to advertise to other nodes. Default: ${DEFAULT-VALUE}.")
-    private String host = "";
-
-    @Option(names = "--port", required = true, description = "Port to advertise. The demo node does not listen on it.")
+    @Option(names = "--port", required = true, description = "Port to listen on, at 127.0.0.1.")
     private int port;
+
+    @Option(names = "--storage", required = true, description = "Directory for the Raft log. JGroups does not use it.")
+    private Path storage = Path.of("");
+
+    @Option(
+            names = "--step-millis",
+            defaultValue = "1000",
+            description = "Pause between two writes or broadcasts. Default: ${DEFAULT-VALUE}.")
+    private long stepMillis;
 
     @Option(
             names = "--stop-with-stdin",
             description = "Exits when standard input is closed, as happens when the parent process dies.")
     private boolean stopWithStdin;
 
-    private final CountDownLatch sessionEnded = new CountDownLatch(1);
-    private volatile String label = "";
-    private volatile boolean isExiting;
+    private final Consumer<String> out;
+
+    public DemoNode(Consumer<String> out) {
+        this.out = out;
+    }
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new DemoNode()).setExpandAtFiles(false).execute(arguments));
+        Thread main = Thread.currentThread();
+        CountDownLatch left = new CountDownLatch(1);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> interruptAndAwait(main, left), "leave"));
+        int exitCode = new DemoNode(System.out::println).execute(arguments);
+        left.countDown();
+        System.exit(exitCode);
+    }
+
+    private static void interruptAndAwait(Thread main, CountDownLatch left) {
+        main.interrupt();
+        try {
+            var unused = left.await(4, TimeUnit.SECONDS); // After a timeout, the node's lease expires instead.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Runs the node on the calling thread, and returns its exit code. */
+    public int execute(String... arguments) {
+        return new CommandLine(this).setExpandAtFiles(false).execute(arguments);
     }
 
     @Override
-    public Integer call() throws InterruptedException {
-        try (GatewayClient client = client()) {
-            int id = client.nodeId()
-                    .orElseThrow(() -> new IllegalArgumentException(certs + " does not contain a node's credentials"));
-            label = client.namespace() + "/" + id;
-            Thread shutdownHook = new Thread(() -> leave(client), "leave");
-            Runtime.getRuntime().addShutdownHook(shutdownHook);
-            if (stopWithStdin) {
-                ParentWatch.runOnEof(System.in, () -> System.exit(0));
+    public Integer call() {
+        if (stopWithStdin) {
+            ParentWatch.runOnEof(System.in, () -> System.exit(0));
+        }
+        try (Workload workload = start()) {
+            print("is a member of the " + (framework == Framework.RATIS ? "Ratis group" : "JGroups cluster"));
+            work(workload);
+            print("has left its cluster, exiting");
+            return EXIT_LEFT_CLUSTER;
+        } catch (Exception e) {
+            if (isInterruption(e)) {
+                return CommandLine.ExitCode.OK;
             }
-            NodeDescription node = NodeDescription.of(host, port)
-                    .capabilities("raft", "demo")
-                    .metadata(
-                            Map.of("pid", Long.toString(ProcessHandle.current().pid())));
-            NodeSession session = client.register(node, new EventPrinter());
-            runElections(client, session, new Election(id));
-            return EXIT_SESSION_ENDED;
-        } catch (GatewayException e) {
-            print("giving up: " + e.getMessage());
+            print("giving up: " + e);
             return CommandLine.ExitCode.SOFTWARE;
-        } catch (CredentialsException | IllegalArgumentException e) {
-            print(String.valueOf(e.getMessage()));
-            return CommandLine.ExitCode.USAGE;
-        } catch (IllegalStateException e) {
-            if (!isExiting) {
-                throw e;
-            }
-            return CommandLine.ExitCode.OK; // The shutdown hook has closed the client between two calls.
         }
     }
 
-    private void leave(GatewayClient client) {
-        isExiting = true;
-        client.close();
+    private Workload start() throws Exception {
+        return switch (framework) {
+            case RATIS -> new RatisCounter(certs, targets, port, storage);
+            case JGROUPS -> new JGroupsBroadcast(certs, targets, port);
+        };
     }
 
-    private GatewayClient client() {
-        GatewayClientBuilder builder = GatewayClient.builder().targets(targets);
-        return builder.credentials(
-                        ca == null ? NodeCredentials.fromDirectory(certs) : NodeCredentials.fromDirectory(certs, ca))
-                .build();
-    }
-
-    /**
-     * Polls the gateway twice per heartbeat interval to find out which node is the leader. If this node wins an
-     * election, it reports itself to the gateway as the new leader. Returns when this node is replaced or removed.
-     */
-    private void runElections(GatewayClient client, NodeSession session, Election election)
-            throws InterruptedException {
-        Duration pollInterval = session.registration().heartbeatInterval().dividedBy(2);
-        Duration delay = pollInterval;
-        while (!sessionEnded.await(delay.toMillis(), TimeUnit.MILLISECONDS)) {
-            delay = pollInterval;
+    /** Only the leader reports, which keeps the output of six nodes readable. */
+    private void work(Workload workload) throws Exception {
+        boolean wasLeader = false;
+        for (long step = 1; workload.isRunning(); step++) {
             try {
-                Leadership leadership = client.leader();
-                if (election.shouldClaim(leadership, client.nodes().nodes(), session.isBootstrap())) {
-                    claim(session, leadership.term() + 1);
-                } else if (leadership.leader().isPresent()) {
-                    session.markJoined();
+                workload.step();
+            } catch (Exception e) {
+                if (isInterruption(e)) {
+                    throw e;
                 }
-            } catch (GatewayException e) {
-                // EventPrinter already reports gateway outages to the user, so log the failure only at debug level and
-                // retry at the next poll.
-                log.debug("{} failed to poll the namespace", label, e);
-                delay = e.retryAfter()
-                        .filter(retryAfter -> retryAfter.compareTo(pollInterval) > 0)
-                        .orElse(pollInterval);
+                print("cannot work, retrying: " + e.getMessage());
             }
+            boolean isLeader = workload.isLeader();
+            if (isLeader && !wasLeader) {
+                print("became the leader");
+            }
+            if (isLeader && step % STEPS_PER_REPORT == 0) {
+                print(workload.report());
+            }
+            wasLeader = isLeader;
+            Thread.sleep(stepMillis);
         }
     }
 
-    private void claim(NodeSession session, long term) {
-        LeaderReport report = session.reportLeader(session.nodeId(), OptionalLong.of(term));
-        print(report.accepted() ? "became leader in term " + term : "lost the election for term " + term);
+    /** Both frameworks wrap an InterruptedException in another exception, and set the thread's flag again. */
+    private static boolean isInterruption(Exception e) {
+        return e instanceof InterruptedException || Thread.currentThread().isInterrupted();
     }
 
     private void print(String message) {
-        System.out.println((label.isEmpty() ? certs.toString() : label) + ": " + message);
-    }
-
-    /** Prints session events to standard output. */
-    private final class EventPrinter implements SessionListener {
-        @Override
-        public void registered(Registration registration) {
-            print("registered in epoch " + registration.epoch()
-                    + (registration.bootstrap()
-                            ? ", bootstrapping the cluster"
-                            : ", joining " + registration.members().size() + " other nodes"));
-        }
-
-        @Override
-        public void outage(GatewayException cause) {
-            print("gateway unavailable, retrying: " + cause.getMessage());
-        }
-
-        @Override
-        public void recovered() {
-            print("reconnected to the gateway");
-        }
-
-        @Override
-        public void replaced() {
-            print("replaced by another process, exiting");
-            sessionEnded.countDown();
-        }
-
-        @Override
-        public void removed() {
-            print("removed from the namespace, exiting");
-            sessionEnded.countDown();
-        }
+        Path directory = certs.toAbsolutePath();
+        out.accept(directory.getName(Math.max(0, directory.getNameCount() - 2)) + "/" + directory.getFileName() + ": "
+                + message);
     }
 }

@@ -7,10 +7,11 @@ import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** Randomly chooses which node to kill and when. Half of the kills target a leader. */
+/** Randomly chooses which node to kill and when. The namespaces take turns. Half of the kills target a leader. */
 final class FailureSchedule {
 
     private final RandomGenerator random;
+    private String lastNamespace = "";
 
     FailureSchedule(RandomGenerator random) {
         this.random = random;
@@ -27,15 +28,19 @@ final class FailureSchedule {
     }
 
     /**
-     * Chooses the node to kill, or returns empty if no node is running.
+     * Chooses the node to kill, or returns empty if no node of the next namespace is running.
      *
      * @param leaderOf returns the leader of a namespace, or empty if there is none
      */
     Optional<NodeProcess> victim(List<NodeProcess> running, Function<String, OptionalInt> leaderOf) {
-        if (running.isEmpty()) {
+        List<NodeProcess> candidates = running.stream()
+                .filter(node -> !node.namespace().equals(lastNamespace))
+                .toList();
+        if (candidates.isEmpty()) {
             return Optional.empty();
         }
-        NodeProcess randomNode = running.get(random.nextInt(running.size()));
+        NodeProcess randomNode = candidates.get(random.nextInt(candidates.size()));
+        lastNamespace = randomNode.namespace();
         if (random.nextBoolean()) {
             OptionalInt leader = leaderOf.apply(randomNode.namespace());
             Optional<NodeProcess> leaderProcess = running.stream()

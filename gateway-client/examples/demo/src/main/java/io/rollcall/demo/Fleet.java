@@ -17,7 +17,7 @@ final class Fleet {
     private static final Duration TICK = Duration.ofMillis(250);
 
     private final List<NodeProcess> nodes;
-    private final LeaderLookup leaders;
+    private final Operator operator;
     private final FailureSchedule failures;
     private final boolean noKill;
     /** The scheduled start time of each node that is not running, as a {@link System#nanoTime} value. */
@@ -26,9 +26,9 @@ final class Fleet {
     private long nextKill;
     private boolean isStopped;
 
-    Fleet(List<NodeProcess> nodes, LeaderLookup leaders, FailureSchedule failures, boolean noKill) {
+    Fleet(List<NodeProcess> nodes, Operator operator, FailureSchedule failures, boolean noKill) {
         this.nodes = List.copyOf(nodes);
-        this.leaders = leaders;
+        this.operator = operator;
         this.failures = failures;
         this.noKill = noKill;
     }
@@ -67,13 +67,13 @@ final class Fleet {
             if (System.nanoTime() - start >= 0) {
                 startTimes.remove(node);
                 node.start();
-                System.out.println(node + " started");
+                System.out.println(node + ": started");
             }
             return;
         }
         OptionalInt code = node.exitCode();
         if (code.isPresent()) {
-            System.out.println(node + " exited with code " + code.getAsInt() + ", restarting in "
+            System.out.println(node + ": exited with code " + code.getAsInt() + ", restarting in "
                     + RESTART_DELAY.toSeconds() + " s");
             startTimes.put(node, System.nanoTime() + RESTART_DELAY.toNanos());
         }
@@ -82,12 +82,12 @@ final class Fleet {
     private void killOne() {
         List<NodeProcess> running =
                 nodes.stream().filter(NodeProcess::isRunning).toList();
-        failures.victim(running, leaders::of).ifPresent(victim -> {
-            boolean wasLeader = leaders.of(victim.namespace()).equals(OptionalInt.of(victim.id()));
+        failures.victim(running, operator::leaderOf).ifPresent(victim -> {
+            boolean wasLeader = operator.leaderOf(victim.namespace()).equals(OptionalInt.of(victim.id()));
             Duration downtime = failures.downtime();
             victim.kill();
             startTimes.put(victim, System.nanoTime() + downtime.toNanos());
-            System.out.println(victim + " killed" + (wasLeader ? " (was the leader)" : "") + ", restarting in "
+            System.out.println(victim + ": killed" + (wasLeader ? " (was the leader)" : "") + ", restarting in "
                     + downtime.toSeconds() + " s");
         });
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeProcess {
 
     private static final List<String> JVM_OPTIONS = List.of(
-            "-Xmx48m",
+            "-Xmx96m",
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-Xshare:auto",
@@ -28,20 +28,21 @@ final class NodeProcess {
     private final List<String> command;
     private volatile @Nullable Process process;
 
-    NodeProcess(String namespace, int id, List<String> targets, Path certs, Path ca) {
-        this.namespace = namespace;
+    NodeProcess(Framework framework, int id, int port, List<String> targets, Path certs, Path storage) {
+        this.namespace = framework.namespace();
         this.id = id;
         this.command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JVM_OPTIONS);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), DemoNode.class.getName()));
         command.addAll(List.of("--target", String.join(",", targets)));
-        command.addAll(List.of("--certs", directory(certs, namespace, id).toString(), "--ca", ca.toString()));
-        command.addAll(List.of("--port", Integer.toString(5000 + id), "--stop-with-stdin"));
+        command.addAll(List.of("--framework", framework.name(), "--port", Integer.toString(port)));
+        command.addAll(List.of("--certs", directory(certs, namespace, id).toString()));
+        command.addAll(List.of("--storage", directory(storage, namespace, id).toString(), "--stop-with-stdin"));
     }
 
-    static Path directory(Path certs, String namespace, int id) {
-        return certs.resolve(namespace).resolve("node-" + id);
+    static Path directory(Path root, String namespace, int id) {
+        return root.resolve(namespace).resolve("node-" + id);
     }
 
     String namespace() {
@@ -78,7 +79,7 @@ final class NodeProcess {
             try {
                 running.getOutputStream().close();
             } catch (IOException e) {
-                System.err.println(this + " could not be stopped gracefully: " + e.getMessage());
+                System.err.println(this + ": could not be stopped gracefully: " + e.getMessage());
             }
         }
     }
@@ -111,6 +112,6 @@ final class NodeProcess {
 
     @Override
     public String toString() {
-        return namespace + ": node " + id;
+        return namespace + "/node-" + id;
     }
 }

@@ -1,10 +1,10 @@
 /**
- * Demo nodes. Each node is a process that registers with the gateway and takes part in leader elections. From time to
- * time, a node is killed and restarted.
+ * Demo nodes, which form a Ratis group in one namespace and a JGroups cluster in another. From time to time, a node is
+ * killed and restarted.
  *
  * <p>{@code DemoFleet} starts, kills and restarts one {@code DemoNode} process per node, and {@code FailureSchedule}
- * chooses which node to kill and when. Each {@code DemoNode} registers through a {@code NodeSession}, and uses
- * {@code Election} to decide when to report itself as the leader.
+ * chooses which node to kill and when. {@code RatisCounter} and {@code JGroupsBroadcast} show how an application uses
+ * the adapters.
  */
 @NullMarked
 package io.rollcall.demo;

@@ -8,7 +8,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Checks that the demo uses only the client's public API, as a user's application would. */
+/** Checks that the demo uses only the public APIs of the client and its adapters, as a user's application would. */
 @AnalyzeClasses(packages = "io.rollcall.demo", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
@@ -25,6 +25,8 @@ class ArchitectureTest {
                     "io.rollcall.client",
                     "io.rollcall.demo..",
                     "picocli..",
-                    "org.slf4j..",
+                    "io.rollcall.ratis",
+                    "org.apache.ratis..",
+                    "org.jgroups..",
                     "org.jspecify..");
 }

@@ -291,9 +291,9 @@ class LeasesIT {
                         "200s",
                         "--stream-grace",
                         "1s");
-                ChildProcess node = gateway.demoNode("alpha", 1);
+                ChildProcess node = gateway.demoNode("JGROUPS", 1, dir);
                 GatewayClient operator = client(gateway, operator(gateway))) {
-            node.awaitLine("alpha/1: registered");
+            node.awaitLine("alpha/node-1: is a member");
             Instant joined = node(operator, 1).lastSeen();
             await("a heartbeat, which shows that the stream is open")
                     .until(() -> node(operator, 1).lastSeen().isAfter(joined.plusMillis(500)));

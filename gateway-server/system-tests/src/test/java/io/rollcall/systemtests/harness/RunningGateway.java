@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.server.testing.Checkout;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -160,16 +162,25 @@ public abstract class RunningGateway implements AutoCloseable {
         return Instant.parse(line.substring(0, line.indexOf(' ')));
     }
 
-    /** Starts a demo node in a process of its own. */
-    public ChildProcess demoNode(String namespace, int id) {
+    /** Starts a demo node of the namespace alpha in a process of its own. */
+    public ChildProcess demoNode(String framework, int id, Path storage) throws IOException {
         return ChildProcess.java(
                 Checkout.classPath("gateway-client/examples/demo", "rollcall-demo"),
                 "io.rollcall.demo.DemoNode",
-                List.of(
-                        "--target=" + target,
-                        "--certs=" + certs.namespace(namespace).nodeDirectory(id),
-                        "--ca=" + certs.dir().resolve("gateway/ca.pem"),
-                        "--port=" + (7000 + id)));
+                demoNodeArguments(framework, id, storage));
+    }
+
+    /** Returns the arguments for a demo node of the namespace alpha that listens on a free port and works quickly. */
+    public List<String> demoNodeArguments(String framework, int id, Path storage) throws IOException {
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return List.of(
+                    "--framework=" + framework,
+                    "--target=" + target,
+                    "--certs=" + certs.namespace("alpha").nodeDirectory(id),
+                    "--port=" + free.getLocalPort(),
+                    "--storage=" + storage.resolve("node-" + id),
+                    "--step-millis=20");
+        }
     }
 
     /**

@@ -7,27 +7,33 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeCredentials;
+import io.rollcall.demo.DemoNode;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.JvmSetup;
 import io.rollcall.systemtests.harness.RunningGateway;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that a running cluster does not depend on the gateway. A cluster of demo nodes must keep its leader while the
- * gateway is down.
+ * Tests that a running cluster does not depend on the gateway. A cluster of demo nodes must keep its leader and keep
+ * working while the gateway is down.
  */
 class DemoClusterIT {
     private static final int NODES = 2;
-    private static final String OUTAGE = ": gateway unavailable, retrying";
-    private static final String RECOVERED = ": reconnected to the gateway";
+    private static final Pattern REPORT = Pattern.compile(": the (replicated counter is \\d+|view has 2 members.*)");
 
     @TempDir
     private Path dir;
@@ -40,10 +46,36 @@ class DemoClusterIT {
                 .build();
     }
 
-    private static String lastEvent(ChildProcess node) {
-        return node.lines().stream()
-                .filter(line -> line.contains(OUTAGE) || line.endsWith(RECOVERED))
-                .reduce("", (earlier, later) -> later);
+    /** A running demo node and its output. */
+    private record DemoMember(List<String> lines, BooleanSupplier isAlive, AutoCloseable stop) {}
+
+    private interface Starter {
+        DemoMember start(RunningGateway gateway, int id) throws IOException;
+    }
+
+    private DemoMember jgroupsInThisJvm(RunningGateway gateway, int id) throws IOException {
+        List<String> output = new CopyOnWriteArrayList<>();
+        String[] arguments = gateway.demoNodeArguments("JGROUPS", id, dir).toArray(String[]::new);
+        Thread thread = new Thread(() -> new DemoNode(output::add).execute(arguments));
+        thread.start();
+        return new DemoMember(output, thread::isAlive, () -> {
+            thread.interrupt();
+            await().until(() -> !thread.isAlive());
+        });
+    }
+
+    private DemoMember ratisProcess(RunningGateway gateway, int id) throws IOException {
+        ChildProcess process = gateway.demoNode("RATIS", id, dir);
+        return new DemoMember(process.lines(), process::isAlive, process);
+    }
+
+    /** Counts the different reports. The count grows only while the cluster completes work. */
+    private static long reports(List<DemoMember> nodes) {
+        return nodes.stream()
+                .flatMap(node -> node.lines().stream())
+                .flatMap(line -> REPORT.matcher(line).results().map(MatchResult::group))
+                .distinct()
+                .count();
     }
 
     /**
@@ -51,56 +83,72 @@ class DemoClusterIT {
      *
      * @param minOutage the minimum duration of the outage
      */
-    private void assertClusterSurvivesOutage(GatewayBuilder builder, Callable<RunningGateway> start, Duration minOutage)
+    private void assertClusterSurvivesOutage(
+            GatewayBuilder builder, Callable<RunningGateway> start, Starter starter, Duration minOutage)
             throws Exception {
-        List<ChildProcess> nodes = new ArrayList<>();
+        List<DemoMember> nodes = new ArrayList<>();
         try {
             Leadership before;
+            List<Long> sessions;
             try (RunningGateway gateway = start.call();
                     GatewayClient observer = newObserver(gateway)) {
                 for (int id = 1; id <= NODES; id++) {
-                    nodes.add(gateway.demoNode("alpha", id));
+                    nodes.add(starter.start(gateway, id));
                 }
                 await().ignoreExceptions()
-                        .until(() -> observer.leader().term() > 0
-                                && observer.nodes().nodes().size() == NODES);
+                        .until(() -> observer.leader().leader().isPresent()
+                                && observer.nodes().nodes().stream()
+                                                .filter(node -> !node.joining())
+                                                .count()
+                                        == NODES);
                 before = observer.leader();
+                sessions =
+                        observer.nodes().nodes().stream().map(Node::incarnation).toList();
                 builder.port(gateway.port());
             }
             long stoppedAtNanos = System.nanoTime();
             await().atMost(minOutage.plus(JvmSetup.TIMEOUT))
-                    .failFast("a node process exited", () -> !nodes.stream().allMatch(ChildProcess::isAlive))
-                    .until(() -> System.nanoTime() - stoppedAtNanos > minOutage.toNanos()
-                            && nodes.stream().allMatch(node -> lastEvent(node).contains(OUTAGE)));
+                    .failFast("a node exited", () -> !nodes.stream()
+                            .allMatch(node -> node.isAlive().getAsBoolean()))
+                    .until(() -> System.nanoTime() - stoppedAtNanos > minOutage.toNanos());
+            long reportsBefore = reports(nodes);
+            await("work during the outage").until(() -> reports(nodes) >= reportsBefore + 2);
             try (RunningGateway gateway = start.call();
                     GatewayClient observer = newObserver(gateway)) {
-                await().until(() ->
-                        nodes.stream().allMatch(node -> lastEvent(node).endsWith(RECOVERED)));
+                Instant restarted = Instant.now();
+                await("a heartbeat from each node").until(() -> observer.nodes().nodes().stream()
+                        .allMatch(node -> node.lastSeen().isAfter(restarted)));
                 Leadership after = observer.leader();
                 assertThat(after.leader().map(Node::id))
                         .isEqualTo(before.leader().map(Node::id));
                 assertThat(after.term()).isEqualTo(before.term());
-                assertThat(observer.nodes().nodes()).hasSize(NODES);
-                assertThat(nodes).allSatisfy(node -> assertThat(node.lines())
-                        .filteredOn(line -> line.contains(": registered"))
-                        .hasSize(1));
+                assertThat(observer.nodes().nodes())
+                        .extracting(Node::incarnation)
+                        .isEqualTo(sessions);
+                stop(nodes); // Without a gateway, each node would wait for its deregistration to time out.
             }
         } finally {
-            nodes.forEach(ChildProcess::close);
+            stop(nodes);
+        }
+    }
+
+    private static void stop(List<DemoMember> nodes) throws Exception {
+        while (!nodes.isEmpty()) {
+            nodes.remove(0).stop().close();
         }
     }
 
     @Test
-    void aClusterKeepsItsLeader_whileItsGatewayRestarts() throws Exception {
+    void aJGroupsClusterKeepsItsLeader_whileItsGatewayRestarts() throws Exception {
         GatewayBuilder builder = GatewayBuilder.in(dir).options(LongLeases.withHeartbeatInterval("500ms"));
-        assertClusterSurvivesOutage(builder, builder::start, Duration.ZERO);
+        assertClusterSurvivesOutage(builder, builder::start, this::jgroupsInThisJvm, Duration.ZERO);
     }
 
     @Test
     @Tag("long")
     @Tag("alone")
-    void aClusterKeepsItsLeader_whileItsKilledGatewayIsDownForManyNodeTimeouts() throws Exception {
+    void aRatisGroupKeepsItsLeader_whileItsKilledGatewayIsDownForManyNodeTimeouts() throws Exception {
         GatewayBuilder builder = GatewayBuilder.in(dir).options("--heartbeat-interval", "1s", "--node-timeout", "8s");
-        assertClusterSurvivesOutage(builder, builder::startProcess, Duration.ofMinutes(1));
+        assertClusterSurvivesOutage(builder, builder::startProcess, this::ratisProcess, Duration.ofMinutes(1));
     }
 }

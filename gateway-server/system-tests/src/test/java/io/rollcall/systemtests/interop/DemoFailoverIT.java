@@ -12,18 +12,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests that demo node processes elect a new leader after the leader is killed. ElectionTest covers the election rules.
- */
+/** Tests that demo node processes choose a new leader and keep working after the leader is killed. */
 @Tag("long")
 class DemoFailoverIT {
     private static final int NODES = 3;
 
-    @Test
-    void anotherNodeLeads_afterTheLeaderIsKilled(@TempDir Path dir) throws Exception {
+    @ParameterizedTest
+    @CsvSource({"RATIS, the replicated counter is", "JGROUPS, the view has 2 members"})
+    void anotherNodeLeads_afterTheLeaderIsKilled(String framework, String report, @TempDir Path dir) throws Exception {
         List<ChildProcess> nodes = new ArrayList<>();
         try (InProcessGateway gateway =
                         InProcessGateway.start(dir, "--heartbeat-interval", "500ms", "--node-timeout", "6s");
@@ -33,12 +33,15 @@ class DemoFailoverIT {
                                 gateway.certs().namespace("alpha").nodeDirectory(NODES + 1)))
                         .build()) {
             for (int id = 1; id <= NODES; id++) {
-                nodes.add(gateway.demoNode("alpha", id));
+                nodes.add(gateway.demoNode(framework, id, dir));
             }
-            await().ignoreExceptions().until(() -> observer.nodes().nodes().size() == NODES);
+            for (int id = 1; id <= NODES; id++) {
+                nodes.get(id - 1).awaitLine("alpha/node-" + id + ": is a member");
+            }
             int first = awaitLeaderOtherThan(observer, 0);
             nodes.get(first - 1).kill();
-            awaitLeaderOtherThan(observer, first);
+            int second = awaitLeaderOtherThan(observer, first);
+            nodes.get(second - 1).awaitLine("alpha/node-" + second + ": " + report);
         } finally {
             nodes.forEach(ChildProcess::close);
         }

@@ -1,0 +1,19 @@
+package io.rollcall.demo;
+
+/** The cluster frameworks of the demo, each with the namespace in which it runs. */
+enum Framework {
+    /** Keeps its state on disk, so its namespace needs {@code bootstrap-policy: once}. */
+    RATIS("alpha"),
+    /** Keeps its state in memory, so its namespace needs {@code bootstrap-policy: when-empty}. */
+    JGROUPS("beta");
+
+    private final String namespace;
+
+    Framework(String namespace) {
+        this.namespace = namespace;
+    }
+
+    String namespace() {
+        return namespace;
+    }
+}

@@ -1,0 +1,77 @@
+package io.rollcall.systemtests.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.server.testing.Checkout;
+import io.rollcall.systemtests.harness.ChildProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code scripts/run --demo} repeatedly with the same data directory. */
+@Tag("long")
+@Tag("alone")
+class DemoRestartIT {
+    private final List<ProcessHandle> started = new ArrayList<>();
+
+    @TempDir
+    private Path dir;
+
+    @Test
+    void bothClustersWorkAgain_afterTheScriptWasStoppedOrKilled() throws Exception {
+        runUntilBothClustersWork().terminate();
+        awaitExitOfAllProcesses();
+
+        runUntilBothClustersWork().kill();
+        awaitExitOfAllProcesses();
+
+        ChildProcess third = runUntilBothClustersWork();
+        assertThat(third.lines()).anyMatch(line -> line.startsWith("alpha: reset to epoch 3"));
+        third.terminate();
+    }
+
+    @AfterEach
+    void killRemainingProcesses() {
+        started.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    private ChildProcess runUntilBothClustersWork() throws IOException {
+        String command = "cd \"$1\" && exec \"$2\" --demo --port 0 --console-port 0";
+        ChildProcess script = ChildProcess.command(
+                List.of(
+                        "bash",
+                        "-c",
+                        command,
+                        "bash",
+                        dir.toString(),
+                        Checkout.path("scripts/run").toString()),
+                Map.of("ROLLCALL_SKIP_BUILD", "true"));
+        ProcessHandle handle = ProcessHandle.of(script.pid()).orElseThrow();
+        started.add(handle);
+        try {
+            await().atMost(Duration.ofMinutes(3))
+                    .failFast("the script exited", () -> !script.isAlive())
+                    .untilAsserted(() -> assertThat(script.lines())
+                            .anyMatch(line -> line.matches("alpha/node-.: the replicated counter is \\d+ .*"))
+                            .anyMatch(line -> line.matches("beta/node-.: the view has 3 members.*")));
+        } finally {
+            handle.descendants().forEach(started::add);
+        }
+        return script;
+    }
+
+    /** A process that has exited, but that no parent has reaped yet, has no command. */
+    private void awaitExitOfAllProcesses() {
+        await().untilAsserted(() -> assertThat(started)
+                .noneMatch(
+                        process -> process.isAlive() && process.info().command().isPresent()));
+    }
+}
