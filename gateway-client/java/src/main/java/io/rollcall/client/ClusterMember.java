@@ -90,12 +90,7 @@ public final class ClusterMember implements AutoCloseable {
             @Override
             public void snapshot(ClusterView view) {
                 loop.onRevision(view.revision());
-                if (loop.latest()
-                        .filter(known -> StartFinder.isOutdated(known, view))
-                        .isPresent()) {
-                    loop.sendHeartbeatSoon(); // The response states why the session has ended.
-                }
-                waiter.wakeUp();
+                onChange(Optional.of(view));
             }
 
             @Override
@@ -109,8 +104,20 @@ public final class ClusterMember implements AutoCloseable {
         calls.addObserver(observer);
         loop.startJoining(() -> {
             reports.sendSoon();
-            waiter.wakeUp();
+            onChange(view());
         });
+    }
+
+    /** Called whenever the session or the view has changed, because either may be the first to do so. */
+    private void onChange(Optional<ClusterView> view) {
+        Optional<Registration> registration = loop.latest();
+        if (registration.isPresent()
+                && view.isPresent()
+                && loop.outage().isEmpty()
+                && StartFinder.isOutdated(registration.get(), view.get())) {
+            loop.sendHeartbeatSoon(); // The response states why the session has ended.
+        }
+        waiter.wakeUp();
     }
 
     private void remember(EpochFile.Content content) {

@@ -78,6 +78,9 @@ final class SessionLoop {
     /** The revision with the highest epoch since the last heartbeat was scheduled. Guarded by {@code this}. */
     private @Nullable Revision lastSeen;
 
+    /** Whether {@link #sendHeartbeatSoon} was called since the last heartbeat began. */
+    private volatile boolean isHeartbeatDue;
+
     SessionLoop(
             RetryingCalls calls,
             int nodeId,
@@ -224,8 +227,9 @@ final class SessionLoop {
     }
 
     /** Brings the next heartbeat forward. May be called from any thread. */
-    void sendHeartbeatSoon() {
+    synchronized void sendHeartbeatSoon() {
         if (state == SessionState.REGISTERED) {
+            isHeartbeatDue = true;
             scheduleStep(Duration.ZERO);
         }
     }
@@ -242,6 +246,7 @@ final class SessionLoop {
     }
 
     private void sendHeartbeat() {
+        isHeartbeatDue = false;
         HeartbeatResponse reply = heartbeats.send(heartbeatRequest(), deadline());
         recordResponse();
         Registration latest = current();
@@ -435,11 +440,11 @@ final class SessionLoop {
         scheduleHeartbeat();
     }
 
-    /** The next heartbeat is due immediately if another thread has seen a higher epoch during the last call. */
+    /** The next heartbeat is due immediately after a request for one, or a higher epoch, during the last call. */
     private synchronized void scheduleHeartbeat() {
         Revision seen = lastSeen;
         lastSeen = null;
-        scheduleStep(seen != null && hasEpochEnded(seen) ? Duration.ZERO : jittered(interval()));
+        scheduleStep(isHeartbeatDue || (seen != null && hasEpochEnded(seen)) ? Duration.ZERO : jittered(interval()));
     }
 
     private void end(SessionState finalState) {

@@ -511,6 +511,17 @@ class NodeSessionTest {
     }
 
     @Test
+    void aHeartbeatThatIsRequestedDuringAStep_isNotPostponed() {
+        SessionLoop loop = client.newLoop(NODE, listener, scheduler, new Random(1));
+        loop.startJoining(loop::sendHeartbeatSoon);
+
+        scheduler.runNext();
+        assertThat(scheduler.delay()).isZero();
+        scheduler.runNext();
+        assertThat(scheduler.delay()).isGreaterThanOrEqualTo(Duration.ofSeconds(9));
+    }
+
+    @Test
     void b3_aReadyReportOfThePreviousSession_doesNotMakeTheNodeAMember() {
         SessionLoop loop = client.newLoop(NODE, listener, scheduler, new Random(1));
         loop.startJoining(() -> {});
