@@ -136,7 +136,7 @@ class ClusterMember:
         seconds, raises TimeoutError, but the report is still retried. Other errors are as in :meth:`wait_for_start`.
         """
         self._connections.require_own_process()
-        report = self._reports.report_ready(start)
+        report = self._reports.report_ready(start, self._has_been_ready)
         with self._changed:
             if self._has_been_ready:
                 self._require_open()

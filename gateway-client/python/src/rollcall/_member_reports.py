@@ -21,6 +21,7 @@ class ReadyReport:
     """A ready report, which is pending until the gateway acknowledges it or refuses it permanently."""
 
     start: ClusterStart
+    has_been_ready: bool
     is_acknowledged: bool = False
     refusal: Optional[GatewayError] = None
     refused_in: Optional[Registration] = None
@@ -60,11 +61,11 @@ class MemberReports:
     def start(self) -> None:
         self._thread.start()
 
-    def report_ready(self, start: ClusterStart) -> ReadyReport:
+    def report_ready(self, start: ClusterStart, has_been_ready: bool) -> ReadyReport:
         with self._lock:
             report = self._ready
             if report is None or report.refusal or (report.is_pending and not is_same_cluster(report.start, start)):
-                report = self._ready = ReadyReport(start)
+                report = self._ready = ReadyReport(start, has_been_ready)
                 self.send_soon()
             return report
 
@@ -133,7 +134,8 @@ class MemberReports:
         except GatewayError as e:
             if e.code == "UNIMPLEMENTED":
                 _log.warning("Node %s cannot report ready; upgrade the gateway: %s", self._loop.node_id, e)
-            elif e.reason != "EPOCH_ENDED":
+            elif e.reason != "EPOCH_ENDED" or report.has_been_ready:
+                # Nobody waits for the report of a node that has been ready, so it is retried until the session ends.
                 raise
             report.refused_in, report.refusal = registration, e
         else:

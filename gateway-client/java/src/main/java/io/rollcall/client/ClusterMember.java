@@ -246,7 +246,7 @@ public final class ClusterMember implements AutoCloseable {
      * @throws UncheckedIOException if the epoch file cannot be written
      */
     public void reportReady(ClusterStart start, Duration timeout) throws InterruptedException, TimeoutException {
-        CompletableFuture<Void> result = reports.reportReady(start);
+        CompletableFuture<Void> result = reports.reportReady(start, hasBeenReady);
         if (hasBeenReady) {
             requireNotEnded();
             return;

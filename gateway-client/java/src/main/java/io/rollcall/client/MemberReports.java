@@ -41,7 +41,7 @@ final class MemberReports {
     private volatile @Nullable GatewayException failure;
 
     /** @param result completes when the gateway acknowledges the report, or refuses it permanently */
-    private record Ready(ClusterStart start, CompletableFuture<Void> result) {
+    private record Ready(ClusterStart start, boolean hasBeenReady, CompletableFuture<Void> result) {
         boolean isAcknowledged() {
             return result.isDone() && !result.isCompletedExceptionally();
         }
@@ -57,11 +57,11 @@ final class MemberReports {
     }
 
     /** Returns a future that completes with the acknowledgment, or fails with a {@link GatewayException}. */
-    synchronized CompletableFuture<Void> reportReady(ClusterStart start) {
+    synchronized CompletableFuture<Void> reportReady(ClusterStart start, boolean hasBeenReady) {
         if (ready == null
                 || ready.result().isCompletedExceptionally()
                 || !(ready.isAcknowledged() || ready.start().isSameAttempt(start))) {
-            ready = new Ready(start, new CompletableFuture<>());
+            ready = new Ready(start, hasBeenReady, new CompletableFuture<>());
             sendSoon();
         }
         return ready.result();
@@ -151,7 +151,9 @@ final class MemberReports {
         try {
             calls.call(GatewayServiceGrpc.getReportReadyMethod(), request);
         } catch (GatewayException e) {
-            if (e.hasReason("EPOCH_ENDED")) {
+            // Nobody waits for the report of a node that has been ready, so that report is retried until the session
+            // ends. If the registry is lost first, the session continues, and the node must not stay joining.
+            if (e.hasReason("EPOCH_ENDED") && !report.hasBeenReady()) {
                 recordRefusal(report.start(), registration);
             } else if (e.hasCode(Status.Code.UNIMPLEMENTED)) {
                 log.warn("Node {} cannot report ready; upgrade the gateway: {}", registration.nodeId(), e.getMessage());

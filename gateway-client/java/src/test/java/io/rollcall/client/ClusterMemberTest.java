@@ -84,6 +84,21 @@ class ClusterMemberTest {
     }
 
     @Test
+    void aMemberThatHasBeenReady_repeatsARefusedReport_whileItsSessionLasts() throws Exception {
+        Files.writeString(epochFile(), "epoch=3 state=ready\n");
+        ClusterMember member = onDisk(1);
+        until(() -> member.state() == SessionState.REGISTERED
+                && member.view().flatMap(view -> view.find(1)).isPresent());
+        gateway.refuse(Status.Code.FAILED_PRECONDITION, "EPOCH_ENDED");
+
+        member.reportReady(member.awaitStart(Duration.ZERO), Duration.ZERO);
+        until(() -> gateway.refusalCount() > 0);
+        gateway.recover();
+
+        until(() -> !member.view().orElseThrow().readyMembers().isEmpty());
+    }
+
+    @Test
     void aRefusedFirstRegistration_endsTheWait() {
         gateway.refuse(Status.Code.UNAUTHENTICATED, "TOKEN_EXPIRED");
 
