@@ -12,7 +12,7 @@ import java.time.Instant;
  * @param leader the reported leader
  * @param term the Raft term of the election, 1 or more, or 0 if the report has no term (legacy clients send none)
  * @param at the time of the report
- * @param isContested whether the reporter and the recorded leader both keep reporting themselves without a term (L5)
+ * @param isContested whether the reported and the recorded leader keep reporting themselves without a term (L5)
  */
 public record LeaderClaim(NodeId reporter, Session leader, long term, Instant at, boolean isContested) {
 

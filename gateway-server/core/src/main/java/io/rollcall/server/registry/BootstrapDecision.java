@@ -20,7 +20,7 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
         ADOPT
     }
 
-    /** Decides for a session that is new in the current epoch. The caller has already called {@link #checkEpoch}. */
+    /** Returns the decision for a session that is new in this epoch. Call {@link #checkEpoch} first. */
     static BootstrapDecision of(RegisterNode request, Session session, NamespaceState state) {
         Bootstrap current = state.bootstrap();
         boolean isEligible = request.role().isLeaderEligible();

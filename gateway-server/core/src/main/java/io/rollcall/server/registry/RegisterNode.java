@@ -118,16 +118,17 @@ public record RegisterNode(
         if (decision.after().epoch() > before.epoch()) {
             draft.removeLegacyNodes(now);
         }
+        draft.register(node, now);
+        draft.set(decision.after(), now);
         if (decision.outcome() == Outcome.ADOPT) {
             // The holder may already have created a second cluster. The epoch may stay the same, so only the end of its
-            // session can notify the holder.
+            // session can notify the holder. This change comes last, so that it is never committed without the
+            // adoption.
             Optional.ofNullable(before.bootstrapNode())
                     .flatMap(draft.state()::live)
                     .filter(holder -> !holder.id().equals(id))
                     .ifPresent(holder -> draft.reset(holder, now));
         }
-        draft.register(node, now);
-        draft.set(decision.after(), now);
         if (decision.outcome() == Outcome.GRANT && !role.isJoining()) {
             draft.set(draft.state().leader().withBootstrapNode(node.session(), now)); // B6
         }

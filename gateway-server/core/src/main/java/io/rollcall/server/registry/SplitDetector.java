@@ -44,7 +44,8 @@ public final class SplitDetector {
 
     /**
      * Records a leader report, and returns whether the recorded leader has reported itself both before and after the
-     * reporter's previous report of itself.
+     * reported leader's previous report of itself. The reporter may be a follower, whose reports would otherwise hide
+     * a split by changing the recorded leader just before each of the two leaders reports.
      */
     public boolean record(
             NamespaceRegistry namespace, NodeId reporter, long incarnationNumber, NodeId leader, long term) {
@@ -54,19 +55,20 @@ public final class SplitDetector {
         if (session.isEmpty()) {
             return false;
         }
-        Key key = new Key(namespace.name(), reporter);
-        if (term != 0 || !leader.equals(reporter)) {
-            reports.remove(key);
-            return false;
-        }
-        long now = ticker.read();
-        Optional<Reports> own = ongoing(namespace, reporter);
+        Optional<Reports> claimant = term == 0 ? ongoing(namespace, leader) : Optional.empty();
         Optional<Reports> rival = state.leader().current().flatMap(current -> ongoing(namespace, current.node()));
-        reports.put(key, new Reports(session.get(), own.map(Reports::first).orElse(now), now));
-        return own.isPresent()
+        Key key = new Key(namespace.name(), reporter);
+        if (term == 0 && leader.equals(reporter)) {
+            long now = ticker.read();
+            reports.put(
+                    key, new Reports(session.get(), claimant.map(Reports::first).orElse(now), now));
+        } else {
+            reports.remove(key);
+        }
+        return claimant.isPresent()
                 && rival.isPresent()
-                && rival.get().first() - own.get().latest() < 0
-                && own.get().latest() - rival.get().latest() < 0;
+                && rival.get().first() - claimant.get().latest() < 0
+                && claimant.get().latest() - rival.get().latest() < 0;
     }
 
     /** Returns whether the namespace has a conflict without terms in which one node no longer reports itself. */

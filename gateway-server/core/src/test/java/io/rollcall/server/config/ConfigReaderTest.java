@@ -263,6 +263,24 @@ class ConfigReaderTest {
     }
 
     @Test
+    void theBootstrapPolicy_isAGatewayDefault_thatANamespaceCanOverride() throws IOException {
+        assertThat(policyOfAlpha("")).isEqualTo("once");
+        assertThat(policyOfAlpha("bootstrap-policy: when-empty\n")).isEqualTo("when-empty");
+        assertThat(policyOfAlpha("    bootstrap-policy: once\nbootstrap-policy: when-empty\n"))
+                .isEqualTo("once");
+        assertThatThrownBy(() -> policyOfAlpha("    bootstrap-policy: always\n"))
+                .hasMessageContaining("namespaces.alpha.bootstrap-policy: 'always'")
+                .hasMessageContaining("when-empty");
+    }
+
+    private String policyOfAlpha(String lines) throws IOException {
+        return read(MINIMAL + lines)
+                .namespaceSettings()
+                .get(new NamespaceName("alpha"))
+                .get(Setting.BOOTSTRAP_POLICY);
+    }
+
+    @Test
     void invalidQuotas_areReported() {
         assertThatThrownBy(() -> read(MINIMAL + "    quotas: {node: 5, read-rate: none}\n"))
                 .hasMessageContaining("namespaces.alpha.quotas.node: unknown key; did you mean 'nodes'?")

@@ -87,6 +87,40 @@ class DecisionTest {
         }
     }
 
+    /** A crash between two parts must not leave an unconfirmed epoch without a holder, for which nodes wait forever. */
+    @Test
+    void b3_b7_aJoiningHoldersSession_neverEndsInAnEarlierPartThanItsEpoch() {
+        SynchronousNamespace waiting = new SynchronousNamespace();
+        Node holder = waiting.register(1, 11, 0, NodeRole.JOINING).node();
+        for (int legacyNode = 2; legacyNode < 10; legacyNode++) {
+            waiting.register(legacyNode, 0);
+        }
+        List<Command<?>> commands = List.of(
+                Registrations.removal(1, 11),
+                Registrations.command(1, 12),
+                new ApplyLeaseVerdicts(
+                        List.of(new LeaseVerdict(holder.session(), LeaseVerdict.Kind.EXPIRE)), Instant.EPOCH),
+                new RegisterNode(
+                        NodeId.of(20),
+                        holder.details(),
+                        20,
+                        5,
+                        Registrations.UNBOUNDED,
+                        Instant.EPOCH,
+                        NodeRole.MEMBER,
+                        BootstrapPolicy.ONCE));
+        for (Command<?> command : commands) {
+            Decision whole = Decision.of(
+                    alpha, new Pending<>(CallIdentity.GATEWAY, command, new CompletableFuture<>()), waiting.state());
+            assertThat(whole.splitToFit(new Limits(100, 1)))
+                    .hasSizeGreaterThan(8)
+                    .map(Decision::after)
+                    .as(command.toString())
+                    .allMatch(state -> state.live(holder.session()).isPresent()
+                            || state.bootstrap().epoch() > 1);
+        }
+    }
+
     @Test
     void theCaller_getsItsReplyAfterTheLastPart() {
         List<Decision> parts = reset().splitToFit(new Limits(100, Long.MAX_VALUE));

@@ -16,6 +16,8 @@ import java.util.Map;
 public final class SynchronousNamespace {
     static final Instant NOW = Instant.parse("2026-11-01T12:00:00Z");
 
+    BootstrapPolicy policy = BootstrapPolicy.ONCE;
+
     private NamespaceState state = NamespaceState.empty(NOW);
     private final List<Change> history = new ArrayList<>();
 
@@ -37,16 +39,17 @@ public final class SynchronousNamespace {
     }
 
     RegisterNode.Registration register(int node, long incarnation, long memberOfEpoch) {
+        return register(node, incarnation, memberOfEpoch, NodeRole.MEMBER);
+    }
+
+    RegisterNode.Registration register(int node, long incarnation, long memberOfEpoch, NodeRole role) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of("raft"), Map.of());
         return decide(new RegisterNode(
-                NodeId.of(node),
-                details,
-                incarnation,
-                memberOfEpoch,
-                Registrations.UNBOUNDED,
-                NOW,
-                NodeRole.MEMBER,
-                BootstrapPolicy.ONCE));
+                NodeId.of(node), details, incarnation, memberOfEpoch, Registrations.UNBOUNDED, NOW, role, policy));
+    }
+
+    NamespaceState ready(int node, long incarnation, long epoch, boolean bootstrapped) {
+        return decide(new ReportReady(NodeId.of(node), incarnation, epoch, bootstrapped, NOW));
     }
 
     RemoveNode.Removal remove(int node, long incarnation) {

@@ -8,7 +8,9 @@ import static io.rollcall.systemtests.harness.NodeCalls.heartbeat;
 import static io.rollcall.systemtests.harness.NodeCalls.listed;
 import static io.rollcall.systemtests.harness.NodeCalls.node;
 import static io.rollcall.systemtests.harness.NodeCalls.register;
+import static io.rollcall.systemtests.harness.NodeCalls.registerAsJoining;
 import static io.rollcall.systemtests.harness.NodeCalls.reportLeader;
+import static io.rollcall.systemtests.harness.NodeCalls.reportReady;
 import static io.rollcall.systemtests.harness.NodeCalls.stub;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -41,8 +43,10 @@ import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.HealthCheckRequest;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
+import io.rollcall.v1.LeaderConflict;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.RegisterNodeResponse;
+import io.rollcall.v1.UpdateLeaderRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,6 +74,45 @@ class AnyGatewayIT {
 
     @TempDir
     private Path dir;
+
+    @Test
+    void b3_l5_readyReportsAndConflictsWithoutTerms_workThroughEitherGateway() throws Exception {
+        try (InProcessGateway first = startFrozen(first(dir, PEER_PORT));
+                InProcessGateway other = startFrozen(second(first, dir, PEER_PORT));
+                MemberChannel node1 = node(other, 1);
+                MemberChannel node2 = node(first, 2)) {
+            assertThat(registerAsJoining(node1, 1, 11).getIsBootstrap()).isTrue();
+            assertThat(registerAsJoining(node2, 2, 22).getNodes(0).getJoining()).isTrue();
+            assertThatThrownBy(() -> reportReady(node2, 2, 22, 1)).hasMessageContaining("has not reported ready");
+            assertThatThrownBy(() -> reportReady(node1, 1, 11, 2))
+                    .hasMessageStartingWith("FAILED_PRECONDITION: epoch: 2");
+            reportReady(node1, 1, 11, 1);
+            reportReady(node2, 2, 22, 1);
+
+            for (int round = 0; round < 2; round++) {
+                reportWithoutTerm(first, node2, 2, 22);
+                reportWithoutTerm(first, node1, 1, 11);
+            }
+            assertThat(stub(node1)
+                            .getLeader(GetLeaderRequest.getDefaultInstance())
+                            .getConflict())
+                    .isEqualTo(LeaderConflict.newBuilder()
+                            .setLeaderId(2)
+                            .setClaimantId(1)
+                            .setReportedBy(1)
+                            .build());
+        }
+    }
+
+    /** Advances the owner's frozen clock first, because the owner orders the reports by their times. */
+    private static void reportWithoutTerm(InProcessGateway owner, MemberChannel channel, int node, long incarnation) {
+        owner.elapse(Duration.ofMillis(1));
+        var unused = stub(channel)
+                .updateLeader(UpdateLeaderRequest.newBuilder()
+                        .setLeaderId(node)
+                        .setIncarnation(incarnation)
+                        .build());
+    }
 
     @Test
     void callsToANonOwner_areForwardedToTheOwner() throws Exception {

@@ -3,6 +3,7 @@ package io.rollcall.systemtests.cluster;
 import static io.rollcall.systemtests.harness.NodeCalls.heartbeat;
 import static io.rollcall.systemtests.harness.NodeCalls.node;
 import static io.rollcall.systemtests.harness.NodeCalls.register;
+import static io.rollcall.systemtests.harness.NodeCalls.registerAsJoining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class NodeZeroUpgradeIT {
     @Test
-    void nodeZero_isRefusedUntilTheStorageFormatHasRisen(@TempDir Path dir) throws Exception {
+    void nodeZeroAndJoiningNodes_areRefusedUntilTheStorageFormatHasRisen(@TempDir Path dir) throws Exception {
         String prefix = "/" + UUID.randomUUID() + "/";
         SharedEtcd.get().ctl("put", prefix + "w/meta", "0123456789abcdef");
         GatewayBuilder builder = GatewayBuilder.in(dir)
@@ -38,12 +39,15 @@ class NodeZeroUpgradeIT {
             register(node1, 1, 11);
             assertThatThrownBy(() -> register(node0, 0, 10)).hasMessageStartingWith("UNAVAILABLE: node id 0 cannot");
             assertThatThrownBy(() -> heartbeat(node0, 0, 10)).hasMessageStartingWith("UNAVAILABLE: node id 0 cannot");
+            assertThatThrownBy(() -> registerAsJoining(node1, 1, 12))
+                    .hasMessageStartingWith("UNAVAILABLE: joining and");
 
             await().ignoreException(StatusRuntimeException.class).untilAsserted(() -> {
                 gateway.elapse(Duration.ofSeconds(10));
                 assertThat(register(node0, 0, 10).getStatus()).isEqualTo("registered");
             });
             gateway.awaitLogged("now uses storage format");
+            assertThat(registerAsJoining(node1, 1, 12).getStatus()).isEqualTo("registered");
         }
     }
 }

@@ -45,12 +45,28 @@ public final class NodeCalls {
     }
 
     public static RegisterNodeResponse register(MemberChannel channel, int node, long incarnation) {
+        return stub(channel).registerNode(registration(node, incarnation).build());
+    }
+
+    public static RegisterNodeResponse registerAsJoining(MemberChannel channel, int node, long incarnation) {
         return stub(channel)
-                .registerNode(RegisterNodeRequest.newBuilder()
+                .registerNode(registration(node, incarnation).setJoining(true).build());
+    }
+
+    private static RegisterNodeRequest.Builder registration(int node, long incarnation) {
+        return RegisterNodeRequest.newBuilder()
+                .setNodeId(node)
+                .setIpAddress(address(node))
+                .setPort(5000)
+                .setIncarnation(incarnation);
+    }
+
+    public static void reportReady(MemberChannel channel, int node, long incarnation, long epoch) {
+        var unused = stub(channel)
+                .reportReady(ReportReadyRequest.newBuilder()
                         .setNodeId(node)
-                        .setIpAddress(address(node))
-                        .setPort(5000)
                         .setIncarnation(incarnation)
+                        .setEpoch(epoch)
                         .build());
     }
 

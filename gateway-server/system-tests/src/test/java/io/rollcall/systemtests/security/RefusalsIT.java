@@ -26,6 +26,7 @@ import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RemoveNodeRequest;
+import io.rollcall.v1.ReportReadyRequest;
 import io.rollcall.v1.ResetBootstrapRequest;
 import io.rollcall.v1.UpdateLeaderRequest;
 import java.time.Instant;
@@ -142,6 +143,8 @@ class RefusalsIT {
                     stub.heartbeat(HeartbeatRequest.newBuilder().setNodeId(2).build()));
             assertDenied(() ->
                     stub.removeNode(RemoveNodeRequest.newBuilder().setNodeId(2).build()));
+            assertDenied(() -> stub.reportReady(
+                    ReportReadyRequest.newBuilder().setNodeId(2).setEpoch(1).build()));
         }
     }
 
@@ -150,6 +153,8 @@ class RefusalsIT {
         try (MemberChannel operator = channel(alpha.operator())) {
             GatewayServiceBlockingStub stub = GatewayServiceGrpc.newBlockingStub(operator.channel());
             assertDenied(() -> stub.registerNode(registration(1)));
+            assertDenied(() -> stub.reportReady(
+                    ReportReadyRequest.newBuilder().setNodeId(1).setEpoch(1).build()));
             assertDenied(() -> stub.updateLeader(
                     UpdateLeaderRequest.newBuilder().setLeaderId(1).build()));
         }

@@ -191,6 +191,31 @@ class RegistryServiceTest {
         assertThat(stats.getUptime()).isEqualTo(1.5);
     }
 
+    @Test
+    void b7_aMemberOfAHigherEpochThanTheConfirmedOne_isRefused_andRaisesAnAlarm() {
+        register(request(1).setMemberOfEpoch(2));
+        assertThatThrownBy(() -> register(request(2).setMemberOfEpoch(1))).hasMessageContaining("epoch 1 has ended");
+        assertThat(alpha.alarms.all()).isEmpty();
+        assertThatThrownBy(() -> register(request(2).setMemberOfEpoch(3)))
+                .isInstanceOfSatisfying(
+                        RefusedException.class, e -> assertThat(e.refusal()).isEqualTo(Refusal.EPOCH_UNKNOWN));
+        assertThat(alpha.alarms.all()).singleElement().satisfies(alarm -> {
+            assertThat(alarm.subject().namespace()).hasValue(ServedNamespace.ALPHA);
+            assertThat(alarm.problem()).contains("member of epoch 3");
+        });
+    }
+
+    @Test
+    void invalidRolesAndEpochs_areRefused_withTheFieldsName() {
+        register(1);
+        assertThatThrownBy(() -> register(request(1).setLeaderIneligible(true)))
+                .hasMessageStartingWith("leader_ineligible: ");
+        assertThatThrownBy(() -> register(request(2).setJoining(true).clearIncarnation()))
+                .hasMessageStartingWith("incarnation: ");
+        assertThatThrownBy(() -> register(request(2).setMemberOfEpoch(Long.MAX_VALUE)))
+                .hasMessageStartingWith("member_of_epoch: ");
+    }
+
     private static RegisterNodeRequest.Builder request(int node) {
         return RegisterNodeRequest.newBuilder()
                 .setNodeId(node)

@@ -26,7 +26,7 @@ final class SimulatedMember {
         Cluster cluster;
     }
 
-    /** A cluster that a bootstrap node has created. Its members pass it on to any node that joins through them. */
+    /** A cluster that a bootstrap node has created. A node that joins gets the cluster of its peer. */
     record Cluster(long id) {}
 
     final NodeId id;

@@ -68,6 +68,19 @@ class RollingUpgradeTest {
         new SteppedRegistry(store, new DiscardingAuditSink(), List.of(), List.of(), () -> etcd.now);
 
         assertThat(store.acceptsNodeZeroAndReaders()).isTrue();
+        assertThat(store.acceptsRoles()).isTrue();
+    }
+
+    @Test
+    void roles_areRefusedWhileAGatewayMayReadOnlyFormat2() throws IOException {
+        formatAfterAllSupport(2, STABLE_FOR);
+        EtcdStore store = open().store;
+        new SteppedRegistry(store, new DiscardingAuditSink(), List.of(), List.of(), () -> etcd.now);
+        assertThat(store.acceptsRoles()).isFalse();
+
+        formatAfterAllSupport(3, STABLE_FOR);
+        etcd.range(Requests.get(keys.format())).getKvsList().forEach(store.format()::apply);
+        assertThat(store.acceptsRoles()).isTrue();
     }
 
     @Test

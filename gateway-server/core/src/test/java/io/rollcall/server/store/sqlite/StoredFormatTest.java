@@ -67,6 +67,14 @@ class StoredFormatTest {
     }
 
     @Test
+    void aRoleOtherThanMember_isStoredByName() throws IOException {
+        for (String role : List.of("JOINING", "INELIGIBLE", "JOINING_INELIGIBLE")) {
+            Node node = new Node(SESSION, NODE.details(), NODE.status(), AT, 2, AT, 9, NodeRole.valueOf(role));
+            assertRoundTrip(Row.NODE, node, NODE_TEXT.replace(":9}", ":9,\"role\":\"" + role + "\"}"));
+        }
+    }
+
+    @Test
     void aNamespace_roundTrips() throws IOException {
         assertRoundTrip(
                 Row.NAMESPACE,

@@ -160,7 +160,16 @@ public final class ScriptedNamespace {
                 .map(node -> new SessionEnd(node.session().incarnation(), SessionEnd.Reason.REPLACED));
         long epoch = state.bootstrap().epoch();
         return add(new Change.NodeChanged(
-                new Node(session, details, status, NOW, epoch, NOW, next(), NodeRole.MEMBER), ended));
+                new Node(
+                        session,
+                        details,
+                        status,
+                        NOW,
+                        epoch,
+                        NOW,
+                        next(),
+                        NodeRole.values()[Math.floorMod(id - 1, NodeRole.values().length)]),
+                ended));
     }
 
     private long next() {
