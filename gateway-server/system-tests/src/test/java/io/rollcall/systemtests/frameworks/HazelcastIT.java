@@ -173,7 +173,7 @@ class HazelcastIT extends FrameworkScenarios {
     @Tag("long")
     void aSlowMaster_doesNotExhaustTheJoinTimeoutEarly() {
         Instance master = start(config(settings(1)).setProperty("hazelcast.async.join.strategy.enabled", "false"));
-        Instance joiner = start(config(settings(2)).setProperty("hazelcast.max.join.seconds", "60"));
+        Instance joiner = start(config(settings(2)).setProperty("hazelcast.max.join.seconds", "20"));
 
         assertOneCluster(List.of(master, joiner));
     }
