@@ -9,7 +9,6 @@ import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.rollcall.client.EpochEndedException;
-import io.rollcall.client.EpochFile;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Leadership;
@@ -224,7 +223,8 @@ class RatisIT extends FrameworkScenarios {
         formGroup(2);
         stop(2);
         Future<Running> joining = startInBackground(3);
-        await().until(() -> EpochFile.in(storage(3)).epoch().isPresent());
+        await().until(() -> operator.nodes().nodes().stream()
+                .anyMatch(node -> node.id() == 3 && node.metadata().containsKey("ratis.admit")));
         await().until(() -> !running.get(1).isLeader());
         assertThat(joining).isNotDone();
         assertThat(RatisMember.findGroup(operator).orElseThrow().getPeers())
