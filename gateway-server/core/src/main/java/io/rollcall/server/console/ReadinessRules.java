@@ -46,7 +46,7 @@ final class ReadinessRules {
     NodeReadiness of(Node node) {
         boolean isReady = node.isLive() && state.isReady(node);
         Optional<Wait> waiting = node.isLive() ? waitOf(node) : Optional.empty();
-        return isReady && waiting.isEmpty() && node.role() == NodeRole.MEMBER
+        return isReady && node.role() == NodeRole.MEMBER
                 ? NodeReadiness.READY_MEMBER
                 : new NodeReadiness(
                         isReady, node.role().isJoining(), node.role().isLeaderEligible(), waiting);
@@ -90,9 +90,8 @@ final class ReadinessRules {
                             : "the gateway will open the next epoch, in which a waiting node creates a new cluster");
         }
         boolean hasActiveMember = state.liveNodes()
-                .anyMatch(node -> node.role() == NodeRole.MEMBER
-                        && node.status() == NodeStatus.ACTIVE
-                        && node.epoch() == state.bootstrap().epoch());
+                .anyMatch(node ->
+                        node.role() == NodeRole.MEMBER && node.status() == NodeStatus.ACTIVE && state.isReady(node));
         return hasActiveMember ? JOINING : MEMBERS_SUSPECTED;
     }
 }

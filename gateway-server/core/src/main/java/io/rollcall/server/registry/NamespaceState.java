@@ -166,11 +166,14 @@ public record NamespaceState(
     }
 
     /**
-     * Returns whether a live node may receive traffic. No leader-eligible node is ready before the bootstrap node (B3).
+     * Returns whether a live node may receive traffic. A leader-eligible node is not ready before the bootstrap node
+     * (B3), nor after its epoch has ended (B7), when it may still serve the previous cluster.
      */
     public boolean isReady(Node node) {
         return node.role() == NodeRole.INELIGIBLE
-                || (node.role() == NodeRole.MEMBER && joiningBootstrapNode().isEmpty());
+                || (node.role() == NodeRole.MEMBER
+                        && node.epoch() == bootstrap.epoch()
+                        && joiningBootstrapNode().isEmpty());
     }
 
     /** Returns the live nodes that may receive traffic, ordered by id. */

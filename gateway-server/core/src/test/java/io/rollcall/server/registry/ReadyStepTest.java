@@ -94,6 +94,17 @@ class ReadyStepTest {
     }
 
     @Test
+    void b7_aMemberOfAnEndedEpoch_isNotReady_althoughItHoldsALease() {
+        formCluster();
+        alpha.register(2, 22, 0, INELIGIBLE);
+        alpha.reset(true, 1);
+        assertThat(readyNodes()).containsExactly(2);
+        alpha.register(3, 33, 0, JOINING);
+        alpha.ready(3, 33, 2, true);
+        assertThat(readyNodes()).containsExactly(2, 3);
+    }
+
+    @Test
     void b7_aReturningMember_voidsAGrantOfTheSameEpoch() {
         alpha.register(1, 11, 0, JOINING);
         alpha.register(2, 22, 1, MEMBER);
@@ -143,11 +154,7 @@ class ReadyStepTest {
     }
 
     private List<Integer> readyNodes() {
-        return alpha.state()
-                .liveNodes()
-                .filter(alpha.state()::isReady)
-                .map(node -> node.id().value())
-                .toList();
+        return alpha.state().readyNodes().map(node -> node.id().value()).toList();
     }
 
     private static void assertRefused(Refusal expected, Runnable call) {
