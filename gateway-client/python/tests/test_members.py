@@ -6,7 +6,7 @@ import subprocess
 import sys
 import tempfile
 import unittest
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 from unittest import mock
@@ -14,6 +14,7 @@ from unittest import mock
 from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, eventually, long_form, needs
 from rollcall import EpochEndedError, EpochFile, GatewayError, SessionState
 from rollcall._calls import GET_STATS, REPORT_READY, UPDATE_LEADER
+from rollcall._session_loop import SessionLoop
 from rollcall._start_finder import find_start
 from rollcall.v1 import gateway_pb2 as pb
 from test_sessions import RecordingListener
@@ -192,6 +193,22 @@ class MemberTest(GatewayCase):
         start = newcomer.wait_for_start()
         self.assertEqual((1, [2]), (start.epoch, [node.id for node in start.members]))
         newcomer.report_ready(start)
+
+    def test_session_that_ends_before_its_registration_is_processed_is_noticed_without_a_regular_heartbeat(self):
+        send_registration, created = SessionLoop._send_registration, Future()
+
+        def register_and_remove(loop, timeout):
+            registration = send_registration(loop, timeout)
+            member = created.result(TIMEOUT)
+            eventually(lambda: member.view and 1 in member.view.nodes, "the registration in the view")
+            loop._leave(registration.incarnation, TIMEOUT)
+            eventually(lambda: 1 not in member.view.nodes, "the removal in the view")
+            return registration
+
+        with mock.patch.multiple(SessionLoop, _send_registration=register_and_remove, _jittered=lambda *_: 3600):
+            # The removal of a bootstrap node would end the epoch, which triggers a heartbeat anyway.
+            created.set_result(self.client(1, self.gateway.target).join("10.0.0.1", 5000, leader_eligible=False))
+            eventually(lambda: created.result().state is SessionState.REMOVED, "the end of the session")
 
     def test_b4_only_when_empty_bootstraps_again_after_all_members_have_gone(self):
         self.ready(1).close()

@@ -194,14 +194,18 @@ class ClusterMember:
         self._loop.start_joining()
 
     def _follow(self) -> None:
-        for change in self._watch:
-            registration = self._loop.latest
-            if registration is not None and is_outdated(registration, change.view):
-                self._loop.send_heartbeat_soon()  # The response states why the session has ended.
-            self._wake_up()
+        for _ in self._watch:
+            self._on_change()
 
     def _on_session_event(self) -> None:
         self._reports.send_soon()
+        self._on_change()
+
+    def _on_change(self) -> None:
+        """Called whenever the session or the view has changed, because either may be the first to do so."""
+        registration, view = self._loop.latest, self.view
+        if registration and view and self._loop.notifier.outage is None and is_outdated(registration, view):
+            self._loop.send_heartbeat_soon()  # The response states why the session has ended.
         self._wake_up()
 
     def _wake_up(self) -> None:

@@ -72,6 +72,7 @@ class SessionLoop:
         self._wake = threading.Condition()
         self._next_step_at = 0.0
         self._retry_not_before = 0.0
+        self._is_heartbeat_due = False  # Whether send_heartbeat_soon was called since the last heartbeat began.
         # The highest epoch of each registry that any reply has carried since the last heartbeat was scheduled.
         self._seen_epochs: Dict[str, int] = {}
         self._call_lock = threading.RLock()  # Serializes the session's registrations and heartbeats across threads.
@@ -188,8 +189,10 @@ class SessionLoop:
             return self._send_heartbeat()
 
     def send_heartbeat_soon(self) -> None:
-        if self._state is SessionState.REGISTERED:
-            self._schedule(0.0)
+        with self._wake:
+            if self._state is SessionState.REGISTERED:
+                self._is_heartbeat_due = True
+                self._schedule(0.0)
 
     def require_open(self) -> None:
         if self._state.is_terminal:
@@ -262,6 +265,7 @@ class SessionLoop:
                 self._schedule(self.heartbeat_interval)
 
     def _send_heartbeat(self) -> bool:
+        self._is_heartbeat_due = False
         reply = self._heartbeats.send(self._heartbeat_request(), self._call_timeout())
         self._on_response()
         if reply.status != "acknowledged":
@@ -373,12 +377,13 @@ class SessionLoop:
         self._schedule_heartbeat()
 
     def _schedule_heartbeat(self) -> None:
-        """The heartbeat is due immediately if another thread has seen a higher epoch during the last call."""
+        """The heartbeat is due immediately after a request for one, or a higher epoch, during the last call."""
         known = self.registration.revision
         with self._wake:
             has_epoch_ended = self._seen_epochs.get(known.registry_id, 0) > known.epoch
             self._seen_epochs.clear()
-            self._schedule(0.0 if has_epoch_ended else self._jittered(self.heartbeat_interval))
+            is_due = self._is_heartbeat_due or has_epoch_ended
+            self._schedule(0.0 if is_due else self._jittered(self.heartbeat_interval))
 
     def _on_revision(self, revision: Revision) -> None:
         """Handles the revision from any reply. Schedules an immediate heartbeat if a new epoch has begun (B5)."""
