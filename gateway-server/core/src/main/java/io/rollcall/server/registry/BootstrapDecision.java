@@ -22,34 +22,44 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
 
     /** Returns the decision for a session that is new in this epoch. Call {@link #checkEpoch} first. */
     static BootstrapDecision of(RegisterNode request, Session session, NamespaceState state) {
+        return state.bootstrap().confirmed()
+                ? afterConfirmation(request, session, state)
+                : beforeConfirmation(request, session, state);
+    }
+
+    /** Only the policy when-empty grants the bootstrap again, and only if the confirmed cluster is gone (B4). */
+    private static BootstrapDecision afterConfirmation(RegisterNode request, Session session, NamespaceState state) {
+        boolean mayBootstrapAgain = request.policy() == BootstrapPolicy.WHEN_EMPTY
+                && request.role() == NodeRole.JOINING
+                && request.memberOfEpoch() == 0
+                && state.withoutSessionOf(session.node()).isClusterGone();
+        return mayBootstrapAgain ? grant(state.bootstrap().next(), session) : join(state.bootstrap());
+    }
+
+    private static BootstrapDecision beforeConfirmation(RegisterNode request, Session session, NamespaceState state) {
         Bootstrap current = state.bootstrap();
-        boolean isEligible = request.role().isLeaderEligible();
-        boolean canReceiveGrant = isEligible && request.memberOfEpoch() == 0;
-        if (current.confirmed()) {
-            boolean mayBootstrapAgain = request.policy() == BootstrapPolicy.WHEN_EMPTY
-                    && canReceiveGrant
-                    && request.role().isJoining()
-                    && state.withoutSessionOf(session.node()).isClusterGone();
-            return mayBootstrapAgain ? grant(current.next(), session) : new BootstrapDecision(Outcome.JOIN, current);
-        }
         Optional<Node> holder = Optional.ofNullable(current.bootstrapNode()).flatMap(state::live);
         boolean replacesHolder =
                 holder.filter(node -> node.id().equals(session.node())).isPresent();
-        if (canReceiveGrant && (holder.isEmpty() || replacesHolder)) {
-            return grant(current, session);
-        }
         boolean isHolderJoining = state.joiningBootstrapNode().isPresent();
-        if (replacesHolder && isHolderJoining) {
-            // The session of a joining holder ends, and its epoch ends with it.
-            requireNotEnded(request.memberOfEpoch(), current.next());
-            if (!isEligible) {
-                return new BootstrapDecision(Outcome.JOIN, current.next());
-            }
+        // When the session of a joining holder ends, its epoch ends with it (B3).
+        Bootstrap remaining = replacesHolder && isHolderJoining ? current.next() : current;
+        requireNotEnded(request.memberOfEpoch(), remaining);
+        if (!request.role().isLeaderEligible()) {
+            return join(remaining);
         }
-        if (isEligible && !canReceiveGrant) {
+        if (request.memberOfEpoch() != 0) {
             return new BootstrapDecision(Outcome.ADOPT, Bootstrap.adopted(request.memberOfEpoch()));
         }
-        return new BootstrapDecision(Outcome.JOIN, isEligible && !isHolderJoining ? current.asConfirmed() : current);
+        if (holder.isEmpty() || replacesHolder) {
+            return grant(current, session);
+        }
+        // A second node confirms the grant only if the holder does not use the ready step (B3).
+        return join(isHolderJoining ? current : current.asConfirmed());
+    }
+
+    private static BootstrapDecision join(Bootstrap bootstrap) {
+        return new BootstrapDecision(Outcome.JOIN, bootstrap);
     }
 
     private static BootstrapDecision grant(Bootstrap bootstrap, Session session) {

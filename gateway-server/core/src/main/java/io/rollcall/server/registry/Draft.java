@@ -79,7 +79,11 @@ public final class Draft {
                 now);
     }
 
-    /** If the node is a joining holder of the grant, also opens the next epoch for the nodes that wait (B3). */
+    /**
+     * Ends a session. If the node is a joining holder of the grant, also opens the next epoch for waiting nodes (B3).
+     *
+     * @param nodeChange adds the node's own entry, which must follow those of {@link #removeLegacyNodes}
+     */
     private void endSession(Node node, Runnable nodeChange, Instant now) {
         boolean endsEpoch = state.joiningBootstrapNode().filter(node::equals).isPresent();
         if (endsEpoch) {

@@ -95,19 +95,9 @@ public record RegisterNode(
         }
         Session session = repeated.map(Node::session).orElseGet(() -> new Session(id, incarnation(before)));
         BootstrapDecision decision = BootstrapDecision.of(this, session, before);
+        long epoch = decision.after().epoch();
         Instant joinedAt = repeated.map(Node::joinedAt).orElse(now);
-        apply(
-                draft,
-                decision,
-                new Node(
-                        session,
-                        details,
-                        NodeStatus.ACTIVE,
-                        now,
-                        decision.after().epoch(),
-                        joinedAt,
-                        0,
-                        role));
+        apply(draft, decision, new Node(session, details, NodeStatus.ACTIVE, now, epoch, joinedAt, 0, role));
         boolean isIncarnationOnly = draft.entries().size() == 1
                 && existing.filter(this::isUnchanged).isPresent();
         return registered(draft, repeated.isEmpty(), decision.outcome() == Outcome.GRANT, isIncarnationOnly);
