@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.rollcall.etcd.TxnRequest;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
 import io.rollcall.server.namespace.NamespaceName;
@@ -73,6 +74,9 @@ class RollingUpgradeTest {
 
     @Test
     void roles_areRefusedWhileAGatewayMayReadOnlyFormat2() throws IOException {
+        etcd.txn(TxnRequest.newBuilder()
+                .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8("0123456789abcdef"), 0))
+                .build());
         formatAfterAllSupport(2, STABLE_FOR);
         EtcdStore store = open().store;
         new SteppedRegistry(store, new DiscardingAuditSink(), List.of(), List.of(), () -> etcd.now);
