@@ -102,14 +102,14 @@ final class AttentionRules {
                     ReadinessRules.NO_READY_MEMBER_REMEDY));
         }
         if (policy == BootstrapPolicy.ONCE && isBootstrapNodeLost(state)) {
-            return Optional.of(
-                    new Issue(
-                            Severity.PROBLEM,
-                            "the bootstrap node was lost, and no leader is reported",
-                            leader.since(),
-                            "the gateway will not choose a new bootstrap node, because that could create a second cluster",
-                            "check whether the remaining nodes elect a leader; if the cluster was never created, click"
-                                    + " 'Reset bootstrap' on the namespace's page so that another node can create the cluster"));
+            return Optional.of(new Issue(
+                    Severity.PROBLEM,
+                    "the bootstrap node was lost, and no leader is reported",
+                    leader.since(),
+                    "the gateway will not choose a new bootstrap node, because that could create a second cluster",
+                    "check whether the remaining nodes elect a leader, and make the leader report itself; only if the"
+                            + " cluster was never created, click 'Reset bootstrap' on the namespace's page so that"
+                            + " another node can create the cluster"));
         }
         if (leader.term() > 0 && leader.leader() == null && !state.isClusterGone()) {
             return Optional.of(new Issue(
