@@ -25,6 +25,7 @@ final class RatisCounter implements Workload {
     private static final Logger GRPC_LOG = Logger.getLogger("org.apache.ratis.thirdparty");
 
     private final RatisMember member;
+    private final CompletableFuture<Void> stopped;
     private String value = "unknown";
 
     /** Blocks until the node has created the group, has joined it, or has returned to it. */
@@ -40,6 +41,7 @@ final class RatisCounter implements Workload {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.ONE_SECOND.multiply(2));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.ONE_SECOND.multiply(4));
         this.member = start(properties, storage);
+        this.stopped = member.stopped();
     }
 
     private static RatisMember start(RaftProperties properties, Path storage) throws IOException, InterruptedException {
@@ -54,7 +56,7 @@ final class RatisCounter implements Workload {
 
     @Override
     public boolean isRunning() {
-        return !member.stopped().isDone();
+        return !stopped.isDone();
     }
 
     @Override

@@ -2,12 +2,16 @@ package io.rollcall.ratis;
 
 import io.rollcall.client.EpochFile;
 import io.rollcall.client.Node;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +28,7 @@ import org.apache.ratis.util.FileUtils;
  * A member's storage directory. Only one thread at a time may change it.
  *
  * <pre>
+ *   rollcall-lock    empty, and locked while a member runs
  *   rollcall-peers   this member's peer id, and the last known addresses, for a start without the gateway
  *   rollcall-epoch   the {@link EpochFile}
  *   GROUP-UUID/      Ratis's log and snapshots
@@ -64,6 +69,31 @@ final class MemberStorage {
         Map<RaftPeerId, String> stored = new HashMap<>();
         content.forEach((id, address) -> stored.put(RaftPeerId.valueOf((String) id), (String) address));
         addresses = Map.copyOf(stored);
+    }
+
+    /**
+     * Locks the directory until the result is closed. Ratis's own lock comes too late: a second process would already
+     * have registered, and so have replaced the running member.
+     */
+    static Closeable lock(Path directory) throws IOException {
+        FileChannel file = FileChannel.open(
+                Files.createDirectories(directory).resolve("rollcall-lock"),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE);
+        boolean isLocked = false;
+        try {
+            isLocked = file.tryLock() != null;
+        } catch (OverlappingFileLockException e) {
+            throw new IOException("the storage directory " + directory + " is already in use in this process", e);
+        } finally {
+            if (!isLocked) {
+                file.close();
+            }
+        }
+        if (!isLocked) {
+            throw new IOException("the storage directory " + directory + " is in use by another process");
+        }
+        return file;
     }
 
     private void checkGroups(String namespace, OptionalLong epoch) throws IOException {

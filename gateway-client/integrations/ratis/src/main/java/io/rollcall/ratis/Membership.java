@@ -65,6 +65,9 @@ final class Membership implements Closeable {
         try {
             awaitGatewayBriefly();
             this.start = member.awaitStart();
+            if (!storage.epochFile().hasBeenReady()) {
+                requirePolicyOnce();
+            }
             this.groupId = Peers.groupId(gateway.namespace(), start.epoch());
             storage.remember(nodes());
             this.server = startServer();
@@ -87,6 +90,23 @@ final class Membership implements Closeable {
                 return;
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
+        }
+    }
+
+    /** With {@code when-empty}, the first full restart would end the epoch, and no member could open its log again. */
+    private void requirePolicyOnce() {
+        try {
+            String policy = gateway.stats().bootstrapPolicy();
+            if (!policy.equals("once")) {
+                throw new IllegalStateException("namespace " + gateway.namespace() + " has bootstrap-policy " + policy
+                        + ", with which a full restart would abandon the Ratis group's data; set the policy to once");
+            }
+        } catch (GatewayException e) {
+            // The group may already need this peer's vote, so an outage must not prevent the start.
+            log.warn(
+                    "Cannot check that namespace {} has bootstrap-policy once: {}",
+                    gateway.namespace(),
+                    e.getMessage());
         }
     }
 

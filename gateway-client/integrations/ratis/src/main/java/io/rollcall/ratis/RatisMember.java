@@ -36,12 +36,14 @@ import org.slf4j.LoggerFactory;
 public final class RatisMember implements Closeable {
     private static final Logger log = LoggerFactory.getLogger(RatisMember.class);
 
+    private final Closeable storageLock;
     private final GatewayClient gateway;
     private final Membership membership;
     private final CountDownLatch closing = new CountDownLatch(1);
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
-    private RatisMember(GatewayClient gateway, Membership membership) {
+    private RatisMember(Closeable storageLock, GatewayClient gateway, Membership membership) {
+        this.storageLock = storageLock;
         this.gateway = gateway;
         this.membership = membership;
     }
@@ -61,7 +63,8 @@ public final class RatisMember implements Closeable {
      * @param parameters Ratis's parameters, such as its TLS configuration
      * @param stateMachines must return a new state machine on each call
      * @throws IllegalArgumentException if a setting is missing or invalid
-     * @throws IOException if the storage is incomplete or belongs to another node, or if Ratis fails to start
+     * @throws IOException if the storage is in use, incomplete or another node's, or if Ratis fails to start
+     * @throws IllegalStateException if the node is new and the namespace has the bootstrap policy {@code when-empty}
      * @throws EpochEndedException if the storage holds the group of an ended epoch. The storage is kept.
      * @throws GatewayException if the gateway refuses a new member, for example because of its credentials
      */
@@ -72,12 +75,17 @@ public final class RatisMember implements Closeable {
         GatewayClient gateway = GatewayClient.builder()
                 .settings(name -> properties.get("rollcall." + name))
                 .build();
+        Closeable storageLock = null;
         try {
-            RatisMember member = new RatisMember(gateway, join(gateway, settings));
+            storageLock = MemberStorage.lock(settings.directory());
+            RatisMember member = new RatisMember(storageLock, gateway, join(gateway, settings));
             new Thread(member::run, "rollcall-ratis").start();
             return member;
         } catch (IOException | InterruptedException | RuntimeException e) {
             gateway.close();
+            if (storageLock != null) {
+                storageLock.close();
+            }
             throw e;
         }
     }
@@ -110,7 +118,8 @@ public final class RatisMember implements Closeable {
     }
 
     private void run() {
-        try (gateway;
+        try (storageLock;
+                gateway;
                 membership) {
             do {
                 membership.maintain();
@@ -172,7 +181,8 @@ public final class RatisMember implements Closeable {
 
     /**
      * Returns a future that completes when the server has stopped. It fails with the reason unless {@link #close} was
-     * the cause: the epoch has ended, the node was replaced or removed, or Ratis has failed.
+     * the cause: the epoch has ended, the node was replaced or removed, or Ratis has failed. Each call creates a
+     * future that is retained until then, so keep the result instead of calling this method in a loop.
      */
     public CompletableFuture<Void> stopped() {
         return stopped.copy();

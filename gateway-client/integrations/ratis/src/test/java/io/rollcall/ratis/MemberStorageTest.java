@@ -3,6 +3,7 @@ package io.rollcall.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,6 +66,15 @@ class MemberStorageTest {
 
         assertThatThrownBy(() -> open("alpha", 12)).hasMessageContaining("but this is node 12");
         assertThatThrownBy(() -> open("beta", 1)).hasMessageContaining("the group of namespace beta");
+    }
+
+    @Test
+    void theDirectory_canBeLockedOnlyOnceAtATime() throws IOException {
+        Closeable lock = MemberStorage.lock(dir);
+        assertThatThrownBy(() -> MemberStorage.lock(dir)).hasMessageContaining("is already in use");
+
+        lock.close();
+        MemberStorage.lock(dir).close();
     }
 
     private MemberStorage create(String state) throws IOException {

@@ -84,6 +84,8 @@ abstract class FrameworkScenarios {
         await().untilAsserted(() -> assertThat(leaderId())
                 .hasValueSatisfying(
                         id -> assertThat(members.get(id - 1).isLeader()).isTrue()));
+        // The first report of a term wins, so a follower that also reports itself appears only as a conflict.
+        await().untilAsserted(() -> assertThat(operator.leader().conflict()).isEmpty());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.rollcall.systemtests.frameworks;
 
 import io.rollcall.ratis.RatisMember;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -17,9 +18,18 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.MD5FileUtil;
 import org.apache.ratis.util.TimeDuration;
 
 /** Runs a Ratis member that replicates a list of strings. A member keeps its port until {@link #move} is called. */
@@ -117,7 +127,7 @@ final class RatisFramework implements Framework {
         }
     }
 
-    private static final class Values extends BaseStateMachine {
+    private static class Values extends BaseStateMachine {
         final List<String> applied = new CopyOnWriteArrayList<>();
 
         @Override
@@ -126,6 +136,51 @@ final class RatisFramework implements Framework {
             applied.add(entry.getStateMachineLogEntry().getLogData().toStringUtf8());
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             return CompletableFuture.completedFuture(Message.EMPTY);
+        }
+    }
+
+    /** Also writes and loads snapshots. Ratis then purges the log, so {@link Running#clusterId} cannot be used. */
+    static final class SnapshotValues extends Values {
+        private final SimpleStateMachineStorage snapshots = new SimpleStateMachineStorage();
+
+        @Override
+        public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
+            super.initialize(server, group, storage);
+            snapshots.init(storage);
+            reinitialize();
+        }
+
+        @Override
+        public void pause() {
+            getLifeCycle().transition(LifeCycle.State.PAUSING);
+            getLifeCycle().transition(LifeCycle.State.PAUSED);
+        }
+
+        @Override
+        public void reinitialize() throws IOException {
+            getLifeCycle().transition(LifeCycle.State.STARTING);
+            SingleFileSnapshotInfo snapshot = snapshots.loadLatestSnapshot();
+            if (snapshot != null) {
+                applied.clear();
+                applied.addAll(Files.readAllLines(snapshot.getFile().getPath()));
+                setLastAppliedTermIndex(snapshot.getTermIndex());
+            }
+            getLifeCycle().transition(LifeCycle.State.RUNNING);
+        }
+
+        @Override
+        public long takeSnapshot() throws IOException {
+            TermIndex last = getLastAppliedTermIndex();
+            File file = snapshots.getSnapshotFile(last.getTerm(), last.getIndex());
+            Files.write(file.toPath(), applied);
+            MD5FileUtil.computeAndSaveMd5ForFile(file);
+            snapshots.loadLatestSnapshot();
+            return last.getIndex();
+        }
+
+        @Override
+        public StateMachineStorage getStateMachineStorage() {
+            return snapshots;
         }
     }
 }

@@ -15,8 +15,11 @@ import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
+import io.rollcall.issuer.Credential;
 import io.rollcall.ratis.RatisMember;
 import io.rollcall.systemtests.frameworks.RatisFramework.Running;
+import io.rollcall.systemtests.frameworks.RatisFramework.SnapshotValues;
+import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.JvmSetup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,13 +33,19 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.retry.RetryPolicies;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -339,6 +348,105 @@ class RatisIT extends FrameworkScenarios {
         assertThat(peerIds(1)).hasSize(2);
     }
 
+    @Test
+    @Tag("long")
+    void afterTheLogWasPurged_aNodeJoinsFromASnapshot_andTheGroupRestartsOnNewAddresses() throws Exception {
+        startWithSnapshots(1);
+        while (running.get(1).ratis().division().getRaftLog().getStartIndex() <= 0) {
+            assertAllReplicate();
+        }
+
+        startWithSnapshots(2);
+        assertAllReplicate();
+
+        stop(1, 2);
+        RatisFramework.move(storage(1));
+        RatisFramework.move(storage(2));
+        startWithSnapshots(2);
+        startWithSnapshots(1);
+        assertAllReplicate();
+        assertThat(peerIds(2)).containsExactlyInAnyOrder(peerId(1), peerId(2));
+    }
+
+    private void startWithSnapshots(int id) throws Exception {
+        RaftProperties properties = RatisFramework.properties(settings(id), storage(id));
+        RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
+        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, 4);
+        RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
+        RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(256));
+        start(id, properties, new Parameters());
+    }
+
+    @Test
+    @Tag("long")
+    void withTls_theGroupReplicates_andRefusesAPlaintextClient() throws Exception {
+        Credential credential = gateway.certs().server();
+        Parameters parameters = new Parameters();
+        GrpcConfigKeys.TLS.setConf(
+                parameters,
+                new GrpcTlsConfig(
+                        credential.key(),
+                        credential.certificate(),
+                        gateway.certs().serverIssuer().authority(),
+                        false));
+        for (int id = 1; id <= 2; id++) {
+            start(id, RatisFramework.properties(settings(id), storage(id)), parameters);
+        }
+
+        assertAllReplicate();
+        try (RaftClient plaintext = RaftClient.newBuilder()
+                .setProperties(new RaftProperties())
+                .setRaftGroup(running.get(1).ratis().group())
+                .setRetryPolicy(RetryPolicies.noRetry())
+                .build()) {
+            assertThatThrownBy(() -> plaintext.io().send(Message.valueOf("plaintext")))
+                    .hasStackTraceContaining("UNAVAILABLE");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aReplacedMember_stops_andItsSuccessorReplacesItsPeer() throws Exception {
+        formGroup(3);
+        RaftPeerId oldPeer = peerId(3);
+
+        Running successor =
+                result(inBackground(() -> closedAfterTest(new RatisFramework().start(3, settings(3), storage(4)))));
+
+        assertStops(3, "another process has registered as node 3");
+        running.put(3, successor);
+        assertAllReplicate();
+        assertThat(peerIds(3)).hasSize(3).doesNotContain(oldPeer);
+    }
+
+    @Test
+    @Tag("long")
+    void aSecondProcessWithTheSameStorage_fails_withoutReplacingTheRunningMember() throws Exception {
+        formGroup(1);
+        long incarnation = operator.nodes().nodes().get(0).incarnation();
+
+        ChildProcess second = startProcesses(1).get(0).process();
+
+        assertThat(second.exitCode()).isEqualTo(1);
+        assertThat(operator.nodes().nodes()).extracting(Node::incarnation).containsExactly(incarnation);
+        assertThat(second.lines()).anyMatch(line -> line.contains("is in use by another process"));
+        assertAllReplicate();
+    }
+
+    @Test
+    @Tag("long")
+    void b4_inAWhenEmptyNamespace_noGroupIsCreated() throws Exception {
+        gateway.close();
+        gateway = builder.options("--bootstrap-policy=when-empty").start();
+
+        assertThatThrownBy(() -> start(1)).hasMessageContaining("has bootstrap-policy when-empty");
+
+        gateway.close();
+        gateway = builder.options("--bootstrap-policy=once").start();
+        formGroup(1);
+    }
+
     /** Closes the members concurrently, because closing a Ratis server takes a second. */
     @Override
     List<Framework.Member> startConcurrently(int count) throws Exception {
@@ -368,6 +476,12 @@ class RatisIT extends FrameworkScenarios {
         for (int id : ids) {
             running.put(id, startInBackground(id).get(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         }
+    }
+
+    private void start(int id, RaftProperties properties, Parameters parameters) throws Exception {
+        Future<RatisMember> member =
+                inBackground(() -> RatisMember.start(properties, parameters, group -> new SnapshotValues()));
+        running.put(id, closedAfterTest(new Running(result(member))));
     }
 
     private Future<Running> startInBackground(int id) {
