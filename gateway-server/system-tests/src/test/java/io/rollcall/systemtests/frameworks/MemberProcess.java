@@ -67,9 +67,10 @@ final class MemberProcess implements AutoCloseable {
         assertThat(process.exitCode()).isEqualTo(HALTED);
     }
 
+    /** Kills the process, and waits until it has released its port and its storage. */
     @Override
     public void close() {
-        process.kill();
+        process.close();
     }
 
     /** Includes the latest output, so that a failed assertion explains itself. */
