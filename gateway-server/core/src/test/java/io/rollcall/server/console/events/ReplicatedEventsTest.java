@@ -106,9 +106,9 @@ class ReplicatedEventsTest extends AuditTrailFixture {
         assertThat(Lists.reverse(events.find(CHANGES).events()))
                 .extracting(GatewayEvent::summary)
                 .containsExactly(
-                        "Node 1 was dropped and had to register again",
                         "Node 3 registered",
                         "The cluster was adopted from a returning member of epoch 1, which voided any bootstrap grant",
+                        "Node 1 was dropped and had to register again",
                         "Node 2 became ready",
                         "Node 2 became the leader",
                         "Node 3 was reported as a second leader",
