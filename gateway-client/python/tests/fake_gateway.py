@@ -5,6 +5,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import grpc
+
 from rollcall.v1 import gateway_pb2 as pb
 
 

@@ -12,7 +12,7 @@ import subprocess
 import threading
 from unittest import mock
 
-from harness import TIMEOUT, GatewayCase, await_heartbeats, eventually, untrusted_files, needs
+from harness import TIMEOUT, GatewayCase, await_heartbeats, eventually, needs, untrusted_files
 from rollcall import GatewayClient, GatewayError, SessionState
 from test_sessions import RecordingListener
 
@@ -50,9 +50,7 @@ class FaultTest(GatewayCase):
         self.assert_fails(PERMANENT, "presented a certificate issued by CA '", f"{ca_file} does not contain that CA")
 
     def test_host_name_mismatch_is_permanent(self):
-        self.assert_fails(
-            PERMANENT, "is not valid for the name gateway.example", server_name="gateway.example"
-        )
+        self.assert_fails(PERMANENT, "is not valid for the name gateway.example", server_name="gateway.example")
 
     def test_untrusted_client_certificate_is_permanent(self):
         self.use_credentials(self.untrusted.node(1, "t0"))

@@ -8,7 +8,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from harness import untrusted_files, needs
+from harness import needs, untrusted_files
 from rollcall import Credentials, CredentialsError, GatewayClient, GatewayError
 from rollcall._connections import preference_order
 from rollcall._credentials import Token

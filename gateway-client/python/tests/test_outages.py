@@ -11,6 +11,7 @@ import time
 from operator import le
 
 import grpc
+
 from harness import LONG, LONG_LEASES, SHORT_LEASES, GatewayCase, await_heartbeats, eventually, long_form, within
 from rollcall import GatewayClient, SessionState
 from test_sessions import RecordingListener

@@ -12,6 +12,7 @@ from pathlib import Path
 from unittest import mock
 
 from cryptography import x509
+
 from fake_enrollment import decode
 from fake_gateway import FakeGateway
 from harness import TIMEOUT, eventually, untrusted_files

@@ -9,6 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
 import grpc
+
 from harness import SHORT_LEASES, TIMEOUT, GatewayCase, await_heartbeats, eventually, long_form
 from rollcall import GatewayError, SessionListener, SessionState
 from rollcall._calls import REGISTER_NODE

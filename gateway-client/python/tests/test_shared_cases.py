@@ -15,6 +15,7 @@ from pathlib import Path
 from unittest import mock
 
 import grpc
+
 from fake_gateway import FakeGateway
 from harness import ROOT, TIMEOUT, await_heartbeats, eventually, needs, untrusted_files
 from rollcall import ClusterWatch, Credentials, GatewayClient, GatewayError, SessionListener, SessionState

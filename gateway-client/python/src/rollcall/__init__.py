@@ -21,7 +21,7 @@ from ._enrollment import enroll
 from ._epoch_file import EpochFile
 from ._errors import CredentialsError, EpochEndedError, GatewayError
 from ._member import ClusterMember
-from ._model import ClusterStart, Health, Leadership, LeaderReport, Node, NodeList, Registration, Revision, Stats
+from ._model import ClusterStart, Health, LeaderReport, Leadership, Node, NodeList, Registration, Revision, Stats
 from ._session import NodeSession
 from ._session_events import SessionListener, SessionState
 from ._watch import Change, ClusterView, ClusterWatch
