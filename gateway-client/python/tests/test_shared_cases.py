@@ -9,7 +9,6 @@ import re
 import socket
 import subprocess
 import tempfile
-import threading
 import unittest
 from pathlib import Path
 from unittest import mock
@@ -112,14 +111,16 @@ class SharedCasesTest(unittest.TestCase):
         self.assertIsNone(client.register_node(1, "10.0.0.1", 5000, []))
 
     @cases("watch-listeners")
-    def test_watch_whose_loop_raises_reports_it_and_resumes(self, thrown):
+    def test_watch_whose_loop_raises_stays_current_and_resumes(self, thrown):
         gateway = self.gateway()
+        gateway.watch_messages.put(pb.WatchNodesResponse(snapshot=pb.WatchSnapshot(complete=True)))
+        gateway.watch_messages.put(_change("7=active"))
         watch = self.client(gateway.target).watch()
         with self.assertRaises(THROWN[thrown]):
             for _ in watch:
                 raise THROWN[thrown]
-        self.assertEqual("the iteration has stopped", watch.disconnect_reason)
-        gateway.watch_messages.put(_change("7=active"))
+        watch.wait_for(lambda view: 7 in view.nodes, TIMEOUT)
+        self.assertIsNone(watch.disconnect_reason)
         self.assertEqual(7, next(iter(watch)).node.id)
 
     @cases("unresponsive-addresses")
@@ -149,7 +150,6 @@ class SharedCasesTest(unittest.TestCase):
         client = self.client(*(f"localhost:{port}" for port in resolved), timeout=timeout)
         if operation == "watch":
             watch = client.watch()
-            threading.Thread(target=lambda: next(iter(watch), None), daemon=True).start()
             eventually(lambda: watch.view, "the snapshot")
         elif operation == "register":
             client.register("10.0.0.1", 5000, timeout=0)
@@ -240,9 +240,9 @@ class SharedCasesTest(unittest.TestCase):
                 loop._step()
         else:
             gateway.refuse(code, requested)
-            watch = client.watch()
-            with mock.patch.object(ClusterWatch, "_sleep", side_effect=lambda *_: watch.close()) as wait:
-                self.assertEqual([], list(watch))
+            wait = mock.Mock()
+            with mock.patch.object(ClusterWatch, "_sleep", lambda watch, *delay: (wait(*delay), watch.close())):
+                self.assertEqual([], list(client.watch()))
         self.assertTrue(float(minimum) <= wait.call_args.args[0] <= float(maximum), wait.call_args)
 
     @cases("combined-delays")
@@ -350,7 +350,6 @@ class SharedCasesTest(unittest.TestCase):
         client = self.client_of_gateways(gateways)
         if operation == "watch":
             watch = client.watch()
-            threading.Thread(target=list, args=(watch,), daemon=True).start()
             eventually(lambda: watch.view and int(age) <= watch.view.age < int(age) + 50, "a view of that age")
             return
         if operation == "retry":

@@ -1,12 +1,11 @@
 """Creates or joins a namespace's cluster, so that exactly one cluster forms."""
 
 import logging
-import math
-import operator
 import threading
 import time
 from typing import Callable, Optional, TypeVar
 
+from . import _arguments
 from ._calls import Calls
 from ._description import NodeDescription
 from ._epoch_file import Content, EpochFile, State
@@ -17,6 +16,7 @@ from ._reads import Reads
 from ._session_events import SessionListener, SessionState
 from ._session_loop import SessionLoop
 from ._start_finder import describe_wait, find_start, is_outdated
+from ._waiting import Wait, Wakeups
 from ._watch import ClusterView, ClusterWatch
 
 _log = logging.getLogger("rollcall")
@@ -62,12 +62,11 @@ class ClusterMember:
         self._connections = calls.connections
         self._epoch_file = epoch_file
         self._on_close = on_close
+        self._wakeups = Wakeups()
         self._loop = SessionLoop(calls, node_id, description, listener, on_event=self._on_session_event)
-        self._reports = MemberReports(calls, self._loop, self._wake_up)
-        self._watch = ClusterWatch(calls, reads, lambda _: None)
-        self._watcher = threading.Thread(target=self._follow, name=f"rollcall-member-watch-{node_id}", daemon=True)
-        # Guards the fields below, and is notified whenever a waiting call may be able to return.
-        self._changed = threading.Condition()
+        self._reports = MemberReports(calls, self._loop, self._wakeups.notify)
+        self._watch = ClusterWatch(calls, reads, on_change=self._on_change, max_backlog=0)
+        self._lock = threading.Lock()  # Guards the fields below.
         self._stored: Optional[ClusterStart] = None  # The start that the epoch file records.
         self._latest: Optional[ClusterStart] = None
         self._has_been_ready = False
@@ -103,22 +102,14 @@ class ClusterMember:
         - ValueError if the member was closed, replaced or removed;
         - OSError if the epoch file cannot be written.
         """
-        self._connections.require_own_process()
-        with self._changed:
-            start = self._wait(timeout, self._find_start, self._describe_wait)
-            is_settled = start.is_restart or self._has_been_ready
-            if self._latest and not is_settled and not is_same_cluster(self._latest, start):
-                self._reports.clear_leader()  # The report describes a cluster that has been discarded (B5).
-            if not start.is_restart:
-                self._store(start.epoch, "bootstrapping" if start.is_bootstrap else "joining")
-            self._latest = start
-            return start
+        return self._wakeups.run(self._wait_for_start(timeout))
 
     def has_ended(self, start: ClusterStart) -> bool:
         """Returns whether the node must give up the cluster of this start, because its epoch or the session has ended.
 
         Check this while waiting for the cluster to admit the node.
         """
+        _arguments.instance("start", start, ClusterStart)
         if self.state.is_terminal:
             return True
         registration = self._loop.latest
@@ -135,19 +126,7 @@ class ClusterMember:
         Raises EpochEndedError if the node must discard the cluster that it has created or joined. After ``timeout``
         seconds, raises TimeoutError, but the report is still retried. Other errors are as in :meth:`wait_for_start`.
         """
-        self._connections.require_own_process()
-        report = self._reports.report_ready(start, self._has_been_ready)
-        with self._changed:
-            if self._has_been_ready:
-                self._require_open()
-                return
-            self._wait(timeout, lambda: None if report.is_pending else report, self._describe_gateway)
-            if report.refusal is not None:
-                if report.refusal.reason == "EPOCH_ENDED":
-                    raise EpochEndedError(self.node_id, start.epoch, False) from report.refusal
-                raise report.refusal
-            self._store(start.epoch, "ready")
-            self._has_been_ready = True
+        self._wakeups.run(self._report_ready(start, timeout))
 
     def report_leader(self, leader_id: int, term: Optional[int] = None) -> None:
         """Reports which node leads the cluster, and in which Raft term. Never blocks, so any callback may call it.
@@ -156,12 +135,7 @@ class ClusterMember:
         also repeated every heartbeat interval, so that the gateway can detect a split (L5).
         """
         self._connections.require_own_process()
-        leader_id, term = operator.index(leader_id), None if term is None else operator.index(term)
-        if not 0 <= leader_id < 2**31:
-            raise ValueError(f"leader_id: {leader_id} (expected: a node id, which is 0 or more)")
-        if term is not None and not 1 <= term < 2**63:
-            raise ValueError(f"term: {term} (expected: 1 or more, or None if the cluster has no terms)")
-        self._reports.report_leader(leader_id, term)
+        self._reports.report_leader(_arguments.node_id("leader_id", leader_id), _arguments.term(term))
 
     def clear_leader_report(self) -> None:
         """Stops sending the latest leader report. Call this when this node has stepped down. Never blocks."""
@@ -173,11 +147,9 @@ class ClusterMember:
         if self._connections.is_inherited:
             return
         self._loop.close()
-        self._wake_up()
+        self._wakeups.notify()
         self._watch.close()
         self._reports.close()
-        if self._watcher.is_alive():
-            self._watcher.join()
         self._on_close(self)
 
     def __enter__(self) -> "ClusterMember":
@@ -190,12 +162,43 @@ class ClusterMember:
 
     def _start(self) -> None:
         self._reports.start()
-        self._watcher.start()
+        self._watch._start()
         self._loop.start_joining()
 
-    def _follow(self) -> None:
-        for _ in self._watch:
-            self._on_change()
+    def _wait_for_start(self, timeout: Optional[float]) -> Wait[ClusterStart]:
+        self._connections.require_own_process()
+        return self._wait(_arguments.wait_limit(timeout), self._accept_start, self._describe_wait)
+
+    def _accept_start(self) -> Optional[ClusterStart]:
+        start = self._find_start()
+        if start is not None:
+            is_settled = start.is_restart or self._has_been_ready
+            if self._latest and not is_settled and not is_same_cluster(self._latest, start):
+                self._reports.clear_leader()  # The report describes a cluster that has been discarded (B5).
+            if not start.is_restart:
+                self._store(start.epoch, "bootstrapping" if start.is_bootstrap else "joining")
+            self._latest = start
+        return start
+
+    def _report_ready(self, start: ClusterStart, timeout: Optional[float]) -> Wait[bool]:
+        self._connections.require_own_process()
+        limit = _arguments.wait_limit(timeout)
+        report = self._reports.report_ready(_arguments.instance("start", start, ClusterStart), self._has_been_ready)
+
+        def accept_result() -> Optional[bool]:
+            if self._has_been_ready:
+                return True
+            if report.is_pending:
+                return None
+            if report.refusal is not None:
+                if report.refusal.reason == "EPOCH_ENDED":
+                    raise EpochEndedError(self.node_id, start.epoch, False) from report.refusal
+                raise report.refusal
+            self._store(start.epoch, "ready")
+            self._has_been_ready = True
+            return True
+
+        return self._wait(limit, accept_result, self._describe_gateway)
 
     def _on_session_event(self) -> None:
         self._reports.send_soon()
@@ -206,11 +209,7 @@ class ClusterMember:
         registration, view = self._loop.latest, self.view
         if registration and view and self._loop.notifier.outage is None and is_outdated(registration, view):
             self._loop.send_heartbeat_soon()  # The response states why the session has ended.
-        self._wake_up()
-
-    def _wake_up(self) -> None:
-        with self._changed:
-            self._changed.notify_all()
+        self._wakeups.notify()
 
     def _store(self, epoch: int, state: State) -> None:
         if self._epoch_file is not None:
@@ -247,12 +246,13 @@ class ClusterMember:
         outage = self._loop.notifier.outage or self._reports.failure
         return "the gateway" if outage is None else f"the gateway ({outage})"
 
-    def _wait(self, timeout: Optional[float], result: Callable[[], Optional[T]], missing: Callable[[], str]) -> T:
-        """Waits until there is a result, and logs regularly what is missing. The caller must hold ``_changed``."""
-        began, limit, next_log = time.monotonic(), math.inf if timeout is None else timeout, _FIRST_LOG_DELAY
+    def _wait(self, limit: float, result: Callable[[], Optional[T]], missing: Callable[[], str]) -> Wait[T]:
+        """Waits until there is a result, and logs regularly what is missing. Calls ``result`` with the lock held."""
+        began, next_log = time.monotonic(), _FIRST_LOG_DELAY
         while True:
-            self._require_open()
-            found = result()
+            with self._lock:
+                self._require_open()
+                found = result()
             if found is not None:
                 return found
             outage = self._loop.notifier.outage
@@ -264,7 +264,7 @@ class ClusterMember:
             if waited >= next_log:
                 _log.info("Node %s is waiting for %s", self.node_id, missing())
                 next_log = 2 * waited
-            self._changed.wait(min(limit, next_log) - waited)
+            yield min(limit, next_log) - waited
 
     def _require_open(self) -> None:
         if self.state is SessionState.EPOCH_ENDED:

@@ -3,14 +3,17 @@
 import functools
 import itertools
 import logging
+import math
 import threading
 import time
+from collections import deque
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta, timezone
 from typing import Any, Callable, Dict, Iterator, List, Mapping, Optional, Tuple
 
 import grpc
 
+from . import _arguments
 from ._backoff import Failure, needs_intervention, retry_delay
 from ._calls import Calls
 from ._connections import Connection
@@ -18,10 +21,12 @@ from ._errors import CredentialsError, GatewayError
 from ._freshness import GatewayState, set_not_before
 from ._model import Node, Revision, age_of, conflict_text
 from ._reads import Reads
+from ._waiting import Wait, Wakeups
 from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
 _MAX_BACKOFF = 10.0
+_MAX_BACKLOG = 1000
 
 
 @dataclass(frozen=True)
@@ -98,22 +103,37 @@ class _GapError(Exception):
 
 
 class ClusterWatch:
-    """Iterates over the changes of a namespace, starting with a snapshot.
+    """Keeps a view of a namespace up to date on a background thread, until :meth:`close`. Thread-safe.
 
-    Iteration blocks until the next change. After an outage, the watch delivers the changes that it missed, or a new
-    snapshot if the gateway no longer retains those changes. Only one thread may iterate. Any thread may call close(),
-    which stops the iteration.
+    Read :attr:`view`, call :meth:`wait_for`, or iterate over the changes. Iteration starts with a snapshot, blocks
+    until the next change, and stops when the watch is closed. Each change is delivered once, so a second loop continues
+    where the first one stopped. A new snapshot replaces the missed changes if more than 1,000 are waiting for the
+    iteration, or if the gateway no longer retains them after an outage.
     """
 
-    def __init__(self, calls: Calls, reads: Reads, on_close: Callable[["ClusterWatch"], None]) -> None:
+    def __init__(
+        self,
+        calls: Calls,
+        reads: Reads,
+        on_close: Callable[["ClusterWatch"], None] = lambda _: None,
+        on_change: Callable[[], None] = lambda: None,
+        max_backlog: int = _MAX_BACKLOG,
+    ) -> None:
         self._calls = calls
         self._reads = reads
         self._on_close = on_close
-        self._view: Optional[ClusterView] = None
-        self._lock = threading.Lock()
+        self._on_change = on_change
+        self._max_backlog = max_backlog
+        self._thread = threading.Thread(target=self._follow, name="rollcall-watch", daemon=True)
+        self._wakeups = Wakeups()
         self._closed = threading.Event()
-        self._stream: Any = None
         self._disconnect_reason: Optional[str] = None
+        self._refusal: Optional[Failure] = None  # The latest failure, if it needs intervention.
+        self._lock = threading.RLock()  # Guards the fields below. A signal handler may call close() while it is held.
+        self._stream: Any = None
+        self._view: Optional[ClusterView] = None
+        # The changes that the iteration has not delivered. None after an overflow, until a snapshot is delivered.
+        self._backlog: Optional[deque[Change]] = deque()
 
     @property
     def view(self) -> Optional[ClusterView]:
@@ -123,16 +143,30 @@ class ClusterWatch:
     @property
     def disconnect_reason(self) -> Optional[str]:
         """The reason why the watch is currently disconnected, or None if it is connected."""
-        return self._disconnect_reason
+        return "the watch is closed" if self._closed.is_set() else self._disconnect_reason
+
+    def wait_for(self, predicate: Callable[[ClusterView], object], timeout: Optional[float] = None) -> ClusterView:
+        """Waits until the predicate is true for the latest view, and returns that view.
+
+        The predicate runs on the calling thread, and may miss a state that lasts only briefly. The wait continues
+        during an outage, and does not consume the changes that iteration delivers.
+
+        Raises TimeoutError after ``timeout`` seconds, and ValueError if the watch is closed. Raises GatewayError or
+        CredentialsError if there is no view yet and the failure is permanent, such as refused credentials.
+        """
+        return self._wakeups.run(self._wait_for(predicate, timeout))
 
     def close(self) -> None:
         if self._calls.connections.is_inherited:
             return
         self._closed.set()
+        self._wakeups.notify()
         with self._lock:
             stream = self._stream
         if stream is not None:
             stream.cancel()
+        if self._thread.is_alive() and self._thread is not threading.current_thread():
+            self._thread.join()
         self._on_close(self)
 
     def __enter__(self) -> "ClusterWatch":
@@ -142,13 +176,57 @@ class ClusterWatch:
         self.close()
 
     def __iter__(self) -> Iterator[Change]:
-        try:
-            yield from self._follow()
-        finally:
-            # This also runs if the caller's loop breaks or raises. The view then stops advancing.
-            self._disconnect_reason = "the watch is closed" if self._closed.is_set() else "the iteration has stopped"
+        while (change := self._wakeups.run(self._next_change())) is not None:
+            yield change
 
-    def _follow(self) -> Iterator[Change]:
+    # --- Internals ---
+
+    def _start(self) -> None:
+        self._thread.start()
+
+    def _wait_for(self, predicate: Callable[[ClusterView], object], timeout: Optional[float]) -> Wait[ClusterView]:
+        self._calls.connections.require_own_process()
+        if not callable(predicate):
+            raise _arguments.wrong_type("predicate", predicate, "a function of the view")
+        deadline = time.monotonic() + _arguments.wait_limit(timeout)
+        while not self._closed.is_set():
+            refusal, view, reason = self._refusal, self._view, self._disconnect_reason
+            if view is not None and predicate(view):
+                return view
+            if view is None and refusal is not None:
+                raise refusal
+            remaining = deadline - time.monotonic()
+            if remaining <= 0:
+                state = "no view has arrived yet" if view is None else f"live nodes: {len(view.nodes)}"
+                outage = "" if reason is None else f"; the watch is disconnected: {reason}"
+                raise TimeoutError(f"the condition was not met within {timeout} s ({state}){outage}")
+            yield remaining
+        raise ValueError("the watch is closed")
+
+    def _next_change(self) -> Wait[Optional[Change]]:
+        """Returns None when the watch is closed."""
+        self._calls.connections.require_own_process()
+        while not self._closed.is_set():
+            with self._lock:
+                if self._backlog is None:
+                    assert self._view is not None
+                    self._backlog = deque([Change("snapshot", self._view)])
+                if self._backlog:
+                    return self._backlog.popleft()
+            yield math.inf
+        return None
+
+    def _publish(self, view: Optional[ClusterView], changes: list[Change]) -> None:
+        with self._lock:
+            self._view = view or self._view
+            if self._backlog is not None:
+                self._backlog.extend(changes)
+                if len(self._backlog) > self._max_backlog:
+                    self._backlog = None
+        self._wakeups.notify()
+        self._on_change()
+
+    def _follow(self) -> None:
         failures = 0
         can_resume = True
         while not self._closed.is_set():
@@ -156,23 +234,26 @@ class ClusterWatch:
             stamp = self._calls.connections.credentials.stamp_with_token()
             certificate = self._calls.connections.certificate_validity
             try:
-                for change in self._read_stream(can_resume, is_retry=failures > 0):
-                    failures, can_resume, self._disconnect_reason = 0, True, None
-                    if change is not None:
-                        yield change
-                        self._calls.connections.require_own_process()
+                for view, changes in self._read_stream(can_resume, is_retry=failures > 0):
+                    failures, can_resume, self._disconnect_reason, self._refusal = 0, True, None, None
+                    self._publish(view, changes)
                 cause = GatewayError("the gateway closed the stream", "UNAVAILABLE")
             except _GapError as e:
                 can_resume = False
                 cause = GatewayError(f"the watch stream is inconsistent ({e}); requesting a new snapshot", "DATA_LOSS")
             except (GatewayError, CredentialsError) as e:
                 cause = e
+            except Exception as e:  # Otherwise the thread would terminate, and the view would silently become stale.
+                _log.exception("Unexpected error in a watch; requesting a new snapshot")
+                can_resume, cause = False, GatewayError(f"internal error in the watch: {e!r}", "INTERNAL")
             # A new certificate closes the stream. That is not an outage, so the watch resumes immediately.
             is_renewed = self._calls.connections.certificate_validity is not certificate and _may_retry_now(cause)
             if not (self._closed.is_set() or is_renewed):
                 if str(cause) != self._disconnect_reason:
                     _log.info("The watch is disconnected from the gateway; retrying: %s", cause)
                 self._disconnect_reason = str(cause)
+                self._refusal = cause if needs_intervention(cause) else None
+                self._wakeups.notify()
                 self._sleep(retry_delay(cause, failures, _MAX_BACKOFF), stamp if needs_intervention(cause) else None)
                 failures += 1
             del cause  # Its traceback would keep the previous connection in memory during the next stream.
@@ -184,8 +265,8 @@ class ClusterWatch:
             if stamp is not None and self._calls.connections.credentials.stamp_with_token() != stamp:
                 return
 
-    def _read_stream(self, can_resume: bool, is_retry: bool) -> Iterator[Optional[Change]]:
-        """Yields the changes from one stream until the stream closes. Yields None for a message without a change."""
+    def _read_stream(self, can_resume: bool, is_retry: bool) -> Iterator[tuple[Optional[ClusterView], list[Change]]]:
+        """Yields the view and the changes after each message of one stream, until the stream closes."""
         previous_view = self._view if can_resume else None
         request = pb.WatchNodesRequest()
         if previous_view is not None:
@@ -210,11 +291,7 @@ class ClusterWatch:
                 for message in self._messages(stream, connection, timeout):
                     changes = builder.apply(message)
                     self._calls.record_reply(connection, message)
-                    if builder.view is not None:
-                        self._view = builder.view
-                    yield from changes
-                    if not changes:
-                        yield None
+                    yield builder.view, changes
                     deadline = time.monotonic() + self._calls.timeout
                     if self._reads.leave_if_stale(connection, GatewayState.of(message), deadline):
                         reason = f"gateway {connection.target}: the state is stale; switching to another gateway"
@@ -224,11 +301,10 @@ class ClusterWatch:
                     return
                 raise self._calls.record_failure(connection, e) from e
             finally:
-                if not self._calls.connections.is_inherited:
-                    stream.cancel()
-                    connection.untrack_stream(stream)
-                    with self._lock:
-                        self._stream = None
+                stream.cancel()
+                connection.untrack_stream(stream)
+                with self._lock:
+                    self._stream = None
 
     def _messages(self, stream: Any, connection: Connection, timeout: float) -> Iterator[pb.WatchNodesResponse]:
         """Yields the stream's messages. Raises GatewayError if the first one does not arrive within the timeout."""

@@ -176,7 +176,9 @@ class GatewayClient:
             raise ValueError(f"{identity} is not a node; registering requires a node certificate")
         return node_id
 
-    def _adopt(self, resource: Union[SessionLoop, ClusterMember], start: Callable[[], None] = lambda: None) -> None:
+    def _adopt(
+        self, resource: Union[SessionLoop, ClusterMember, ClusterWatch], start: Callable[[], None] = lambda: None
+    ) -> None:
         """Makes :meth:`close` close the resource, and calls ``start`` unless the client has been closed already."""
         with self._lock:
             if not self._is_closed:
@@ -187,11 +189,10 @@ class GatewayClient:
         raise ValueError("the client is closed")
 
     def watch(self) -> ClusterWatch:
-        """Returns an iterator over the namespace's changes; see :class:`ClusterWatch`."""
+        """Starts to watch the namespace in the background, and returns immediately; see :class:`ClusterWatch`."""
         self._connections.require_own_process()
         watch = ClusterWatch(self._calls, self._reads, self._forget)
-        with self._lock:
-            self._open.append(watch)
+        self._adopt(watch, watch._start)
         return watch
 
     def nodes(self) -> NodeList:

@@ -1,0 +1,74 @@
+"""Checks the arguments of the public API. A wrong type raises TypeError, and a wrong value ValueError.
+
+Each message starts with the name of the argument. A TypeError names only the type, because the value may be a secret.
+"""
+
+import math
+import numbers
+import operator
+import os
+from pathlib import Path
+from typing import Any, Optional, TypeVar
+
+T = TypeVar("T")
+
+
+def wrong_type(name: str, value: object, expected: str) -> TypeError:
+    return TypeError(f"{name}: {type(value).__name__} (expected: {expected})")
+
+
+def instance(name: str, value: object, kind: type[T]) -> T:
+    if not isinstance(value, kind):
+        raise wrong_type(name, value, kind.__name__)
+    return value
+
+
+def text(name: str, value: object) -> str:
+    """Also refuses lone surrogates, which Python uses for undecodable bytes in arguments and environment variables."""
+    result = instance(name, value, str)
+    try:
+        result.encode()
+    except UnicodeEncodeError:
+        raise ValueError(f"{name} contains a character that cannot be encoded as UTF-8") from None
+    return result
+
+
+def path(name: str, value: object) -> Path:
+    if not isinstance(value, (str, os.PathLike)):
+        raise wrong_type(name, value, "a path")
+    if value == "":  # An unset variable would otherwise select the working directory.
+        raise ValueError(f"{name} is empty (expected: a path)")
+    return Path(value)
+
+
+def integer(name: str, value: Any, minimum: int, maximum: int = 2**63 - 1) -> int:
+    # Unlike isinstance(), the check for __index__ accepts NumPy's integers.
+    if isinstance(value, bool) or not hasattr(value, "__index__"):
+        raise wrong_type(name, value, "int")
+    result = operator.index(value)
+    if not minimum <= result <= maximum:
+        raise ValueError(f"{name}: {result} (expected: {minimum} to {maximum})")
+    return result
+
+
+def node_id(name: str, value: object) -> int:
+    return integer(name, value, 0, 2**31 - 1)
+
+
+def term(value: object) -> Optional[int]:
+    return None if value is None else integer("term", value, 1)
+
+
+def seconds(name: str, value: object, minimum: float = 0, maximum: float = math.inf) -> float:
+    if isinstance(value, bool) or not isinstance(value, numbers.Real):
+        raise wrong_type(name, value, "a number of seconds")
+    result = float(value)
+    if not minimum <= result <= maximum:  # This also refuses NaN.
+        expected = f"{minimum} seconds or more" if maximum == math.inf else f"{minimum} to {maximum} seconds"
+        raise ValueError(f"{name}: {value} (expected: {expected})")
+    return result
+
+
+def wait_limit(timeout: object) -> float:
+    """Returns the timeout of a wait in seconds, which is infinite for None."""
+    return math.inf if timeout is None else seconds("timeout", timeout)

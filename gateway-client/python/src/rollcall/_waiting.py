@@ -1,0 +1,47 @@
+"""Waits that either a thread or an asyncio task can perform."""
+
+import contextlib
+import threading
+from collections.abc import Generator, Iterator
+from typing import Callable, TypeVar, cast
+
+T = TypeVar("T")
+
+Wait = Generator[float, None, T]
+"""A generator that checks a condition without blocking, and returns the result once the condition holds.
+
+Until then, it yields the maximum number of seconds before the next check, which may be infinite. It must not hold a
+lock while it yields. A wait that is abandoned at a ``yield`` has consumed nothing.
+"""
+
+
+class Wakeups:
+    """Wakes up the waits for an object whenever the state of that object has changed. Thread-safe."""
+
+    def __init__(self) -> None:
+        self._callbacks: set[Callable[[], None]] = set()
+
+    def notify(self) -> None:
+        for callback in self._callbacks.copy():
+            callback()
+
+    @contextlib.contextmanager
+    def subscribed(self, callback: Callable[[], None]) -> Iterator[None]:
+        """The callback runs on the notifying thread, possibly once more after the block. It must not block or raise."""
+        self._callbacks.add(callback)
+        try:
+            yield
+        finally:
+            self._callbacks.remove(callback)
+
+    def run(self, wait: Wait[T]) -> T:
+        """Blocks the calling thread until the wait has a result."""
+        changed = threading.Event()
+        with self.subscribed(changed.set):
+            while True:
+                try:
+                    seconds = next(wait)
+                except StopIteration as done:
+                    return cast(T, done.value)
+                changed.wait(min(seconds, threading.TIMEOUT_MAX))
+                changed.clear()
