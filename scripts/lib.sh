@@ -313,13 +313,15 @@ list_gateway_classes() {
 
 # --- The Python client
 
-# install_python_client DIR: copies the Python client's sources into DIR, and installs the client there by running the
-# commands from the client's README. pip is not allowed to use the network.
+# install_python_client DIR: builds the Python client's sdist and wheel in DIR, and installs the wheel there by running
+# the commands from the client's README. Only Debian's Python is in PATH, so that neither step can use protoc, and pip
+# is not allowed to use the network.
 install_python_client() {
+  local client=$ROOT/gateway-client/python commands
+  commands=$(grep -E '^(python3 -m venv|V/bin/pip install rollcall_client)' "$client/README.md")
   rm -rf "$1"
-  mkdir -p "$1/gateway-client/python" "$1/proto/src"
-  cp -R "$ROOT"/gateway-client/python/{README.md,pyproject.toml,setup.py,src} "$1/gateway-client/python"
-  cp -R "$ROOT/proto/src/main" "$1/proto/src"
-  (cd "$1" && env -u PIP_INDEX_URL -u PIP_EXTRA_INDEX_URL -u PIP_FIND_LINKS PIP_CONFIG_FILE=/dev/null PIP_NO_INDEX=1 \
-    PATH="/usr/bin:$PATH" bash -euc "$(grep -E '^(python3 -m venv|V/bin/pip) ' "$ROOT/gateway-client/python/README.md")")
+  mkdir -p "$1/path"
+  (cd "$1" && ln -s /usr/bin/python3 path/python3 &&
+    env -u PIP_INDEX_URL -u PIP_EXTRA_INDEX_URL -u PIP_FIND_LINKS PIP_CONFIG_FILE=/dev/null PIP_NO_INDEX=1 \
+      PATH="$PWD/path" "$BASH" -euc "python3 \"\$0\" .; $commands" "$client/tools/release.py")
 }

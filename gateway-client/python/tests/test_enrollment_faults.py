@@ -189,4 +189,4 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
 
     def test_enrolling_without_cryptography_names_the_extra(self):
         with mock.patch("rollcall._node_key.IS_AVAILABLE", False):
-            self.assert_fails("rollcall[enroll]", error=CredentialsError)
+            self.assert_fails("rollcall-client[enroll]", error=CredentialsError)

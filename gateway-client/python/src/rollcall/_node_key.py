@@ -16,7 +16,7 @@ try:
 except ImportError:
     IS_AVAILABLE = False
 
-NOT_AVAILABLE = "the Python package 'cryptography' is not installed (it is part of the extra rollcall[enroll])"
+NOT_AVAILABLE = "the Python package 'cryptography' is not installed (it is part of the extra rollcall-client[enroll])"
 
 
 def generate_key() -> bytes:

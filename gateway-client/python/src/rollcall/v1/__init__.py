@@ -1,1 +1,1 @@
-"""The message classes of gateway.proto, which are generated when the package is built."""
+"""The message classes of gateway.proto, which tools/generate.py generates."""

@@ -16,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,6 +93,20 @@ class ReleaseFilesIT {
                 .contains("LICENSE", "THIRD-PARTY.txt", "licenses/MIT.txt")
                 .contains("share/man/man1/rollcall-nodes.1", "share/bash-completion/completions/rollcall")
                 .noneMatch(name -> name.contains("gateway"));
+    }
+
+    @Test
+    void thePythonClient_isReleasedAsAWheelAndAnSdist_withTheLicenseAndTheMessageClasses() throws Exception {
+        String name = "rollcall_client-" + VERSION.replace("-SNAPSHOT", ".dev0");
+
+        assertThat(ShellCommand.lines(dir, "tar -tzf \"$1\"", released("python/" + name + ".tar.gz")))
+                .contains(name + "/LICENSE", name + "/PKG-INFO", name + "/src/rollcall/v1/gateway_pb2.py");
+        try (ZipFile wheel =
+                new ZipFile(released("python/" + name + "-py3-none-any.whl").toFile())) {
+            assertThat(wheel.stream().map(ZipEntry::getName))
+                    .contains(name + ".dist-info/METADATA", "rollcall/v1/gateway_pb2.py")
+                    .anyMatch(entry -> entry.endsWith("/LICENSE"));
+        }
     }
 
     @Test

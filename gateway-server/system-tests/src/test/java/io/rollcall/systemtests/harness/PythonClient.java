@@ -17,9 +17,12 @@ public final class PythonClient {
     /** Returns the interpreter of a new virtual environment in the directory. Skips the test if a tool is missing. */
     public static Path install(Path dir) throws IOException, InterruptedException {
         assumeTrue(
-                bash("/usr/bin/python3 -c 'import cryptography, grpc, venv' && command -v protoc") == 0,
+                bash("/usr/bin/python3 -c 'import cryptography, ensurepip, google.protobuf, grpc, setuptools, wheel'")
+                        == 0,
                 Tool.missing(
-                        "cryptography, grpcio or protoc", "python3-cryptography python3-grpcio protobuf-compiler"));
+                        "a Python package",
+                        "python3-cryptography python3-grpcio python3-protobuf python3-setuptools python3-venv"
+                                + " python3-wheel"));
         assertThat(bash("source '%s' && install_python_client '%s'"
                         .formatted(Checkout.path("scripts/lib.sh"), dir.resolve("client"))))
                 .isZero();

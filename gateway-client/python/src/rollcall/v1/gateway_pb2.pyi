@@ -1,0 +1,532 @@
+from google.protobuf import descriptor_pb2 as _descriptor_pb2
+from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
+
+ANY_IDENTITY: Permission
+ANY_NODE: Permission
+CERTIFICATE_HOLDER: Permission
+CHANGE: Traffic
+DESCRIPTOR: _descriptor.FileDescriptor
+EXPIRED: SessionEnd
+HEARTBEAT: Traffic
+NODE_ITSELF: Permission
+NODE_ITSELF_OR_OPERATOR: Permission
+OPERATOR: Permission
+PERMISSION_FIELD_NUMBER: _ClassVar[int]
+PERMISSION_UNSPECIFIED: Permission
+READ: Traffic
+REMOVED: SessionEnd
+REPLACED: SessionEnd
+RESET: SessionEnd
+SESSION_END_UNSPECIFIED: SessionEnd
+SUBJECT_FIELD_NUMBER: _ClassVar[int]
+TRAFFIC_FIELD_NUMBER: _ClassVar[int]
+TRAFFIC_UNSPECIFIED: Traffic
+UNKNOWN: SessionEnd
+permission: _descriptor.FieldDescriptor
+subject: _descriptor.FieldDescriptor
+traffic: _descriptor.FieldDescriptor
+
+class BootstrapState(_message.Message):
+    __slots__ = ["bootstrap_node_id", "confirmed", "epoch"]
+    BOOTSTRAP_NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    CONFIRMED_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    bootstrap_node_id: int
+    confirmed: bool
+    epoch: int
+    def __init__(self, epoch: _Optional[int] = ..., bootstrap_node_id: _Optional[int] = ..., confirmed: bool = ...) -> None: ...
+
+class GetLeaderRequest(_message.Message):
+    __slots__ = ["not_before"]
+    NOT_BEFORE_FIELD_NUMBER: _ClassVar[int]
+    not_before: Position
+    def __init__(self, not_before: _Optional[_Union[Position, _Mapping]] = ...) -> None: ...
+
+class GetLeaderResponse(_message.Message):
+    __slots__ = ["branch", "conflict", "epoch", "leader", "message", "registry_id", "registry_version", "revision", "state_age_ms", "term"]
+    BRANCH_FIELD_NUMBER: _ClassVar[int]
+    CONFLICT_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    LEADER_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_VERSION_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    STATE_AGE_MS_FIELD_NUMBER: _ClassVar[int]
+    TERM_FIELD_NUMBER: _ClassVar[int]
+    branch: int
+    conflict: LeaderConflict
+    epoch: int
+    leader: NodeInfo
+    message: str
+    registry_id: str
+    registry_version: int
+    revision: int
+    state_age_ms: int
+    term: int
+    def __init__(self, leader: _Optional[_Union[NodeInfo, _Mapping]] = ..., registry_version: _Optional[int] = ..., message: _Optional[str] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., term: _Optional[int] = ..., conflict: _Optional[_Union[LeaderConflict, _Mapping]] = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ...) -> None: ...
+
+class GetNodesRequest(_message.Message):
+    __slots__ = ["capabilities", "excluded_node_id", "known_branch", "known_registry_id", "known_revision", "not_before", "page_size", "page_token", "requesting_node_id", "statuses"]
+    CAPABILITIES_FIELD_NUMBER: _ClassVar[int]
+    EXCLUDED_NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    KNOWN_BRANCH_FIELD_NUMBER: _ClassVar[int]
+    KNOWN_REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    KNOWN_REVISION_FIELD_NUMBER: _ClassVar[int]
+    NOT_BEFORE_FIELD_NUMBER: _ClassVar[int]
+    PAGE_SIZE_FIELD_NUMBER: _ClassVar[int]
+    PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    REQUESTING_NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    STATUSES_FIELD_NUMBER: _ClassVar[int]
+    capabilities: _containers.RepeatedScalarFieldContainer[str]
+    excluded_node_id: int
+    known_branch: int
+    known_registry_id: str
+    known_revision: int
+    not_before: Position
+    page_size: int
+    page_token: str
+    requesting_node_id: int
+    statuses: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, requesting_node_id: _Optional[int] = ..., statuses: _Optional[_Iterable[str]] = ..., capabilities: _Optional[_Iterable[str]] = ..., known_revision: _Optional[int] = ..., known_registry_id: _Optional[str] = ..., page_size: _Optional[int] = ..., page_token: _Optional[str] = ..., known_branch: _Optional[int] = ..., not_before: _Optional[_Union[Position, _Mapping]] = ..., excluded_node_id: _Optional[int] = ...) -> None: ...
+
+class GetNodesResponse(_message.Message):
+    __slots__ = ["branch", "epoch", "next_page_token", "nodes", "registry_id", "registry_version", "revision", "state_age_ms", "unchanged"]
+    BRANCH_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    NODES_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_VERSION_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    STATE_AGE_MS_FIELD_NUMBER: _ClassVar[int]
+    UNCHANGED_FIELD_NUMBER: _ClassVar[int]
+    branch: int
+    epoch: int
+    next_page_token: str
+    nodes: _containers.RepeatedCompositeFieldContainer[NodeInfo]
+    registry_id: str
+    registry_version: int
+    revision: int
+    state_age_ms: int
+    unchanged: bool
+    def __init__(self, nodes: _Optional[_Iterable[_Union[NodeInfo, _Mapping]]] = ..., registry_version: _Optional[int] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., next_page_token: _Optional[str] = ..., unchanged: bool = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ...) -> None: ...
+
+class GetStatsRequest(_message.Message):
+    __slots__ = ["not_before"]
+    NOT_BEFORE_FIELD_NUMBER: _ClassVar[int]
+    not_before: Position
+    def __init__(self, not_before: _Optional[_Union[Position, _Mapping]] = ...) -> None: ...
+
+class GetStatsResponse(_message.Message):
+    __slots__ = ["active_nodes", "bootstrap_initiated", "bootstrap_policy", "branch", "epoch", "failed_nodes", "leader_id", "leader_node_id", "registry_id", "registry_version", "revision", "state_age_ms", "suspected_nodes", "term", "total_nodes", "uptime"]
+    ACTIVE_NODES_FIELD_NUMBER: _ClassVar[int]
+    BOOTSTRAP_INITIATED_FIELD_NUMBER: _ClassVar[int]
+    BOOTSTRAP_POLICY_FIELD_NUMBER: _ClassVar[int]
+    BRANCH_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    FAILED_NODES_FIELD_NUMBER: _ClassVar[int]
+    LEADER_ID_FIELD_NUMBER: _ClassVar[int]
+    LEADER_NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_VERSION_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    STATE_AGE_MS_FIELD_NUMBER: _ClassVar[int]
+    SUSPECTED_NODES_FIELD_NUMBER: _ClassVar[int]
+    TERM_FIELD_NUMBER: _ClassVar[int]
+    TOTAL_NODES_FIELD_NUMBER: _ClassVar[int]
+    UPTIME_FIELD_NUMBER: _ClassVar[int]
+    active_nodes: int
+    bootstrap_initiated: bool
+    bootstrap_policy: str
+    branch: int
+    epoch: int
+    failed_nodes: int
+    leader_id: int
+    leader_node_id: int
+    registry_id: str
+    registry_version: int
+    revision: int
+    state_age_ms: int
+    suspected_nodes: int
+    term: int
+    total_nodes: int
+    uptime: float
+    def __init__(self, total_nodes: _Optional[int] = ..., active_nodes: _Optional[int] = ..., leader_id: _Optional[int] = ..., registry_version: _Optional[int] = ..., bootstrap_initiated: bool = ..., uptime: _Optional[float] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., term: _Optional[int] = ..., suspected_nodes: _Optional[int] = ..., failed_nodes: _Optional[int] = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ..., leader_node_id: _Optional[int] = ..., bootstrap_policy: _Optional[str] = ...) -> None: ...
+
+class HealthCheckRequest(_message.Message):
+    __slots__ = []
+    def __init__(self) -> None: ...
+
+class HealthCheckResponse(_message.Message):
+    __slots__ = ["branch", "epoch", "registry_id", "revision", "state_age_ms", "status", "timestamp", "version"]
+    BRANCH_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    STATE_AGE_MS_FIELD_NUMBER: _ClassVar[int]
+    STATUS_FIELD_NUMBER: _ClassVar[int]
+    TIMESTAMP_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    branch: int
+    epoch: int
+    registry_id: str
+    revision: int
+    state_age_ms: int
+    status: str
+    timestamp: float
+    version: str
+    def __init__(self, status: _Optional[str] = ..., timestamp: _Optional[float] = ..., version: _Optional[str] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ...) -> None: ...
+
+class HeartbeatRequest(_message.Message):
+    __slots__ = ["incarnation", "node_id"]
+    INCARNATION_FIELD_NUMBER: _ClassVar[int]
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    incarnation: int
+    node_id: int
+    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ...) -> None: ...
+
+class HeartbeatResponse(_message.Message):
+    __slots__ = ["branch", "ended", "epoch", "registry_id", "registry_version", "revision", "status"]
+    BRANCH_FIELD_NUMBER: _ClassVar[int]
+    ENDED_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_VERSION_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    STATUS_FIELD_NUMBER: _ClassVar[int]
+    branch: int
+    ended: SessionEnd
+    epoch: int
+    registry_id: str
+    registry_version: int
+    revision: int
+    status: str
+    def __init__(self, status: _Optional[str] = ..., registry_version: _Optional[int] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., ended: _Optional[_Union[SessionEnd, str]] = ..., branch: _Optional[int] = ...) -> None: ...
+
+class LeaderConflict(_message.Message):
+    __slots__ = ["claimant_id", "leader_id", "reported_by", "term"]
+    CLAIMANT_ID_FIELD_NUMBER: _ClassVar[int]
+    LEADER_ID_FIELD_NUMBER: _ClassVar[int]
+    REPORTED_BY_FIELD_NUMBER: _ClassVar[int]
+    TERM_FIELD_NUMBER: _ClassVar[int]
+    claimant_id: int
+    leader_id: int
+    reported_by: int
+    term: int
+    def __init__(self, term: _Optional[int] = ..., leader_id: _Optional[int] = ..., claimant_id: _Optional[int] = ..., reported_by: _Optional[int] = ...) -> None: ...
+
+class LeaderState(_message.Message):
+    __slots__ = ["conflict", "leader_id", "term"]
+    CONFLICT_FIELD_NUMBER: _ClassVar[int]
+    LEADER_ID_FIELD_NUMBER: _ClassVar[int]
+    TERM_FIELD_NUMBER: _ClassVar[int]
+    conflict: LeaderConflict
+    leader_id: int
+    term: int
+    def __init__(self, leader_id: _Optional[int] = ..., term: _Optional[int] = ..., conflict: _Optional[_Union[LeaderConflict, _Mapping]] = ...) -> None: ...
+
+class NodeInfo(_message.Message):
+    __slots__ = ["capabilities", "epoch", "incarnation", "ip_address", "join_timestamp", "joining", "last_seen", "leader_ineligible", "metadata", "node_id", "port", "revision", "status"]
+    class MetadataEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    CAPABILITIES_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    INCARNATION_FIELD_NUMBER: _ClassVar[int]
+    IP_ADDRESS_FIELD_NUMBER: _ClassVar[int]
+    JOINING_FIELD_NUMBER: _ClassVar[int]
+    JOIN_TIMESTAMP_FIELD_NUMBER: _ClassVar[int]
+    LAST_SEEN_FIELD_NUMBER: _ClassVar[int]
+    LEADER_INELIGIBLE_FIELD_NUMBER: _ClassVar[int]
+    METADATA_FIELD_NUMBER: _ClassVar[int]
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    PORT_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    STATUS_FIELD_NUMBER: _ClassVar[int]
+    capabilities: _containers.RepeatedScalarFieldContainer[str]
+    epoch: int
+    incarnation: int
+    ip_address: str
+    join_timestamp: float
+    joining: bool
+    last_seen: float
+    leader_ineligible: bool
+    metadata: _containers.ScalarMap[str, str]
+    node_id: int
+    port: int
+    revision: int
+    status: str
+    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., status: _Optional[str] = ..., last_seen: _Optional[float] = ..., join_timestamp: _Optional[float] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., revision: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., epoch: _Optional[int] = ...) -> None: ...
+
+class Position(_message.Message):
+    __slots__ = ["branch", "registry_id", "revision"]
+    BRANCH_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    branch: int
+    registry_id: str
+    revision: int
+    def __init__(self, revision: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
+
+class RegisterNodeRequest(_message.Message):
+    __slots__ = ["capabilities", "incarnation", "ip_address", "joining", "leader_ineligible", "member_of_epoch", "metadata", "node_id", "nodes_limit", "port"]
+    class MetadataEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    CAPABILITIES_FIELD_NUMBER: _ClassVar[int]
+    INCARNATION_FIELD_NUMBER: _ClassVar[int]
+    IP_ADDRESS_FIELD_NUMBER: _ClassVar[int]
+    JOINING_FIELD_NUMBER: _ClassVar[int]
+    LEADER_INELIGIBLE_FIELD_NUMBER: _ClassVar[int]
+    MEMBER_OF_EPOCH_FIELD_NUMBER: _ClassVar[int]
+    METADATA_FIELD_NUMBER: _ClassVar[int]
+    NODES_LIMIT_FIELD_NUMBER: _ClassVar[int]
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    PORT_FIELD_NUMBER: _ClassVar[int]
+    capabilities: _containers.RepeatedScalarFieldContainer[str]
+    incarnation: int
+    ip_address: str
+    joining: bool
+    leader_ineligible: bool
+    member_of_epoch: int
+    metadata: _containers.ScalarMap[str, str]
+    node_id: int
+    nodes_limit: int
+    port: int
+    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., member_of_epoch: _Optional[int] = ..., nodes_limit: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ...) -> None: ...
+
+class RegisterNodeResponse(_message.Message):
+    __slots__ = ["branch", "epoch", "heartbeat_interval_ms", "is_bootstrap", "leader", "message", "node_id", "node_timeout_ms", "nodes", "registry_id", "registry_version", "revision", "status", "term"]
+    BRANCH_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    HEARTBEAT_INTERVAL_MS_FIELD_NUMBER: _ClassVar[int]
+    IS_BOOTSTRAP_FIELD_NUMBER: _ClassVar[int]
+    LEADER_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    NODES_FIELD_NUMBER: _ClassVar[int]
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    NODE_TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_VERSION_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    STATUS_FIELD_NUMBER: _ClassVar[int]
+    TERM_FIELD_NUMBER: _ClassVar[int]
+    branch: int
+    epoch: int
+    heartbeat_interval_ms: int
+    is_bootstrap: bool
+    leader: NodeInfo
+    message: str
+    node_id: int
+    node_timeout_ms: int
+    nodes: _containers.RepeatedCompositeFieldContainer[NodeInfo]
+    registry_id: str
+    registry_version: int
+    revision: int
+    status: str
+    term: int
+    def __init__(self, status: _Optional[str] = ..., node_id: _Optional[int] = ..., is_bootstrap: bool = ..., registry_version: _Optional[int] = ..., nodes: _Optional[_Iterable[_Union[NodeInfo, _Mapping]]] = ..., leader: _Optional[_Union[NodeInfo, _Mapping]] = ..., message: _Optional[str] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., heartbeat_interval_ms: _Optional[int] = ..., node_timeout_ms: _Optional[int] = ..., term: _Optional[int] = ..., branch: _Optional[int] = ...) -> None: ...
+
+class RemoveNodeRequest(_message.Message):
+    __slots__ = ["explicit_node_id", "incarnation", "node_id"]
+    EXPLICIT_NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    INCARNATION_FIELD_NUMBER: _ClassVar[int]
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    explicit_node_id: int
+    incarnation: int
+    node_id: int
+    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., explicit_node_id: _Optional[int] = ...) -> None: ...
+
+class RemoveNodeResponse(_message.Message):
+    __slots__ = ["branch", "epoch", "message", "node_id", "registry_id", "revision", "status"]
+    BRANCH_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    STATUS_FIELD_NUMBER: _ClassVar[int]
+    branch: int
+    epoch: int
+    message: str
+    node_id: int
+    registry_id: str
+    revision: int
+    status: str
+    def __init__(self, status: _Optional[str] = ..., node_id: _Optional[int] = ..., message: _Optional[str] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
+
+class ReportReadyRequest(_message.Message):
+    __slots__ = ["bootstrapped", "epoch", "incarnation", "node_id"]
+    BOOTSTRAPPED_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    INCARNATION_FIELD_NUMBER: _ClassVar[int]
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    bootstrapped: bool
+    epoch: int
+    incarnation: int
+    node_id: int
+    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., epoch: _Optional[int] = ..., bootstrapped: bool = ...) -> None: ...
+
+class ReportReadyResponse(_message.Message):
+    __slots__ = ["branch", "epoch", "registry_id", "revision"]
+    BRANCH_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    branch: int
+    epoch: int
+    registry_id: str
+    revision: int
+    def __init__(self, revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
+
+class ResetBootstrapRequest(_message.Message):
+    __slots__ = ["epoch", "force", "reason"]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    FORCE_FIELD_NUMBER: _ClassVar[int]
+    REASON_FIELD_NUMBER: _ClassVar[int]
+    epoch: int
+    force: bool
+    reason: str
+    def __init__(self, force: bool = ..., epoch: _Optional[int] = ..., reason: _Optional[str] = ...) -> None: ...
+
+class ResetBootstrapResponse(_message.Message):
+    __slots__ = ["branch", "epoch", "registry_id", "revision"]
+    BRANCH_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    branch: int
+    epoch: int
+    registry_id: str
+    revision: int
+    def __init__(self, revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
+
+class UpdateLeaderRequest(_message.Message):
+    __slots__ = ["incarnation", "leader_id", "term"]
+    INCARNATION_FIELD_NUMBER: _ClassVar[int]
+    LEADER_ID_FIELD_NUMBER: _ClassVar[int]
+    TERM_FIELD_NUMBER: _ClassVar[int]
+    incarnation: int
+    leader_id: int
+    term: int
+    def __init__(self, leader_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., term: _Optional[int] = ...) -> None: ...
+
+class UpdateLeaderResponse(_message.Message):
+    __slots__ = ["branch", "epoch", "leader_id", "leader_node_id", "message", "registry_id", "revision", "status", "term"]
+    BRANCH_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    LEADER_ID_FIELD_NUMBER: _ClassVar[int]
+    LEADER_NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    STATUS_FIELD_NUMBER: _ClassVar[int]
+    TERM_FIELD_NUMBER: _ClassVar[int]
+    branch: int
+    epoch: int
+    leader_id: int
+    leader_node_id: int
+    message: str
+    registry_id: str
+    revision: int
+    status: str
+    term: int
+    def __init__(self, status: _Optional[str] = ..., leader_id: _Optional[int] = ..., message: _Optional[str] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., term: _Optional[int] = ..., branch: _Optional[int] = ..., leader_node_id: _Optional[int] = ...) -> None: ...
+
+class WatchChange(_message.Message):
+    __slots__ = ["bootstrap", "leader", "node", "removed_node_id", "revision"]
+    BOOTSTRAP_FIELD_NUMBER: _ClassVar[int]
+    LEADER_FIELD_NUMBER: _ClassVar[int]
+    NODE_FIELD_NUMBER: _ClassVar[int]
+    REMOVED_NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    bootstrap: BootstrapState
+    leader: LeaderState
+    node: NodeInfo
+    removed_node_id: int
+    revision: int
+    def __init__(self, revision: _Optional[int] = ..., node: _Optional[_Union[NodeInfo, _Mapping]] = ..., removed_node_id: _Optional[int] = ..., leader: _Optional[_Union[LeaderState, _Mapping]] = ..., bootstrap: _Optional[_Union[BootstrapState, _Mapping]] = ...) -> None: ...
+
+class WatchChanges(_message.Message):
+    __slots__ = ["changes"]
+    CHANGES_FIELD_NUMBER: _ClassVar[int]
+    changes: _containers.RepeatedCompositeFieldContainer[WatchChange]
+    def __init__(self, changes: _Optional[_Iterable[_Union[WatchChange, _Mapping]]] = ...) -> None: ...
+
+class WatchNodesRequest(_message.Message):
+    __slots__ = ["after_revision", "branch", "not_before", "registry_id"]
+    AFTER_REVISION_FIELD_NUMBER: _ClassVar[int]
+    BRANCH_FIELD_NUMBER: _ClassVar[int]
+    NOT_BEFORE_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    after_revision: int
+    branch: int
+    not_before: Position
+    registry_id: str
+    def __init__(self, after_revision: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ..., not_before: _Optional[_Union[Position, _Mapping]] = ...) -> None: ...
+
+class WatchNodesResponse(_message.Message):
+    __slots__ = ["branch", "changes", "epoch", "progress", "registry_id", "resync", "revision", "snapshot", "state_age_ms"]
+    BRANCH_FIELD_NUMBER: _ClassVar[int]
+    CHANGES_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    PROGRESS_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    RESYNC_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    SNAPSHOT_FIELD_NUMBER: _ClassVar[int]
+    STATE_AGE_MS_FIELD_NUMBER: _ClassVar[int]
+    branch: int
+    changes: WatchChanges
+    epoch: int
+    progress: WatchProgress
+    registry_id: str
+    resync: WatchResync
+    revision: int
+    snapshot: WatchSnapshot
+    state_age_ms: int
+    def __init__(self, snapshot: _Optional[_Union[WatchSnapshot, _Mapping]] = ..., changes: _Optional[_Union[WatchChanges, _Mapping]] = ..., progress: _Optional[_Union[WatchProgress, _Mapping]] = ..., resync: _Optional[_Union[WatchResync, _Mapping]] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ...) -> None: ...
+
+class WatchProgress(_message.Message):
+    __slots__ = []
+    def __init__(self) -> None: ...
+
+class WatchResync(_message.Message):
+    __slots__ = ["reason"]
+    REASON_FIELD_NUMBER: _ClassVar[int]
+    reason: str
+    def __init__(self, reason: _Optional[str] = ...) -> None: ...
+
+class WatchSnapshot(_message.Message):
+    __slots__ = ["bootstrap", "complete", "leader", "nodes"]
+    BOOTSTRAP_FIELD_NUMBER: _ClassVar[int]
+    COMPLETE_FIELD_NUMBER: _ClassVar[int]
+    LEADER_FIELD_NUMBER: _ClassVar[int]
+    NODES_FIELD_NUMBER: _ClassVar[int]
+    bootstrap: BootstrapState
+    complete: bool
+    leader: LeaderState
+    nodes: _containers.RepeatedCompositeFieldContainer[NodeInfo]
+    def __init__(self, nodes: _Optional[_Iterable[_Union[NodeInfo, _Mapping]]] = ..., leader: _Optional[_Union[LeaderState, _Mapping]] = ..., bootstrap: _Optional[_Union[BootstrapState, _Mapping]] = ..., complete: bool = ...) -> None: ...
+
+class Permission(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
+
+class Traffic(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
+
+class SessionEnd(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
