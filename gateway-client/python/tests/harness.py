@@ -81,6 +81,13 @@ def eventually(condition: Callable[[], object], description: str, seconds: float
         time.sleep(0.02)
 
 
+def code_blocks(page: Path, heading: str) -> List[str]:
+    """Returns the contents of the code blocks under a heading."""
+    section = re.split(r"^## ", page.read_text(), flags=re.MULTILINE)
+    (text,) = (part for part in section if part.startswith(f"{heading}\n"))
+    return re.findall(r"^```\w*\n(.*?)^```$", text, flags=re.MULTILINE | re.DOTALL)
+
+
 def await_heartbeats(session: NodeSession, count: int) -> None:
     """Waits until the gateway has acknowledged the given number of additional heartbeats."""
     for _ in range(count):

@@ -13,7 +13,7 @@ import threading
 import time
 from pathlib import Path
 
-from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, eventually, interruptible, long_form, needs
+from harness import ROOT, SHORT_LEASES, TIMEOUT, GatewayCase, code_blocks, eventually, interruptible, long_form, needs
 from rollcall import enroll
 
 CLIENTS = ROOT / "gateway-client"
@@ -26,13 +26,6 @@ needs_node = needs("nodejs npm", "node", "npm")
 needs_go = needs(
     GO_PACKAGES, "go", "protoc-gen-go", "protoc-gen-go-grpc", "/usr/share/gocode/src/google.golang.org/grpc"
 )
-
-
-def code_blocks(readme, heading):
-    """Returns the contents of the code blocks under a heading."""
-    section = re.split(r"^## ", readme.read_text(), flags=re.MULTILINE)
-    (text,) = (part for part in section if part.startswith(f"{heading}\n"))
-    return re.findall(r"^```\w*\n(.*?)^```$", text, flags=re.MULTILINE | re.DOTALL)
 
 
 class OutsideProjectTest(GatewayCase):
