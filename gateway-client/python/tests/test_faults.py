@@ -114,8 +114,8 @@ class FaultTest(GatewayCase):
         self.assertTrue(raised.exception.needs_intervention)
 
     def test_invalid_argument_error_names_the_field(self):
-        with self.assertRaisesRegex(GatewayError, "INVALID_ARGUMENT.*port") as raised:
-            self.client(1, self.shared().target).register("10.0.0.1", 70000)
+        with self.assertRaisesRegex(GatewayError, "INVALID_ARGUMENT.*ip_address") as raised:
+            self.client(1, self.shared().target).register("not a host", 5000)
         self.assertTrue(raised.exception.needs_intervention)
 
     @mock.patch("rollcall._backoff._LONG_BACKOFF", 600)  # Only the changed file can trigger a retry in time.

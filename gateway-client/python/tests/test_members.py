@@ -283,8 +283,27 @@ class MemberTest(GatewayCase):
         member.report_ready(start)
         self.assertEqual("epoch=1 state=ready\n", self.file.path.read_text())
 
+    def test_refused_ready_report_of_a_member_that_has_been_ready_is_repeated(self):
+        self.ready(1, epoch_file=self.file).close()
+        member = self.join(1, epoch_file=self.file)
+        calls = member._reports._calls
+        refusals = [GatewayError("the epoch has ended", "FAILED_PRECONDITION", "EPOCH_ENDED")]
+
+        def refuse_once(method, *arguments, call=calls.call):
+            if method is REPORT_READY and refusals:
+                raise refusals.pop()
+            return call(method, *arguments)
+
+        with mock.patch.object(calls, "call", refuse_once):
+            start = member.wait_for_start()
+            member.report_ready(start)
+            member.report_leader(1, term=2)
+            view = member._watch.wait_for(lambda view: view.term == 2, TIMEOUT)
+        self.assertEqual(([], [1]), (refusals, [node.id for node in view.ready_members]))
+        self.assertFalse(member.has_ended(start))
+
     def test_waiting_call_fails_if_the_first_registration_is_refused_or_the_member_is_closed(self):
-        with self.client(1, self.gateway.target).join("10.0.0.1", 70000) as invalid:
+        with self.client(1, self.gateway.target).join("not a host", 5000) as invalid:
             self.assertRaisesRegex(GatewayError, "INVALID_ARGUMENT", invalid.wait_for_start)
             self.assertRaisesRegex(ValueError, "term: 0", invalid.report_leader, 1, 0)
             self.assertRaisesRegex(ValueError, "leader_id: -1", invalid.report_leader, -1)

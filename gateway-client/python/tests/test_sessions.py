@@ -206,6 +206,7 @@ class SessionTest(GatewayCase):
             for call in (
                 client.nodes,
                 client.watch,
+                lambda: watch.wait_for(bool),
                 lambda: client.register("10.0.0.1", 5000),
                 lambda: client.join("10.0.0.1", 5000),
                 member.wait_for_start,
@@ -253,7 +254,7 @@ class SessionTest(GatewayCase):
         session = self.client(1, relay.target).register("10.0.0.1", 5000)
         relay.cut()
         with self.assertRaises(GatewayError) as raised:
-            session.update(address=("10.0.0.1", 70000))
+            session.update(address=("not a host", 5001))
         self.assertTrue(raised.exception.is_transient)
         epoch = self.operator(gateway).reset_bootstrap("test", force=True).epoch
         relay.restore()

@@ -1,8 +1,12 @@
 """Tests that a watch delivers each change exactly once, across gateway restarts and loss of state."""
 
 import threading
+from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
 
-from harness import SHORT_LEASES, GatewayCase, eventually, within
+from harness import SHORT_LEASES, TIMEOUT, GatewayCase, eventually, untrusted_files, within
+from rollcall import GatewayError
+from rollcall._watch import _ViewBuilder
 from test_sessions import RecordingListener
 
 
@@ -36,6 +40,55 @@ class WatchTest(GatewayCase):
         revisions = [change.view.revision.number for change in changes]
         self.assertEqual(list(range(revisions[0], revisions[0] + len(revisions))), revisions)
         self.assertLess(watch.view.age, within(5))
+
+    def test_view_advances_without_iteration_and_wait_for_consumes_no_change(self):
+        client = self.client(1, self.shared().target)
+        watch = client.watch()
+        eventually(lambda: watch.view, "the snapshot")
+        self.assertRaisesRegex(TimeoutError, "live nodes: 0", watch.wait_for, lambda view: view.nodes, 0.01)
+        with ThreadPoolExecutor(1) as executor:
+            checked = threading.Event()
+            waiting = executor.submit(watch.wait_for, lambda view: checked.set() or view.nodes)
+            self.assertTrue(checked.wait(TIMEOUT))
+            client.register("10.0.0.1", 5000, leader_eligible=False)
+            self.assertEqual([1], list(waiting.result().nodes))
+            changes = iter(watch)
+            self.assertEqual(["snapshot", "node"], [next(changes).kind, next(changes).kind])
+            checked.clear()
+            waiting = executor.submit(watch.wait_for, lambda _: checked.set())
+            self.assertTrue(checked.wait(TIMEOUT))
+            client.close()
+            self.assertRaisesRegex(ValueError, "the watch is closed", waiting.result)
+        self.assertRaisesRegex(ValueError, "the client is closed", client.watch)
+
+    def test_snapshot_replaces_the_changes_that_exceed_the_backlog(self):
+        client = self.client(1, self.shared().target)
+        watch = client.watch()
+        watch._max_backlog = 2
+        watch.wait_for(bool, TIMEOUT)
+        session = client.register("10.0.0.1", 5000)
+        for number in "123":
+            session.update(metadata={"round": number})
+        latest = watch.wait_for(lambda view: view.nodes and view.nodes[1].metadata == {"round": "3"}, TIMEOUT)
+        changes = iter(watch)
+        change = next(changes)
+        self.assertEqual(("snapshot", latest.revision), (change.kind, change.view.revision))
+        session.update(metadata={"round": "4"})
+        self.assertEqual({"round": "4"}, next(changes).node.metadata)
+
+    def test_wait_for_reports_refused_credentials_and_outages(self):
+        refused = self.client_of(untrusted_files().node(1), self.shared().target).watch()
+        self.assertRaises(GatewayError, refused.wait_for, bool, TIMEOUT)
+        relay = self.relay(self.shared())
+        relay.cut()
+        watch = self.client(1, relay.target).watch()
+        eventually(lambda: watch.disconnect_reason, "the outage is noticed")
+        self.assertRaisesRegex(TimeoutError, "no view .* disconnected: gateway localhost", watch.wait_for, bool, 0)
+
+    def test_watch_continues_after_an_internal_error(self):
+        builders = mock.Mock(side_effect=[KeyError("bug"), _ViewBuilder(None)])
+        with mock.patch("rollcall._watch._ViewBuilder", builders), self.assertLogs("rollcall", "ERROR"):
+            self.client(1, self.shared().target).watch().wait_for(bool, TIMEOUT)
 
     def test_reader_watches_node_zero_until_an_operator_removes_it(self):
         gateway = self.shared()

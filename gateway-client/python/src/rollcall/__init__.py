@@ -13,6 +13,7 @@
 
 To form exactly one cluster even if its first node fails early, use :meth:`GatewayClient.join`.
 A node without credentials obtains them with :func:`enroll`.
+For asyncio, see :mod:`rollcall.aio`.
 For nodes that were written against the legacy client, see :mod:`rollcall.legacy`.
 """
 

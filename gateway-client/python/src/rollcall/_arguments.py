@@ -3,6 +3,7 @@
 Each message starts with the name of the argument. A TypeError names only the type, because the value may be a secret.
 """
 
+import inspect
 import math
 import numbers
 import operator
@@ -31,6 +32,14 @@ def text(name: str, value: object) -> str:
     except UnicodeEncodeError:
         raise ValueError(f"{name} contains a character that cannot be encoded as UTF-8") from None
     return result
+
+
+def callback(name: str, value: object) -> None:
+    """Refuses a coroutine function, because its body would never run."""
+    if not callable(value):
+        raise wrong_type(name, value, "a function")
+    if inspect.iscoroutinefunction(value):
+        raise TypeError(f"{name}: a coroutine function (expected: a function that is defined without async)")
 
 
 def path(name: str, value: object) -> Path:

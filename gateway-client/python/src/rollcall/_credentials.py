@@ -12,6 +12,7 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any, Dict, List, Optional, Tuple, Union
 
+from . import _arguments
 from ._certificate import Certificate, certificates
 from ._errors import CredentialsError
 
@@ -80,6 +81,10 @@ class Credentials:
     ca_certificates: Path
     token: Path
 
+    def __post_init__(self) -> None:
+        for name, value in list(vars(self).items()):
+            object.__setattr__(self, name, _arguments.path(name, value))
+
     @classmethod
     def from_directory(
         cls, directory: Union[str, Path], ca_certificates: Optional[Union[str, Path]] = None
@@ -89,14 +94,14 @@ class Credentials:
         If a PEM file is missing, its name in a Kubernetes TLS secret is tried: ``tls.crt``, ``tls.key`` or ``ca.crt``.
         If there is no CA file, falls back to ``../../gateway/ca.pem``, where the development credentials keep it.
         """
-        base = Path(directory).absolute()
+        base = _arguments.path("directory", directory).absolute()
         if ca_certificates is None:
             shared = base.parent.parent / "gateway" / "ca.pem"
             ca_certificates = _first_existing(base / "ca.pem", base / "ca.crt", shared)
         return cls(
             _first_existing(base / "cert.pem", base / "tls.crt"),
             _first_existing(base / "key.pem", base / "tls.key"),
-            Path(ca_certificates),
+            _arguments.path("ca_certificates", ca_certificates),
             base / "token.jwt",
         )
 

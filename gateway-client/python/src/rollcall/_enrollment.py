@@ -9,7 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, Dict, List, Optional, Tuple, Union
 
-from . import _node_key
+from . import _arguments, _node_key
 from ._backoff import retry_delay
 from ._credentials import Credentials, read_ca_certificates, read_file
 from ._enrolled_directory import EnrolledDirectory, EnrollmentState
@@ -41,7 +41,10 @@ def enroll(
     cannot be used, or the package ``cryptography`` is missing. A failure leaves only ``key.pem`` in the directory, and
     the call can be repeated.
     """
-    token = JoinToken.parse(join_token)
+    directory, timeout = _arguments.path("directory", directory), _arguments.seconds("timeout", timeout)
+    if kubernetes_token_file is not None:
+        _arguments.path("kubernetes_token_file", kubernetes_token_file)
+    token = JoinToken.parse(_arguments.instance("join_token", join_token, str))
     if token.secret is None and kubernetes_token_file is None:
         raise CredentialsError(
             "the join token has no secret: either it is incomplete, or it is for Kubernetes pods and needs the argument"
@@ -49,7 +52,7 @@ def enroll(
         )
     if token.secret is not None and kubernetes_token_file is not None:
         raise CredentialsError("kubernetes_token_file needs the namespace's join token for pods, which has no secret")
-    files = EnrolledDirectory(Path(directory).absolute())
+    files = EnrolledDirectory(directory.absolute())
     pod_token = None if kubernetes_token_file is None else os.path.abspath(kubernetes_token_file)
     if files.current() is None:
         _enroll(files, token, pod_token, timeout)

@@ -2,9 +2,9 @@
 
 import os
 import re
-from pathlib import Path
 from typing import Literal, NamedTuple, Optional, Union, cast
 
+from . import _arguments
 from ._files import sync_directory
 
 _FORMAT = re.compile(rb"epoch=([1-9][0-9]{0,17}) state=(bootstrapping|joining|ready)\s*")
@@ -28,7 +28,7 @@ class EpochFile:
     """
 
     def __init__(self, directory: Union[str, "os.PathLike[str]"]) -> None:
-        self.path = Path(directory).absolute() / "rollcall-epoch"
+        self.path = _arguments.path("directory", directory).absolute() / "rollcall-epoch"
 
     def epoch(self) -> Optional[int]:
         """Returns the recorded epoch, or None if the node has not created or joined a cluster yet."""

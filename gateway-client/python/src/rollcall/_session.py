@@ -3,6 +3,7 @@
 from datetime import datetime
 from typing import Mapping, Optional, Sequence, Tuple
 
+from . import _arguments
 from ._calls import UPDATE_LEADER, Calls
 from ._model import LeaderReport, Node, Registration, Revision, leader_id_of
 from ._session_events import SessionState
@@ -57,7 +58,7 @@ class NodeSession:
 
     @heartbeat_interval.setter
     def heartbeat_interval(self, seconds: float) -> None:
-        self._loop.heartbeat_interval = seconds
+        self._loop.heartbeat_interval = _arguments.seconds("heartbeat_interval", seconds)
 
     @property
     def node_id(self) -> int:
@@ -94,9 +95,8 @@ class NodeSession:
         If ``term`` is given and the gateway accepts the report, this node is also marked as a cluster member, as if
         :meth:`mark_joined` had been called.
         """
-        request = pb.UpdateLeaderRequest(leader_id=leader_id, incarnation=self._loop.incarnation)
-        if term is not None:
-            request.term = term
+        leader_id, term = _arguments.node_id("leader_id", leader_id), _arguments.term(term)
+        request = pb.UpdateLeaderRequest(leader_id=leader_id, incarnation=self._loop.incarnation, term=term)
         reply = self._calls.call(UPDATE_LEADER, request)
         report = LeaderReport(reply.status == "updated", leader_id_of(reply), reply.term, reply.message)
         if report.accepted and term is not None:
@@ -111,9 +111,9 @@ class NodeSession:
     ) -> Registration:
         """Updates the node's details and sends them to the gateway. An argument of None leaves that detail unchanged.
 
-        Raises GatewayError, or TypeError if an argument has the wrong type. After a transient failure, the next
-        registration sends the new details, and returns to the last accepted details if the gateway refuses the new
-        ones. After any other failure, or if the details exceed the metadata quota, the previous details are restored.
+        Raises GatewayError. After a transient failure, the next registration sends the new details, and returns to the
+        last accepted details if the gateway refuses the new ones. After any other failure, or if the details exceed the
+        metadata quota, the previous details are restored.
         """
         return self._loop.update(address, capabilities, metadata)
 
@@ -125,8 +125,8 @@ class NodeSession:
         return self._loop.heartbeat()
 
     def close(self, remove: bool = True) -> None:
-        """Closes the session and stops its thread. Also removes the node, unless ``remove`` is false. Never raises."""
-        self._loop.close(remove)
+        """Stops the heartbeats, and removes the node unless ``remove`` is false. Never raises GatewayError."""
+        self._loop.close(_arguments.instance("remove", remove, bool))
 
     def __enter__(self) -> "NodeSession":
         return self

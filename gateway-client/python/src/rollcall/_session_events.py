@@ -8,6 +8,7 @@ import time
 from datetime import datetime, timezone
 from typing import Callable, List, Optional, Set
 
+from . import _arguments
 from ._backoff import Failure
 from ._connections import Connections
 from ._credentials import Validity
@@ -70,6 +71,18 @@ class SessionListener:
 
         The session has ended. The application must leave that cluster before it registers as a new node.
         """
+
+
+def checked_listener(listener: Optional[SessionListener]) -> SessionListener:
+    """Returns the listener, or a listener that does nothing for None. Raises TypeError if it cannot be called."""
+    if listener is None:
+        return SessionListener()
+    if not isinstance(listener, SessionListener):
+        raise _arguments.wrong_type("listener", listener, "an instance of a subclass of SessionListener")
+    for name in vars(SessionListener):
+        if not name.startswith("_"):
+            _arguments.callback(f"listener.{name}", getattr(listener, name))
+    return listener
 
 
 class SessionNotifier:

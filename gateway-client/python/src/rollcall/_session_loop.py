@@ -99,11 +99,11 @@ class SessionLoop:
             self._next_step_at = min(self._next_step_at, time.monotonic() + self.heartbeat_interval)
             self._wake.notify_all()
 
-    def start(self, timeout: float) -> None:
+    def start(self, timeout: float, canceled: threading.Event) -> None:
         """Registers for the first time on the caller's thread, then starts the session's thread."""
         self._calls.add_observer(self._on_revision)
         try:
-            self._register_first(timeout)
+            self._register_first(timeout, canceled)
         except BaseException:
             self._calls.remove_observer(self._on_revision)
             # If the listener exited or was interrupted, the node is registered, but no thread will renew its lease.
@@ -111,7 +111,7 @@ class SessionLoop:
             raise
         self._thread.start()
 
-    def _register_first(self, timeout: float) -> None:
+    def _register_first(self, timeout: float, canceled: threading.Event) -> None:
         give_up_at = time.monotonic() + timeout
         call_timeout = self._calls.timeout
         while True:
@@ -124,7 +124,8 @@ class SessionLoop:
                 if not e.is_transient or time.monotonic() + delay >= give_up_at:
                     raise
                 _log.info("Node %s could not register; retrying in %.1f s: %s", self.node_id, delay, e)
-                time.sleep(delay)
+                if canceled.wait(delay):
+                    raise
                 call_timeout = max(_MIN_CALL_TIMEOUT, min(self._calls.timeout, give_up_at - time.monotonic()))
 
     def start_joining(self) -> None:

@@ -186,8 +186,7 @@ class ClusterWatch:
 
     def _wait_for(self, predicate: Callable[[ClusterView], object], timeout: Optional[float]) -> Wait[ClusterView]:
         self._calls.connections.require_own_process()
-        if not callable(predicate):
-            raise _arguments.wrong_type("predicate", predicate, "a function of the view")
+        _arguments.callback("predicate", predicate)
         deadline = time.monotonic() + _arguments.wait_limit(timeout)
         while not self._closed.is_set():
             refusal, view, reason = self._refusal, self._view, self._disconnect_reason

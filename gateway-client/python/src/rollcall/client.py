@@ -1,9 +1,11 @@
 """The entry point of the library: :class:`GatewayClient`."""
 
 import threading
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any, Callable, List, Mapping, Optional, Sequence, Union
 
+from . import _arguments
 from ._calls import (
     GET_LEADER,
     GET_NODES,
@@ -24,7 +26,7 @@ from ._model import Health, Leadership, NodeList, Revision, Stats
 from ._reads import Reads
 from ._renewal import Renewal
 from ._session import NodeSession
-from ._session_events import SessionListener
+from ._session_events import SessionListener, checked_listener
 from ._session_loop import SessionLoop
 from ._watch import ClusterWatch
 from .v1 import gateway_pb2 as pb
@@ -57,7 +59,8 @@ class GatewayClient:
     (R2).
 
     This class is thread-safe. Methods that call the gateway raise :class:`GatewayError` if the gateway refuses the call
-    or is unreachable, and :class:`CredentialsError` if a credential file cannot be used.
+    or is unreachable, and :class:`CredentialsError` if a credential file cannot be used. An invalid argument raises
+    TypeError or ValueError before anything is sent.
 
     A client belongs to the process that created it. In a forked process, closing the client or its members, sessions
     and watches does nothing, and their other methods raise RuntimeError.
@@ -72,18 +75,22 @@ class GatewayClient:
     ) -> None:
         if credentials is None:
             raise TypeError("the argument 'credentials' is required")
-        files = credentials if isinstance(credentials, Credentials) else Credentials.from_directory(credentials)
-        path = files.enrolled_directory()
+        timeout = _arguments.seconds("timeout", timeout, 0.1, 300)
+        if server_name is not None:
+            _arguments.text("server_name", server_name)
+        if not (targets is None or isinstance(targets, Iterable)):
+            raise _arguments.wrong_type("targets", targets, "host:port, or a list of such addresses")
+        if not isinstance(credentials, Credentials):
+            credentials = Credentials.from_directory(_arguments.path("credentials", credentials))
+        path = credentials.enrolled_directory()
         enrolled = None if path is None else EnrolledDirectory(path)
         if targets is None:
             targets = () if enrolled is None else EnrollmentState.read(enrolled.require_current()).targets
         requested = [targets] if isinstance(targets, str) else targets
-        addresses = list(dict.fromkeys(canonical(target) for target in requested))
+        addresses = list(dict.fromkeys(canonical(_arguments.text("target", target)) for target in requested))
         if not addresses:
             raise ValueError("no target address was given (expected: at least one host:port, or an enrolled directory)")
-        if not 0.1 <= timeout <= 300:
-            raise ValueError(f"timeout: {timeout} (expected: 0.1 to 300 seconds)")
-        self._connections = Connections(addresses, files, server_name)
+        self._connections = Connections(addresses, credentials, server_name)
         self._renewal = None if enrolled is None else Renewal(enrolled, self._connections)
         self._calls = Calls(self._connections, timeout, self._renewal)
         self._reads = Reads(self._calls)
@@ -121,19 +128,30 @@ class GatewayClient:
         Such a node never bootstraps the cluster, is never its leader, and does not count as a member (B8).
 
         Transient failures are retried for up to ``timeout`` seconds, after which the last failure is raised. All other
-        failures are raised immediately. An argument of the wrong type, such as a metadata value that is not a string,
-        raises TypeError.
+        failures are raised immediately.
         """
-        description = NodeDescription.of((host, port), capabilities, metadata or {}, leader_eligible)
+        description = NodeDescription.of((host, port), capabilities, metadata, leader_eligible)
+        return self._register(description, member_of_epoch, listener, timeout, threading.Event())
+
+    def _register(
+        self,
+        description: NodeDescription,
+        member_of_epoch: int,
+        listener: Optional[SessionListener],
+        timeout: float,
+        canceled: threading.Event,
+    ) -> NodeSession:
+        """Stops retrying when ``canceled`` is set, as if the timeout had elapsed."""
+        self._connections.require_own_process()
         loop: SessionLoop = SessionLoop(
             self._calls,
             self._require_node_id(),
             description,
-            listener or SessionListener(),
+            checked_listener(listener),
             on_end=lambda: self._forget(loop),
         )
-        loop.member_of_epoch = member_of_epoch
-        loop.start(timeout)
+        loop.member_of_epoch = _arguments.integer("member_of_epoch", member_of_epoch, 0)
+        loop.start(_arguments.seconds("timeout", timeout), canceled)
         self._adopt(loop)
         return NodeSession(self._calls, loop)
 
@@ -156,14 +174,14 @@ class GatewayClient:
         """
         self._connections.require_own_process()
         if not isinstance(epoch_file, (EpochFile, type(None))):
-            raise TypeError(f"epoch_file: {type(epoch_file).__name__} (expected: EpochFile(directory))")
+            raise _arguments.wrong_type("epoch_file", epoch_file, "EpochFile(directory)")
         member = ClusterMember(
             self._calls,
             self._reads,
             self._require_node_id(),
-            NodeDescription.of((host, port), capabilities, metadata or {}, leader_eligible),
+            NodeDescription.of((host, port), capabilities, metadata, leader_eligible),
             epoch_file,
-            listener or SessionListener(),
+            checked_listener(listener),
             self._forget,
         )
         self._adopt(member, member._start)
@@ -216,6 +234,7 @@ class GatewayClient:
 
         A node may remove only itself. An operator may remove any node.
         """
+        node_id = _arguments.node_id("node_id", node_id)
         request = pb.RemoveNodeRequest(node_id=node_id, explicit_node_id=node_id)
         if node_id == self.node_id:  # A node that removes itself must send its session id (incarnation).
             request.incarnation = next((node.incarnation for node in self.nodes() if node.id == node_id), 0)
@@ -229,6 +248,8 @@ class GatewayClient:
         the epoch that the gateway currently reports. A repeated request cannot end a second epoch, and fails with the
         reason EPOCH_MISMATCH.
         """
+        reason, force = _arguments.text("reason", reason), _arguments.instance("force", force, bool)
+        epoch = _arguments.integer("epoch", epoch, 0)
         request = pb.ResetBootstrapRequest(reason=reason, force=force, epoch=epoch or self.stats().revision.epoch)
         return Revision.of(self._calls.call(RESET_BOOTSTRAP, request))
 

@@ -7,6 +7,7 @@ import threading
 import time
 from typing import Any, Callable, Dict, List, Optional, Tuple, TypeVar
 
+from .. import _arguments
 from .._errors import CredentialsError, GatewayError
 from .._model import Node, Registration
 from .._session import NodeSession
@@ -73,7 +74,7 @@ class GRPCGatewayClient:
 
     @heartbeat_interval.setter
     def heartbeat_interval(self, seconds: float) -> None:
-        self._interval = seconds
+        self._interval = _arguments.seconds("heartbeat_interval", seconds)
         if self._session is not None:
             self._session.heartbeat_interval = seconds
 

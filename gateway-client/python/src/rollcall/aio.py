@@ -1,0 +1,304 @@
+"""The client for asyncio programs. Each class and method behaves like its namesake in :mod:`rollcall`.
+
+::
+
+    from rollcall.aio import GatewayClient
+
+    async with GatewayClient("gateway.example:8090", "/etc/node/rollcall") as client:
+        async with await client.register("10.0.0.7", 5000), client.watch() as watch:
+            view = await watch.wait_for(lambda view: len(view.nodes) >= 3, timeout=60)
+
+Heartbeats and watches run on their own threads, so a blocked event loop does not lose the lease. A listener runs on
+such a thread too, and must use ``loop.call_soon_threadsafe`` to reach the event loop. Calls to the gateway use the
+loop's default executor. Waits and iterations use no thread, and raise the built-in TimeoutError.
+
+Cancellation has these effects:
+
+- A wait or an iteration stops immediately, and loses no change and no start. A ready report is still sent.
+- A call stops immediately, but its request may still take effect, as after a timeout.
+- ``register`` first awaits the attempt in flight, and removes the node if that attempt has succeeded.
+- ``close`` first completes.
+"""
+
+import asyncio
+import contextlib
+import functools
+import threading
+from collections.abc import Awaitable, Mapping, Sequence
+from datetime import datetime
+from pathlib import Path
+from typing import Any, Callable, Optional, TypeVar, Union, cast
+
+from . import _member, _session, _watch
+from . import client as _client
+from ._credentials import Credentials
+from ._description import NodeDescription
+from ._epoch_file import EpochFile
+from ._model import ClusterStart, Health, LeaderReport, Leadership, Node, NodeList, Registration, Revision, Stats
+from ._session_events import SessionListener, SessionState
+from ._waiting import Wait, Wakeups
+from ._watch import Change, ClusterView
+
+__all__ = ["ClusterMember", "ClusterWatch", "GatewayClient", "NodeSession"]
+
+T = TypeVar("T")
+_MAX_TIMER_DELAY = 86_400.0
+
+
+class _Closing:
+    """Makes ``async with`` call ``close``."""
+
+    close: Callable[..., Awaitable[None]]
+
+    async def __aenter__(self: T) -> T:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+
+class ClusterWatch(_Closing):
+    """A :class:`rollcall.ClusterWatch` for ``async for``. A predicate runs on the event loop."""
+
+    def __init__(self, watch: _watch.ClusterWatch) -> None:
+        self._watch = watch
+
+    @property
+    def view(self) -> Optional[ClusterView]:
+        return self._watch.view
+
+    @property
+    def disconnect_reason(self) -> Optional[str]:
+        return self._watch.disconnect_reason
+
+    async def wait_for(
+        self, predicate: Callable[[ClusterView], object], timeout: Optional[float] = None
+    ) -> ClusterView:
+        return await _run(self._watch._wakeups, self._watch._wait_for(predicate, timeout))
+
+    def __aiter__(self) -> "ClusterWatch":
+        return self
+
+    async def __anext__(self) -> Change:
+        change = await _run(self._watch._wakeups, self._watch._next_change())
+        if change is None:
+            raise StopAsyncIteration
+        return change
+
+    async def close(self) -> None:
+        await _complete(self._watch.close)
+
+
+class ClusterMember(_Closing):
+    """A :class:`rollcall.ClusterMember` whose waits are coroutines.
+
+    The epoch file is written on the event loop, so that a cancellation cannot separate the write from its result.
+    """
+
+    def __init__(self, member: _member.ClusterMember) -> None:
+        self._member = member
+
+    @property
+    def node_id(self) -> int:
+        return self._member.node_id
+
+    @property
+    def state(self) -> SessionState:
+        return self._member.state
+
+    @property
+    def view(self) -> Optional[ClusterView]:
+        return self._member.view
+
+    async def wait_for_start(self, timeout: Optional[float] = None) -> ClusterStart:
+        return await _run(self._member._wakeups, self._member._wait_for_start(timeout))
+
+    def has_ended(self, start: ClusterStart) -> bool:
+        return self._member.has_ended(start)
+
+    async def report_ready(self, start: ClusterStart, timeout: Optional[float] = None) -> None:
+        await _run(self._member._wakeups, self._member._report_ready(start, timeout))
+
+    def report_leader(self, leader_id: int, term: Optional[int] = None) -> None:
+        self._member.report_leader(leader_id, term)
+
+    def clear_leader_report(self) -> None:
+        self._member.clear_leader_report()
+
+    async def close(self) -> None:
+        await _complete(self._member.close)
+
+
+class NodeSession(_Closing):
+    """A :class:`rollcall.NodeSession` whose calls are coroutines."""
+
+    def __init__(self, session: _session.NodeSession) -> None:
+        self._session = session
+
+    @property
+    def node_id(self) -> int:
+        return self._session.node_id
+
+    @property
+    def state(self) -> SessionState:
+        return self._session.state
+
+    @property
+    def disconnected_since(self) -> Optional[datetime]:
+        return self._session.disconnected_since
+
+    @property
+    def registration(self) -> Registration:
+        return self._session.registration
+
+    @property
+    def is_bootstrap(self) -> bool:
+        return self._session.is_bootstrap
+
+    @property
+    def members(self) -> tuple[Node, ...]:
+        return self._session.members
+
+    @property
+    def leader(self) -> Optional[Node]:
+        return self._session.leader
+
+    def mark_joined(self) -> None:
+        self._session.mark_joined()
+
+    async def report_leader(self, leader_id: int, term: Optional[int] = None) -> LeaderReport:
+        return await asyncio.to_thread(self._session.report_leader, leader_id, term)
+
+    async def update(
+        self,
+        address: Optional[tuple[str, int]] = None,
+        capabilities: Optional[Sequence[str]] = None,
+        metadata: Optional[Mapping[str, str]] = None,
+    ) -> Registration:
+        return await asyncio.to_thread(self._session.update, address, capabilities, metadata)
+
+    async def close(self, remove: bool = True) -> None:
+        await _complete(functools.partial(self._session.close, remove))
+
+
+class GatewayClient(_Closing):
+    """A :class:`rollcall.GatewayClient` whose calls are coroutines. The constructor reads the credential files."""
+
+    def __init__(
+        self,
+        targets: Union[str, Sequence[str], None] = None,
+        credentials: Union[str, Path, Credentials, None] = None,
+        server_name: Optional[str] = None,
+        timeout: float = _client._DEFAULT_CALL_TIMEOUT,
+    ) -> None:
+        self._client = _client.GatewayClient(targets, credentials, server_name, timeout)
+
+    @property
+    def namespace(self) -> str:
+        return self._client.namespace
+
+    @property
+    def node_id(self) -> Optional[int]:
+        return self._client.node_id
+
+    async def register(
+        self,
+        host: str,
+        port: int,
+        capabilities: Sequence[str] = (),
+        metadata: Optional[Mapping[str, str]] = None,
+        member_of_epoch: int = 0,
+        listener: Optional[SessionListener] = None,
+        timeout: float = _client._DEFAULT_REGISTER_TIMEOUT,
+        leader_eligible: bool = True,
+    ) -> NodeSession:
+        description = NodeDescription.of((host, port), capabilities, metadata, leader_eligible)
+        canceled = threading.Event()
+        attempt = asyncio.get_running_loop().run_in_executor(
+            None, self._client._register, description, member_of_epoch, listener, timeout, canceled
+        )
+        try:
+            return NodeSession(await asyncio.shield(attempt))
+        except asyncio.CancelledError:
+            # An abandoned attempt could keep the node registered permanently, or replace the caller's next session.
+            canceled.set()
+            await _outlast_cancellation(attempt)
+            if attempt.exception() is None:
+                await _complete(attempt.result().close)
+            raise
+
+    def join(
+        self,
+        host: str,
+        port: int,
+        capabilities: Sequence[str] = (),
+        metadata: Optional[Mapping[str, str]] = None,
+        *,
+        epoch_file: Optional[EpochFile] = None,
+        listener: Optional[SessionListener] = None,
+        leader_eligible: bool = True,
+    ) -> ClusterMember:
+        join = functools.partial(self._client.join, host, port, capabilities, metadata)
+        return ClusterMember(join(epoch_file=epoch_file, listener=listener, leader_eligible=leader_eligible))
+
+    def watch(self) -> ClusterWatch:
+        return ClusterWatch(self._client.watch())
+
+    async def nodes(self) -> NodeList:
+        return await asyncio.to_thread(self._client.nodes)
+
+    async def leader(self) -> Leadership:
+        return await asyncio.to_thread(self._client.leader)
+
+    async def stats(self) -> Stats:
+        return await asyncio.to_thread(self._client.stats)
+
+    async def health(self) -> Health:
+        return await asyncio.to_thread(self._client.health)
+
+    async def remove(self, node_id: int) -> bool:
+        return await asyncio.to_thread(self._client.remove, node_id)
+
+    async def reset_bootstrap(self, reason: str, force: bool = False, epoch: int = 0) -> Revision:
+        return await asyncio.to_thread(self._client.reset_bootstrap, reason, force, epoch)
+
+    async def close(self) -> None:
+        await _complete(self._client.close)
+
+
+async def _run(wakeups: Wakeups, wait: Wait[T]) -> T:
+    """Like :meth:`Wakeups.run`, but suspends the task instead of blocking the thread."""
+    loop, changed = asyncio.get_running_loop(), asyncio.Event()
+
+    def wake_up() -> None:
+        with contextlib.suppress(RuntimeError):  # The event loop has been closed, so no task is waiting.
+            loop.call_soon_threadsafe(changed.set)
+
+    await asyncio.sleep(0)  # A loop over results that are already available must not starve other tasks.
+    with wakeups.subscribed(wake_up):
+        while True:
+            try:
+                timer = loop.call_later(min(next(wait), _MAX_TIMER_DELAY), changed.set)
+            except StopIteration as done:
+                return cast(T, done.value)
+            try:
+                await changed.wait()
+            finally:
+                timer.cancel()
+            changed.clear()
+
+
+async def _complete(call: Callable[[], None]) -> None:
+    """Runs the call on a thread, and defers a cancellation until the call has returned."""
+    future = asyncio.get_running_loop().run_in_executor(None, call)
+    try:
+        await asyncio.shield(future)
+    finally:
+        await _outlast_cancellation(future)
+
+
+async def _outlast_cancellation(future: "asyncio.Future[Any]") -> None:
+    """Waits for the future despite further cancellations. The caller must then raise the first CancelledError."""
+    while not future.done():
+        with contextlib.suppress(asyncio.CancelledError):
+            await asyncio.wait([future])

@@ -1,0 +1,145 @@
+"""Tests the asyncio layer against a running gateway, and in particular its cancellation."""
+
+import asyncio
+import functools
+import inspect
+import tempfile
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
+
+import rollcall
+from harness import TIMEOUT, GatewayCase, await_heartbeats
+from rollcall import EpochEndedError, EpochFile, SessionListener, SessionState, aio
+from rollcall._session_loop import SessionLoop
+
+
+def on_event_loop(test):
+    """Runs the test with only one executor thread, so that the test hangs if a wait occupies a thread."""
+
+    async def main(self):
+        asyncio.get_running_loop().set_default_executor(ThreadPoolExecutor(1))
+        await asyncio.wait_for(test(self), TIMEOUT)
+
+    return functools.wraps(test)(lambda self: asyncio.run(main(self)))
+
+
+async def suspended(awaitable):
+    """Starts a task, and returns it once it has had time to reach its first wait."""
+    task = asyncio.ensure_future(awaitable)
+    for _ in range(5):
+        await asyncio.sleep(0)
+    return task
+
+
+class AsyncioTest(GatewayCase):
+    def async_client(self, node_id, target=None):
+        return aio.GatewayClient(target or self.shared().target, self.node(node_id), timeout=TIMEOUT)
+
+    async def assert_canceled(self, task):
+        task.cancel()
+        with self.assertRaises(asyncio.CancelledError):
+            await task
+
+    async def reached(self, event):
+        while not event.is_set():
+            await asyncio.sleep(0.005)
+
+    def test_methods_have_the_parameters_of_their_namesakes(self):
+        def parameters(method):
+            return [(p.name, p.kind, p.default) for p in inspect.signature(method).parameters.values()]
+
+        for name in aio.__all__:
+            ours, blocking = getattr(aio, name), getattr(rollcall, name)
+            for method, function in inspect.getmembers(blocking, inspect.isfunction):
+                if not method.startswith("_") and method != "heartbeat":
+                    self.assertEqual(parameters(function), parameters(getattr(ours, method)), method)
+
+    @on_event_loop
+    async def test_session_keeps_its_heartbeats_while_the_event_loop_is_blocked(self):
+        async with self.async_client(1) as client, client.watch() as watch:
+            waiting = await suspended(watch.wait_for(lambda view: view.term == 4))
+            async with await client.register("10.0.0.1", 5000, ["raft"]) as session:
+                await session.update(metadata={"round": "1"})
+                self.assertTrue((await session.report_leader(1, term=4)).accepted)
+                self.assertEqual({"round": "1"}, (await waiting).leader.metadata)
+                self.assertEqual((1, 4), ((await client.leader()).leader.id, (await client.stats()).term))
+                session._session.heartbeat_interval = 0.02
+                await_heartbeats(session._session, 2)
+            self.assertEqual([], await client.nodes())
+            with self.assertRaises(TimeoutError):
+                await watch.wait_for(lambda _: False, 0.01)
+
+    @on_event_loop
+    async def test_canceled_iteration_loses_no_change_and_close_ends_it(self):
+        async with self.async_client(1) as client:
+            watch = client.watch()
+            self.assertEqual("snapshot", (await watch.__anext__()).kind)
+            pending = await suspended(watch.__anext__())
+            # The change arrives while the event loop is blocked, so the task is canceled after its wakeup.
+            self.client(2, self.shared().target).register("10.0.0.2", 5000, leader_eligible=False)
+            watch._watch.wait_for(lambda view: view.nodes, TIMEOUT)
+            await self.assert_canceled(pending)
+            self.assertEqual(set(), watch._watch._wakeups._callbacks)
+            self.assertEqual(2, (await watch.__anext__()).node.id)
+            pending = await suspended(watch.__anext__())
+        with self.assertRaises(StopAsyncIteration):
+            await pending
+
+    @on_event_loop
+    async def test_b3_member_receives_its_start_after_a_canceled_wait_and_a_void_start_is_refused(self):
+        file = EpochFile(tempfile.mkdtemp(dir=self.files.directory))
+        async with self.async_client(1) as one, self.async_client(2) as two:
+            first = one.join("10.0.0.1", 5000)
+            void = await first.wait_for_start()
+            self.operator(self.shared()).reset_bootstrap("test", force=True)
+            with self.assertRaises(EpochEndedError):
+                await first.report_ready(void)
+            start = await first.wait_for_start()
+            second = two.join("10.0.0.2", 5000, epoch_file=file)
+            await self.assert_canceled(await suspended(second.wait_for_start()))
+            await first.report_ready(start)
+            start = await second.wait_for_start()
+            self.assertEqual((False, [1]), (start.is_restart, [node.id for node in start.members]))
+            await second.report_ready(start)
+            self.assertTrue(file.has_been_ready())
+
+    @on_event_loop
+    async def test_canceled_registration_removes_the_node_despite_a_second_cancellation(self):
+        registered, resume = threading.Event(), threading.Event()
+        listener = SessionListener()
+        listener.registered = lambda _: (registered.set(), resume.wait(TIMEOUT))
+        async with self.async_client(1) as client:
+            task = await suspended(client.register("10.0.0.1", 5000, listener=listener))
+            await self.reached(registered)
+            for _ in range(2):
+                task.cancel()
+                await suspended(asyncio.sleep(0))
+            resume.set()
+            await self.assert_canceled(task)
+            self.assertEqual([], self.operator(self.shared()).nodes())
+
+    @on_event_loop
+    async def test_canceled_registration_stops_retrying(self):
+        relay = self.relay(self.shared())
+        relay.cut()
+        with mock.patch.object(SessionLoop, "_backoff", return_value=TIMEOUT) as backoff:
+            async with self.async_client(1, relay.target) as client:
+                await self.assert_canceled(await suspended(client.register("10.0.0.1", 5000, timeout=2 * TIMEOUT)))
+        backoff.assert_called_once()
+
+    @on_event_loop
+    async def test_canceled_close_completes_even_if_it_has_not_started(self):
+        resume = threading.Event()
+        async with self.async_client(1) as client:
+            session = await client.register("10.0.0.1", 5000)
+            busy = await suspended(asyncio.to_thread(resume.wait, TIMEOUT))
+            closing = await suspended(session.close())
+            closing.cancel()
+            await suspended(asyncio.sleep(0))
+            is_done_early = closing.done()
+            resume.set()
+            await self.assert_canceled(closing)
+            self.assertEqual((False, SessionState.CLOSED), (is_done_early, session.state))
+            self.assertEqual([], self.operator(self.shared()).nodes())
+            await busy
