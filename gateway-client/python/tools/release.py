@@ -8,6 +8,7 @@ script is reproducible: the same sources, setuptools and wheel produce the same 
 
 import calendar
 import gzip
+import importlib.util
 import os
 import re
 import shutil
@@ -63,6 +64,8 @@ def normalize_sdist(source, target, top):
 
 
 def main(directory, version=POM_VERSION):
+    if not all(map(importlib.util.find_spec, ("setuptools", "wheel"))):
+        sys.exit(f"{sys.executable} needs the packages setuptools (61 or later) and wheel to build the client.")
     os.umask(0o022)
     version = python_version(version)
     name = f"rollcall_client-{version}"  # PEP 625 requires this name, but older setuptools writes a hyphen.
