@@ -1,6 +1,7 @@
 """Tests the installed distribution, and the scripts that generate its message classes and build it."""
 
 import importlib.metadata
+import inspect
 import os
 import runpy
 import subprocess
@@ -10,6 +11,7 @@ import unittest
 from pathlib import Path
 
 from harness import ROOT, needs
+from rollcall.v1 import gateway_pb2
 
 PROJECT = ROOT / "gateway-client" / "python"
 TOOLS = PROJECT / "tools"
@@ -27,6 +29,8 @@ class DistributionTest(unittest.TestCase):
         program += "print(N.FromString(N(metadata={'zone': 'a'}).SerializeToString()).metadata['zone'])"
         environment = {**os.environ, "PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION": "python"}
         self.assertEqual("a\n", subprocess.check_output([sys.executable, "-c", program], env=environment, text=True))
+        # Protobuf 4 and 7, with which the tests run, have this method, but protobuf 5 does not.
+        self.assertFalse(".RegisterExtension(" in inspect.getsource(gateway_pb2))
 
 
 class ToolsTest(unittest.TestCase):

@@ -33,8 +33,8 @@ def main(directory=PROJECT / "src"):
     check_protoc()
     options = [*(f"-I{include}" for include in INCLUDES), f"--python_out={directory}", f"--pyi_out={directory}"]
     subprocess.run(["protoc", *options, *PROTOS], check=True)
-    # The pure-Python runtime of protobuf 5 and later has no RegisterExtension. The calls only register the options
-    # that the gateway uses for authorization, and the client does not read these options.
+    # The pure-Python runtime of protobuf 5 has no RegisterExtension. The calls only register the options that the
+    # gateway uses for authorization, and the client does not read these options.
     module = Path(directory, "rollcall", "v1", "gateway_pb2.py")
     module.write_text(re.sub(r".*\.RegisterExtension\(.*\n", "", module.read_text()))
 
