@@ -120,6 +120,20 @@ class MemberTest(GatewayCase):
             self.addCleanup(cleanup)
         return process
 
+    def test_metadata_update_keeps_the_member_ready_and_is_transient_before_the_registration(self):
+        relay = self.relay(self.gateway)
+        relay.cut()
+        member = self.join(1, relay.target, metadata={"old": "1"})
+        with self.assertRaisesRegex(GatewayError, "has not registered yet") as raised:
+            member.update_metadata({"round": "0"})
+        self.assertTrue(raised.exception.is_transient)
+
+        relay.restore()
+        member.report_ready(member.wait_for_start())
+        member.update_metadata({"round": "7"})
+        nodes = self.operator(self.gateway).nodes()
+        self.assertEqual([({"round": "7"}, False)], [(node.metadata, node.joining) for node in nodes])
+
     def test_b3_b8_nodes_join_only_through_ready_leader_eligible_members(self):
         service = self.client(0, self.gateway.target).register("10.0.0.0", 80, leader_eligible=False)
         service.update(metadata={"path": "/"})

@@ -3,7 +3,7 @@
 import logging
 import threading
 import time
-from typing import Callable, Optional, TypeVar
+from typing import Callable, Mapping, Optional, TypeVar
 
 from . import _arguments
 from ._calls import Calls
@@ -46,7 +46,8 @@ class ClusterMember:
     member and create a new one.
 
     Leaving the ``with`` block calls :meth:`close`. This class is thread-safe. Only :meth:`wait_for_start`,
-    :meth:`report_ready` and :meth:`close` block. The listener may call ``close``, but must not wait in the other two.
+    :meth:`report_ready`, :meth:`update_metadata` and :meth:`close` block. The listener may call ``close``, but must not
+    wait in the other three.
     """
 
     def __init__(
@@ -141,6 +142,17 @@ class ClusterMember:
         """Stops sending the latest leader report. Call this when this node has stepped down. Never blocks."""
         self._connections.require_own_process()
         self._reports.clear_leader()
+
+    def update_metadata(self, metadata: Mapping[str, str]) -> None:
+        """Replaces the node's metadata, and blocks for one request, which counts toward the node's write rate.
+
+        Raises a transient GatewayError if the node has not registered yet. Other errors are as in
+        :meth:`NodeSession.update`.
+        """
+        self._loop.require_open()
+        if self._loop.latest is None:
+            raise GatewayError(f"node {self.node_id} has not registered yet", "UNAVAILABLE")
+        self._loop.update(None, None, metadata)
 
     def close(self) -> None:
         """Ends the session and deregisters the node. Waiting calls fail. Never raises, and keeps the epoch file."""

@@ -19,6 +19,7 @@ class CheckoutReferencesTest {
             ".*/(src/test|tests)/.*",
             "(.*/)?pom\\.xml",
             "(README|CHANGELOG|CONTRIBUTING|SECURITY)\\.md",
+            "docs/integrations/gossip-learning\\.md",
             "docs/(getting-started|architecture|guarantees|packaging|performance|threat-model)\\.md"));
 
     @Test

@@ -1,0 +1,133 @@
+"""The coordination: a Raft group that forms through Rollcall and agrees on rounds. This module has no learning code."""
+
+import json
+import math
+import time
+from typing import NamedTuple
+
+import gossip
+from pysyncobj import SyncObj, SyncObjConf, SyncObjConsumer, replicated
+
+CAPABILITY = "gossip-learning"
+ROUND_TIMEOUT = 5.0
+"""The seconds after which the leader stops waiting for the slow participants of a round."""
+
+
+class Round(NamedTuple):
+    number: int
+    leader_id: int
+    term: int
+    participants: list
+
+
+class Rounds(SyncObjConsumer):
+    """The replicated state: the latest round, and the participants that have finished it."""
+
+    def __init__(self):
+        super().__init__()
+        self.latest = Round(0, 0, 0, [])
+        self.finished = set()
+
+    @replicated
+    def begin(self, number, leader_id, term, participants):
+        if number == self.latest.number + 1:  # A new leader may propose a round that has already begun.
+            self.latest, self.finished = Round(number, leader_id, term, participants), set()
+
+    @replicated
+    def finish(self, number, address):
+        if number == self.latest.number:
+            self.finished.add(address)
+
+
+class Group:
+    """This node's part of the Raft group. The constructor waits until the node has created or joined the group."""
+
+    def __init__(self, member, address, directory, round_interval):
+        self._member, self._address, self._round_interval = member, address, round_interval
+        self._proposed, self._proposed_at = None, -math.inf
+        # Rollcall lists the live nodes, but Raft must also count the members that are down. They are kept on disk.
+        self._members_file = directory / "members.json"
+        self.members = []
+
+        start = member.wait_for_start()
+        if self._members_file.exists():
+            self.members = json.loads(self._members_file.read_text())
+        else:
+            self._store_members([address] if start.is_bootstrap else self._wait_until_added(start))
+        member.report_ready(start)
+
+        self._rounds = Rounds()
+        settings = SyncObjConf(
+            autoTick=False,
+            bindAddress=address,
+            maxBindRetries=1,
+            connectionRetryTime=0.1,
+            appendEntriesUseBatch=False,
+            dynamicMembershipChange=True,
+            journalFile=str(directory / "journal"),
+            logCompactionMinEntries=math.inf,  # The example keeps the whole log, and needs no snapshots.
+            logCompactionMinTime=math.inf,
+        )
+        self._raft = SyncObj(address, self.members, settings, consumers=[self._rounds])
+        # PySyncObj 0.3.11 restarts at term 0, and has no public way to set the term. Rollcall would refuse such an old
+        # term, and a stale member could win an election. Continue from the term of the last log entry instead.
+        self._raft._SyncObj__raftCurrentTerm = self._raft._SyncObj__getCurrentLogTerm()
+
+    def _wait_until_added(self, start):
+        """Returns the group's members once they include this node.
+
+        Raft must not start earlier, because a node that waits to be added raises its term and then unseats the leader.
+        """
+        while not self._member.has_ended(start):
+            view = self._member.view
+            for peer in gossip.fetch([node.address for node in view.ready_members] if view else []):
+                if self._address in peer["members"]:
+                    return peer["members"]
+            time.sleep(0.1)
+        raise SystemExit(f"The registration ended before this node joined. Delete {self._members_file.parent}.")
+
+    def _store_members(self, members):
+        if members != self.members:
+            temporary = self._members_file.with_suffix(".new")
+            temporary.write_text(json.dumps(members))
+            temporary.replace(self._members_file)
+            self.members = members
+
+    def poll(self):
+        """Runs Raft for a moment. Returns the current round if this node takes part in it, or else None."""
+        self._raft.doTick(0.02)
+        self._store_members(sorted([self._address, *(node.address for node in self._raft.otherNodes)]))
+        latest = self._rounds.latest
+        is_current = self._raft.isReady() and latest.term == self._raft.raftCurrentTerm
+        if self._raft._isLeader():
+            self._lead(latest, is_current)
+        else:
+            self._member.clear_leader_report()
+        return latest if is_current and self._address in latest.participants else None
+
+    def finish(self, number):
+        self._rounds.finish(number, self._address)
+
+    def _lead(self, latest, is_current):
+        """Begins the next round when it is due. A new leader begins a round immediately."""
+        term = self._raft.raftCurrentTerm
+        if self._proposed == (term, latest.number + 1):
+            return
+        connected = {self._address, *(n.address for n in self._raft.otherNodes if self._raft.isNodeConnected(n))}
+        if is_current:
+            # A majority has stored a round of this term, so no restart can make the group reuse the term.
+            self._member.report_leader(self._member.node_id, term)
+            is_finished = connected.intersection(latest.participants) <= self._rounds.finished
+            if time.monotonic() - self._proposed_at < self._round_interval + (0 if is_finished else ROUND_TIMEOUT):
+                return
+            self._add_one_node()
+        self._rounds.begin(latest.number + 1, self._member.node_id, term, sorted(connected))
+        self._proposed, self._proposed_at = (term, latest.number + 1), time.monotonic()
+
+    def _add_one_node(self):
+        """Adds a node that Rollcall lists. Raft allows one change at a time, so each round adds at most one node."""
+        view = self._member.view
+        for node in view.nodes.values() if view else []:
+            if CAPABILITY in node.capabilities and node.status == "active" and node.address not in self.members:
+                self._raft.addNodeToCluster(node.address)
+                return

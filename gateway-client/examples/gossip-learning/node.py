@@ -1,0 +1,103 @@
+"""Runs one node until it is stopped, and prints a line of JSON for each round."""
+
+import argparse
+import json
+import logging
+import random
+import signal
+import sys
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import gossip
+import learning
+import numpy as np
+from coordination import CAPABILITY, Group
+from pysyncobj import SyncObjException
+
+from rollcall import CredentialsError, EpochEndedError, EpochFile, GatewayClient, GatewayError
+
+PEERS_PER_ROUND = 2
+METADATA_INTERVAL = 3.0
+"""The seconds between metadata updates. By default, the gateway allows one write per second from each node."""
+
+
+class Learner:
+    """Holds this node's data, which never leaves the node, and its model, which peers fetch."""
+
+    def __init__(self, data, directory):
+        self._data = data
+        self._checkpoint = directory / "weights.npy"
+        self.weights = np.load(self._checkpoint) if self._checkpoint.exists() else learning.initial_weights()
+
+    def run_round(self, peers):
+        """Trains on the local data, averages the model with those of a few random peers, and returns its accuracy."""
+        self.weights = learning.train(self.weights, self._data)
+        documents = gossip.fetch(random.sample(peers, min(PEERS_PER_ROUND, len(peers))))
+        self.weights = learning.average([self.weights, *(peer["weights"] for peer in documents)])
+        temporary = self._checkpoint.with_name("new.npy")
+        np.save(temporary, self.weights)
+        temporary.replace(self._checkpoint)
+        return learning.accuracy(self.weights)
+
+
+def publish(member, progress):
+    """Shows the progress in the console. This runs on its own thread, because a request blocks during an outage."""
+    while not member.state.is_terminal:
+        try:
+            member.update_metadata(dict(progress))
+        except GatewayError as e:
+            logging.debug("The metadata was not updated: %s", e)
+        time.sleep(METADATA_INTERVAL)
+
+
+def run(client, options):
+    address = f"{options.host}:{options.port}"
+    learner = Learner(learning.training_data(client.node_id % options.parts, options.parts), options.state)
+    with client.join(options.host, options.port, [CAPABILITY], epoch_file=EpochFile(options.state)) as member:
+        group = Group(member, address, options.state, options.round_interval)
+        gossip.serve(address, lambda: {"members": group.members, "weights": learner.weights.tolist()})
+        last_number, progress = 0, {}
+        threading.Thread(target=publish, args=(member, progress), daemon=True).start()
+        with ThreadPoolExecutor(max_workers=1) as worker:
+            while not member.state.is_terminal:  # An outage of the gateway does not end the session.
+                current = group.poll()
+                if current is None or current.number == last_number:
+                    continue
+                result = worker.submit(learner.run_round, [peer for peer in current.participants if peer != address])
+                while not result.done():
+                    group.poll()  # Raft must keep running while the node trains.
+                last_number, accuracy = current.number, result.result()
+                group.finish(current.number)
+                progress.update(round=str(current.number), accuracy=f"{accuracy:.1f}%")
+                line = dict(node=member.node_id, round=current.number, leader=current.leader_id, accuracy=accuracy)
+                print(json.dumps(line) + "\n", end="", flush=True)  # One write keeps the lines of nodes apart.
+        sys.exit(f"Node {member.node_id} stops, because its session has ended: {member.state.name}")
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--gateway", required=True, help="the gateway's address, as HOST:PORT")
+    parser.add_argument("--credentials", required=True, help="the directory with this node's credentials")
+    parser.add_argument("--state", required=True, type=Path, help="the directory for this node's Raft log and model")
+    parser.add_argument("--host", default="127.0.0.1", help="the IPv4 address at which peers reach this node")
+    parser.add_argument("--port", required=True, type=int, help="the port for Raft; gossip uses the next port")
+    parser.add_argument("--parts", default=5, type=int, help="the number of parts into which the data is divided")
+    parser.add_argument("--round-interval", default=1.0, type=float, help="the minimum duration of a round in seconds")
+    options = parser.parse_args()
+    logging.basicConfig(level=logging.INFO, format=f"{Path(options.credentials).name}: %(message)s")
+    for number in signal.SIGINT, signal.SIGTERM:
+        signal.signal(number, lambda *_: sys.exit())  # Leaving the "with" blocks deregisters the node.
+    try:
+        with GatewayClient(options.gateway, options.credentials) as client:
+            run(client, options)
+    except EpochEndedError as e:
+        sys.exit(f"{e}\nTo start again as a new node, delete {options.state}.")
+    except (CredentialsError, GatewayError, OSError, SyncObjException) as e:
+        sys.exit(f"The node at {options.host}:{options.port} has failed: {e}")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,70 @@
+"""Starts five nodes on this machine, and prints their accuracy in each round. Stop them with Ctrl-C."""
+
+import argparse
+import json
+import os
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+import learning
+
+NODE_IDS = range(1, 6)
+
+
+def start_node(node_id, options, output):
+    command = [sys.executable, str(Path(__file__).with_name("node.py")), f"--gateway={options.gateway}"]
+    command += [f"--credentials={options.credentials}/node-{node_id}", f"--state={options.state}/node-{node_id}"]
+    command += [f"--port={options.port + 2 * (node_id - 1)}", f"--parts={len(NODE_IDS)}"]
+    # A separate session keeps Ctrl-C from reaching the node, which would otherwise be interrupted twice.
+    return subprocess.Popen(command, stdout=output, start_new_session=True)
+
+
+def print_rounds(lines):
+    """Prints a row for each round, as soon as a node has finished a later round."""
+    latest, row = None, {}
+    for result in map(json.loads, lines):
+        if latest is None:
+            print("round  leader" + "".join(f"  node {node_id}" for node_id in NODE_IDS))
+        elif result["round"] < latest["round"]:
+            continue
+        elif result["round"] > latest["round"]:
+            cells = "".join(f"{row.get(node_id, '-'):>8}" for node_id in NODE_IDS)
+            print(f"{latest['round']:5}{latest['leader']:8}{cells}", flush=True)
+            row = {}
+        latest, row[result["node"]] = result, f"{result['accuracy']:.1f}%"
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("credentials", help="the directory that contains the credentials node-1 to node-5")
+    parser.add_argument("--gateway", default="localhost:8090", help="the gateway's address (default: %(default)s)")
+    parser.add_argument("--state", default="gossip-state", help="the nodes' storage directory (default: %(default)s)")
+    parser.add_argument("--port", default=7100, type=int, help="the first of ten ports (default: %(default)s)")
+    options = parser.parse_args()
+
+    parts = [learning.training_data(part, len(NODE_IDS)) for part in range(len(NODE_IDS))]
+    alone = max(learning.accuracy_without_gossip([part]) for part in parts)
+    print(f"Training on the pooled data reaches {learning.accuracy_without_gossip(parts):.1f}%.")
+    print(f"A node that trains only on its own part reaches at most {alone:.1f}%.")
+
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    reader, writer = os.pipe()
+    nodes = [start_node(node_id, options, writer) for node_id in NODE_IDS]
+    os.close(writer)
+    try:
+        print("The process ids of nodes 1 to 5 are", *(node.pid for node in nodes), flush=True)
+        print_rounds(open(reader, closefd=False))
+        sys.exit("All nodes have exited.")
+    except KeyboardInterrupt:
+        print("Stopping the nodes.")
+    finally:
+        for node in nodes:
+            node.terminate()
+        for node in nodes:
+            node.wait()
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,157 @@
+"""Runs the example in gateway-client/examples/gossip-learning, with a process for each node."""
+
+import contextlib
+import json
+import logging
+import os
+import random
+import re
+import runpy
+import socket
+import subprocess
+import sys
+import tempfile
+import unittest
+from importlib.util import find_spec
+from pathlib import Path
+
+from harness import ROOT, GatewayCase, eventually, long_form
+
+EXAMPLE = ROOT / "gateway-client" / "examples" / "gossip-learning"
+NODE_IDS = range(4)
+
+
+def free_ports(count):
+    """Returns the first of some consecutive free ports.
+
+    The ports are below the ephemeral range, so that no connection occupies one while its node is down.
+    """
+    for first in random.sample(range(10_000, 20_000, count), 100):
+        with contextlib.suppress(OSError), contextlib.ExitStack() as sockets:
+            for port in range(first, first + count):
+                sockets.enter_context(socket.create_server(("127.0.0.1", port)))
+            return first
+    raise AssertionError("found no free ports")
+
+
+@unittest.skipUnless(
+    find_spec("numpy") and find_spec("pysyncobj"),
+    "NumPy or PySyncObj is missing (on Debian or Ubuntu: apt-get install python3-numpy python3-pysyncobj)",
+)
+class GossipLearningTest(GatewayCase):
+    def setUp(self):
+        super().setUp()
+        self.gateway = self.shared()
+        self.directory = Path(tempfile.mkdtemp(dir=self.files.directory))
+        self.first_port = free_ports(2 * len(NODE_IDS))
+        self.running = {}
+        self.addCleanup(lambda: self.kill_nodes(*self.running))
+
+    def start_nodes(self, *node_ids):
+        for node_id in node_ids:
+            command = [sys.executable, "-B", str(EXAMPLE / "node.py"), f"--gateway={self.gateway.target}"]
+            command += [f"--credentials={self.node(node_id)}", f"--state={self.directory / str(node_id)}"]
+            command += [f"--port={self.first_port + 2 * node_id}", f"--parts={len(NODE_IDS)}", "--round-interval=0.05"]
+            environment = {**os.environ, "OPENBLAS_NUM_THREADS": "1"}
+            with self.file(node_id, "out").open("w") as output, self.file(node_id, "err").open("w") as errors:
+                self.running[node_id] = subprocess.Popen(command, stdout=output, stderr=errors, env=environment)
+
+    def kill_nodes(self, *node_ids):
+        for node_id in node_ids:
+            self.running[node_id].kill()
+        for node_id in node_ids:
+            self.running.pop(node_id).wait()
+            logging.info("Node %s: %s\n%s", node_id, self.results(node_id)[-5:], self.file(node_id, "err").read_text())
+
+    def file(self, node_id, suffix):
+        return self.directory / f"{node_id}.{suffix}"
+
+    def results(self, node_id):
+        """Returns the complete lines that the node's latest process has printed."""
+        return [json.loads(line) for line in self.file(node_id, "out").read_text().split("\n")[:-1]]
+
+    def await_nodes(self, condition, description):
+        """Waits until condition(node_id) is true for all running nodes. Fails immediately if a node has exited."""
+
+        def is_met():
+            for node_id, process in self.running.items():
+                self.assertIsNone(process.poll(), self.file(node_id, "err").read_text())
+            return all(map(condition, self.running))
+
+        eventually(is_met, description)
+
+    def await_rounds(self):
+        before = {node_id: len(self.results(node_id)) for node_id in self.running}
+        self.await_nodes(lambda n: len(self.results(n)) >= before[n] + 2, "all nodes have finished two more rounds")
+
+    def await_leader(self, after_term):
+        """Waits until the gateway shows the leader that the nodes follow, in a later term, and returns that record."""
+        with self.operator(self.gateway) as operator:
+            record = None
+
+            def is_shown():
+                nonlocal record
+                record = operator.leader()
+                followed = {self.results(node_id)[-1]["leader"] for node_id in self.running}
+                return record.term > after_term and record.leader is not None and followed == {record.leader.id}
+
+            eventually(is_shown, f"the gateway shows the group's leader in a term after {after_term}")
+        self.assertIsNone(record.conflict)
+        return record
+
+    def test_all_nodes_learn_the_pooled_data_despite_failures_and_restarts(self):
+        learning = runpy.run_path(str(EXAMPLE / "learning.py"))
+        parts = [learning["training_data"](part, len(NODE_IDS)) for part in NODE_IDS]
+        target = learning["accuracy_without_gossip"](parts) - 2
+        self.assertGreater(target, max(learning["accuracy_without_gossip"]([part]) for part in parts) + 10)
+
+        self.start_nodes(0, 1, 2)
+        self.await_rounds()
+        first = self.await_leader(after_term=0)
+
+        self.kill_nodes(first.leader.id)
+        self.start_nodes(3)
+        self.await_rounds()
+        self.await_leader(after_term=first.term)
+        groups = [json.loads((self.directory / str(node_id) / "members.json").read_text()) for node_id in self.running]
+        self.assertEqual([4, 4, 4], [len(group) for group in groups], "the late joiner must count the dead member too")
+
+        with self.killed(self.gateway):
+            self.start_nodes(first.leader.id)
+            self.await_rounds()  # Neither the rounds nor the return of a member need the gateway.
+        self.await_rounds()
+        # The test waits for the accuracy instead of checking it in a fixed round, so the machine's speed is irrelevant.
+        self.await_nodes(
+            lambda n: all(result["accuracy"] >= target for result in self.results(n)[-2:]),
+            f"all nodes have an accuracy of {target:.1f}% in their last two rounds",
+        )
+        with self.operator(self.gateway) as operator:
+            eventually(lambda: any("accuracy" in node.metadata for node in operator.nodes()), "progress is published")
+
+        last_round = max(self.results(node_id)[-1]["round"] for node_id in NODE_IDS)
+        last_term = self.await_leader(after_term=first.term).term
+        self.kill_nodes(*NODE_IDS)
+        self.start_nodes(*NODE_IDS)
+        self.await_rounds()
+        self.await_leader(after_term=last_term)
+        for node_id in NODE_IDS:
+            self.assertGreater(self.results(node_id)[-1]["round"], last_round, "the rounds must continue")
+
+    @long_form
+    def test_one_command_trains_five_nodes_and_deregisters_them_when_it_is_stopped(self):
+        issue = [str(ROOT / "scripts" / "dev-certs"), str(self.files.certs), f"--namespace={self.namespace}:1-5"]
+        subprocess.run(issue, check=True, stdout=subprocess.DEVNULL)
+        command = [sys.executable, "-B", str(EXAMPLE / "run.py"), str(self.files.certs / self.namespace)]
+        command += [f"--gateway={self.gateway.target}", f"--state={self.directory}", f"--port={free_ports(10)}"]
+        operator = self.operator(self.gateway)
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
+            try:
+                rows = ([float(cell) for cell in re.findall(r"([0-9.]+)%", line)] for line in process.stdout)
+                (pooled,) = next(rows)
+                self.assertTrue(any(len(row) == 5 and min(row) >= pooled - 2 for row in rows))
+                self.assertEqual([1, 2, 3, 4, 5], sorted(node.id for node in operator.nodes()))
+            finally:
+                process.terminate()
+                process.communicate()
+        self.assertEqual(0, process.returncode)
+        self.assertEqual([], operator.nodes())
