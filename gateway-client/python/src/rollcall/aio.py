@@ -125,6 +125,9 @@ class ClusterMember(_Closing):
     def clear_leader_report(self) -> None:
         self._member.clear_leader_report()
 
+    async def update_metadata(self, metadata: Mapping[str, str]) -> None:
+        await asyncio.to_thread(self._member.update_metadata, metadata)
+
     async def close(self) -> None:
         await _complete(self._member.close)
 
