@@ -203,6 +203,10 @@ class Gateway:
         self.console_port = int(self._ready["console"])
         self.enroll_port = int(self._ready["enroll"] or 0)
 
+    def change_option(self, name: str, value: str) -> None:
+        """Changes the value of an option for the next start()."""
+        self._arguments[self._arguments.index(name) + 1] = value
+
     @property
     def target(self) -> str:
         return f"localhost:{self.port}"

@@ -17,16 +17,20 @@ For asyncio, see :mod:`rollcall.aio`.
 For nodes that were written against the legacy client, see :mod:`rollcall.legacy`.
 """
 
-from ._credentials import Credentials
-from ._enrollment import enroll
-from ._epoch_file import EpochFile
-from ._errors import CredentialsError, EpochEndedError, GatewayError
-from ._member import ClusterMember
-from ._model import ClusterStart, Health, LeaderReport, Leadership, Node, NodeList, Registration, Revision, Stats
-from ._session import NodeSession
-from ._session_events import SessionListener, SessionState
-from ._watch import Change, ClusterView, ClusterWatch
-from .client import GatewayClient
+import importlib
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from ._credentials import Credentials
+    from ._enrollment import enroll
+    from ._epoch_file import EpochFile
+    from ._errors import CredentialsError, EpochEndedError, GatewayError
+    from ._member import ClusterMember
+    from ._model import ClusterStart, Health, LeaderReport, Leadership, Node, NodeList, Registration, Revision, Stats
+    from ._session import NodeSession
+    from ._session_events import SessionListener, SessionState
+    from ._watch import Change, ClusterView, ClusterWatch
+    from .client import GatewayClient
 
 __all__ = [
     "Change",
@@ -53,3 +57,28 @@ __all__ = [
     "Stats",
     "enroll",
 ]
+
+# The names are imported on first use, because torchrun imports this package on every run, and must not load grpc then.
+if not TYPE_CHECKING:
+    _MODULES = (
+        "_credentials",
+        "_enrollment",
+        "_epoch_file",
+        "_errors",
+        "_member",
+        "_model",
+        "_session",
+        "_session_events",
+        "_watch",
+        "client",
+    )
+
+    def __getattr__(name):
+        if name not in __all__:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        modules = (importlib.import_module(f".{module}", __name__) for module in _MODULES)
+        globals()[name] = next(getattr(module, name) for module in modules if hasattr(module, name))
+        return globals()[name]
+
+    def __dir__():
+        return sorted({*globals(), *__all__})

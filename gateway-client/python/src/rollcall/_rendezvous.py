@@ -1,0 +1,222 @@
+"""Takes one torchrun agent from round to round, by the protocol that ``_rounds`` describes. Needs no torch."""
+
+import functools
+import logging
+import math
+import secrets
+import threading
+import time
+from dataclasses import dataclass
+from typing import Callable, Optional, Tuple, TypeVar, Union
+
+from ._errors import GatewayError
+from ._rounds import (
+    FINISHED,
+    RUNNING,
+    WAITING,
+    AgentState,
+    Round,
+    absent_members,
+    announced_round,
+    holders,
+    phase_in,
+    queue,
+)
+from ._watch import ClusterView
+from .client import GatewayClient
+
+_log = logging.getLogger("rollcall")
+_POLL_INTERVAL = 0.2
+_RETRY_DELAY = 1.0  # By default, a gateway accepts one write per second from a node.
+_FIRST_LOG_DELAY = 10.0
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class Job:
+    """The settings that all agents of a job share. The timeouts are in seconds."""
+
+    id: str
+    min_agents: int
+    max_agents: int
+    last_call_timeout: float
+    join_timeout: float
+
+
+class ClosedError(Exception):
+    """The agent cannot take part in another round, because its job has finished or its session has ended."""
+
+
+@dataclass(frozen=True)
+class _Pending:
+    """The result of a step that must be repeated. ``missing`` completes the sentence "The agent is waiting for"."""
+
+    missing: str
+
+
+class Rendezvous:
+    """Registers an agent, whose store listens at ``address``. Not thread-safe."""
+
+    def __init__(
+        self, client: GatewayClient, address: Tuple[str, int], job: Job, clock: Callable[[], float] = time.monotonic
+    ) -> None:
+        self._job = job
+        self._clock = clock
+        self._session = client.register(*address, ["torchrun"], timeout=job.join_timeout)
+        self.node_id = self._session.node_id
+        self._round: Optional[Round] = None
+        self._deadline = math.inf
+        self._last_call_ends = math.inf
+        self._claimed_members: Tuple[int, ...] = ()
+        self._key = ""
+        self._published: Optional[AgentState] = None
+        self._is_job_finished = False
+        self._view: Optional[ClusterView] = None
+        self._changed = threading.Event()
+        self._watch = client.watch()
+        self._watcher = threading.Thread(target=self._follow, name="rollcall-rendezvous-watch", daemon=True)
+        self._watcher.start()
+
+    @property
+    def is_closed(self) -> bool:
+        return self._is_job_finished or self._session.state.is_terminal
+
+    def next_round(self) -> Round:
+        """Leaves the current round, and waits until this agent runs in a new one. The workers must have stopped.
+
+        Raises ClosedError, or TimeoutError after ``join_timeout``. The time during which other agents hold a round does
+        not count, so a spare agent waits for as long as the job runs.
+        """
+        self._round = None
+        self._deadline = self._clock() + self._job.join_timeout
+        while self._round is None:
+            self._round = self._try_round(self._repeat(lambda view: view.term + 1))
+        return self._round
+
+    def restart_reasons(self) -> int:
+        """Returns the number of agents that have left the current round or could enlarge it. Never blocks.
+
+        Raises ClosedError if the session has ended, because the agent then no longer holds the round.
+        """
+        self._require_session()
+        view, current = self._view, self._round
+        if view is None or current is None:
+            return 0
+        if view.term != current.number:
+            return len(current.members)
+        if self._is_job_finished:
+            return 0  # The remaining workers are about to finish too.
+        vacancies = self._job.max_agents - len(current.members)
+        return len(absent_members(view, current)) or min(vacancies, len(queue(view, self._job.id)))
+
+    def close(self, is_job_finished: bool = False) -> None:
+        """Deregisters the agent, whose workers must have stopped. A finished job is announced to the other agents."""
+        if is_job_finished and self._round is not None and not self._session.state.is_terminal:
+            try:
+                self._publish_once(AgentState(self._job.id, FINISHED, self._round.number))
+            except GatewayError as e:
+                _log.warning("Node %s could not announce that job %s has finished: %s", self.node_id, self._job.id, e)
+        self._session.close()
+        self._watch.close()
+        self._watcher.join()
+
+    def _follow(self) -> None:
+        # A finished agent deregisters immediately, so every change must be inspected, not only the latest view.
+        for change in self._watch:
+            state = AgentState.of(change.node) if change.node and change.node.status == "active" else None
+            if state is not None and (state.job, state.phase) == (self._job.id, FINISHED):
+                self._is_job_finished = True
+            self._view = change.view
+            self._changed.set()
+
+    def _try_round(self, number: int) -> Optional[Round]:
+        """Returns None if the round forms without this agent, or is abandoned before it starts."""
+        self._last_call_ends, self._claimed_members, self._key = math.inf, (), secrets.token_hex(8)
+        self._publish(AgentState(self._job.id, WAITING, number))
+        announced = self._repeat(lambda view: self._find_round(view, number))
+        if announced is None or self.node_id not in announced.members:
+            return None
+        if self.node_id != announced.members[0]:
+            self._publish(AgentState(self._job.id, RUNNING, number))
+        return self._repeat(functools.partial(self._confirm, announced))
+
+    def _find_round(self, view: ClusterView, number: int) -> Union[Round, None, _Pending]:
+        if view.term == number - 1:
+            return self._claim_if_due(view)
+        if view.term != number or view.leader_id is None:
+            return None
+        if phase_in(view, view.leader_id, number) != WAITING:
+            return announced_round(view)
+        if view.leader_id == self.node_id:
+            self._publish_once(AgentState(self._job.id, RUNNING, number, self._claimed_members, self._key))
+        return _Pending(f"node {view.leader_id} to announce round {number}")
+
+    def _claim_if_due(self, view: ClusterView) -> _Pending:
+        job, waiting, blocking = self._job, queue(view, self._job.id), holders(view)
+        has_minimum = len(waiting) >= job.min_agents
+        last_call_ends = min(self._last_call_ends, self._clock() + job.last_call_timeout)
+        self._last_call_ends = last_call_ends if has_minimum else math.inf
+        if blocking:
+            if self._watch.disconnect_reason is None:
+                self._deadline = self._clock() + job.join_timeout
+            return _Pending(f"nodes {blocking} to leave round {view.term}, or for their leases to expire")
+        if not has_minimum:
+            return _Pending(f"{job.min_agents} agents of job {job.id} (present: nodes {waiting})")
+        if len(waiting) < job.max_agents and self._clock() < self._last_call_ends:
+            return _Pending(f"more agents, until the last call of {job.last_call_timeout:g} s ends")
+        if waiting[0] == self.node_id:
+            self._claimed_members = tuple(waiting[: job.max_agents])
+            # The view will show the outcome, even if the reply is lost. A repeated report changes nothing.
+            self._session.report_leader(self.node_id, view.term + 1)
+            self._changed.wait(_RETRY_DELAY)
+        return _Pending(f"node {waiting[0]} to begin round {view.term + 1}")
+
+    def _confirm(self, announced: Round, view: ClusterView) -> Union[Round, None, _Pending]:
+        if announced_round(view) != announced:
+            return None
+        absent = absent_members(view, announced)
+        for member in absent:
+            if phase_in(view, member, announced.number) != WAITING or view.nodes[member].status != "active":
+                return None
+        return _Pending(f"nodes {absent} to enter round {announced.number}") if absent else announced
+
+    def _publish(self, state: AgentState) -> None:
+        self._repeat(lambda _: self._publish_once(state))
+
+    def _publish_once(self, state: AgentState) -> None:
+        if state != self._published:
+            self._published = None  # A call that fails may still have taken effect.
+            self._session.update(metadata=state.to_metadata())
+            self._published = state
+
+    def _repeat(self, step: Callable[[ClusterView], Union[T, _Pending]]) -> T:
+        """Runs the step on the latest view until the step has a result, and logs regularly what is missing."""
+        began, next_log = self._clock(), _FIRST_LOG_DELAY
+        while True:
+            self._changed.clear()
+            self._require_session()
+            view = self._view  # Read first, because the watcher sets the flag before the view.
+            if self._is_job_finished:
+                raise ClosedError(f"job {self._job.id} has finished")
+            try:
+                result = _Pending("the gateway") if view is None else step(view)
+            except GatewayError as e:
+                if e.code == "INVALID_ARGUMENT":
+                    raise
+                result = _Pending(f"the gateway ({e})")
+                time.sleep(_RETRY_DELAY)
+            if not isinstance(result, _Pending):
+                return result
+            outage = self._watch.disconnect_reason
+            missing = result.missing if outage is None else f"the gateway ({outage})"
+            if self._clock() >= self._deadline:
+                raise TimeoutError(f"join_timeout has passed, and node {self.node_id} is still waiting for {missing}")
+            if self._clock() - began >= next_log:
+                _log.warning("Node %s is waiting for %s", self.node_id, missing)  # torchrun hides lower levels.
+                next_log *= 2
+            self._changed.wait(_POLL_INTERVAL)
+
+    def _require_session(self) -> None:
+        if self._session.state.is_terminal:
+            raise ClosedError(f"the session of node {self.node_id} has ended with state {self._session.state.value}")

@@ -1,0 +1,115 @@
+"""Decides from a view of the namespace which torchrun agents form the next round. Makes no calls, and needs no torch.
+
+A round is a term, and its rank 0 is the leader of that term. Each agent publishes its state as node metadata::
+
+    1. An agent whose workers are not running publishes "waiting" for round T + 1, where T is the current term.
+    2. When round T has no holder, the first waiting agent reports itself as the leader of term T + 1. The gateway
+       accepts only one such report (L1, L2).
+    3. The leader publishes "running", with the members that it has chosen. Each member then publishes "running" too.
+    4. The workers start once a single view shows the leader in its term, and all members as running.
+
+The leader holds a round from step 2, and the other members from step 3, until they publish another state or lose their
+leases (L3). Step 4 ensures that there is no gap: every member is a holder before the leader can cease to be one. So no
+view of term T permits step 2 while a member of round T has a lease and may still run workers.
+"""
+
+from dataclasses import dataclass
+from typing import Dict, List, Optional, Tuple
+
+from ._model import Node
+from ._watch import ClusterView
+
+WAITING, RUNNING, FINISHED = "waiting", "running", "finished"
+_MEMBERS = "torchrun.members."
+_IDS_PER_ENTRY = 90  # A metadata value has at most 1024 characters, and a node id at most 10 digits.
+
+
+@dataclass(frozen=True)
+class AgentState:
+    """An agent's node metadata. Only the leader of a round sets ``members`` and ``key``; see :class:`Round`."""
+
+    job: str
+    phase: str
+    round: int
+    members: Tuple[int, ...] = ()
+    key: str = ""
+
+    @classmethod
+    def of(cls, node: Optional[Node]) -> Optional["AgentState"]:
+        """Returns None if there is no node, or the node is not an agent."""
+        if node is None:
+            return None
+        entries = node.metadata
+        try:
+            ids = " ".join(entries[name] for name in sorted(entries) if name.startswith(_MEMBERS))
+            return cls(
+                entries["torchrun.job"],
+                entries["torchrun.phase"],
+                int(entries["torchrun.round"]),
+                tuple(map(int, ids.split())),
+                entries.get("torchrun.key", ""),
+            )
+        except (KeyError, ValueError):
+            return None
+
+    def to_metadata(self) -> Dict[str, str]:
+        entries = {"torchrun.job": self.job, "torchrun.phase": self.phase, "torchrun.round": str(self.round)}
+        if self.key:
+            entries["torchrun.key"] = self.key
+        for start in range(0, len(self.members), _IDS_PER_ENTRY):
+            ids = self.members[start : start + _IDS_PER_ENTRY]
+            entries[f"{_MEMBERS}{start // _IDS_PER_ENTRY:02}"] = " ".join(map(str, ids))
+        return entries
+
+
+@dataclass(frozen=True)
+class Round:
+    """``members`` are node ids in the order of their ranks. ``host`` and ``port`` are the address of rank 0.
+
+    ``key`` is random. Unlike ``number``, it is not reused after the namespace is reset or restored.
+    """
+
+    number: int
+    members: Tuple[int, ...]
+    key: str
+    host: str
+    port: int
+
+
+def phase_in(view: ClusterView, node_id: int, number: int) -> Optional[str]:
+    """Returns the node's phase in the given round, or None if the node has no lease or is not in that round."""
+    state = AgentState.of(view.nodes.get(node_id))
+    return state.phase if state is not None and state.round == number else None
+
+
+def holders(view: ClusterView) -> List[int]:
+    """Returns the agents of any job that prevent a new round. A suspected agent may still run workers, so it counts."""
+    return [
+        node_id
+        for node_id, node in sorted(view.nodes.items())
+        if (state := AgentState.of(node)) is not None
+        and (state.phase == RUNNING or (node_id == view.leader_id and state.round == view.term))
+    ]
+
+
+def queue(view: ClusterView, job: str) -> List[int]:
+    """Returns the job's agents that wait for the next round and are not suspected.
+
+    The oldest come first, so that a new agent neither displaces a member nor becomes rank 0 without the model's state.
+    """
+    waiting = AgentState(job, WAITING, view.term + 1)
+    nodes = [node for node in view.nodes.values() if node.status == "active" and AgentState.of(node) == waiting]
+    return [node.id for node in sorted(nodes, key=lambda node: (node.joined_at, node.id))]
+
+
+def announced_round(view: ClusterView) -> Optional[Round]:
+    """Returns the round of the current term, or None if its leader has not announced the round, or has left it."""
+    leader, state = view.leader, AgentState.of(view.leader)
+    if leader is None or state is None or (state.phase, state.round) != (RUNNING, view.term):
+        return None
+    return Round(state.round, state.members, state.key, leader.host, leader.port)
+
+
+def absent_members(view: ClusterView, current: Round) -> List[int]:
+    """Returns the members that have not entered the round yet, or have left it."""
+    return [member for member in current.members if phase_in(view, member, current.number) != RUNNING]

@@ -1,0 +1,131 @@
+"""Adapts :class:`Rendezvous` to torch's interface, and connects the agents of a round to the store of rank 0."""
+
+import atexit
+import contextlib
+import logging
+import os
+import socket
+import sys
+from datetime import timedelta
+from typing import Iterator
+
+from torch.distributed import DistError, PrefixStore, TCPStore
+from torch.distributed.elastic.rendezvous import (
+    RendezvousClosedError,
+    RendezvousConnectionError,
+    RendezvousHandler,
+    RendezvousInfo,
+    RendezvousParameters,
+    RendezvousStoreInfo,
+    RendezvousTimeoutError,
+)
+
+from ._errors import CredentialsError, GatewayError
+from ._rendezvous import ClosedError, Job, Rendezvous
+from ._rounds import Round
+from .client import GatewayClient
+
+_log = logging.getLogger("rollcall")
+_SETTINGS = ("credentials", "server_name", "join_timeout", "last_call_timeout")
+_STORE_TIMEOUT = timedelta(seconds=60)
+_MAX_STORE_ATTEMPTS = 3
+
+
+class RollcallHandler(RendezvousHandler):
+    """Every agent serves a store at its registered address, so that any agent can become rank 0."""
+
+    def __init__(self, parameters: RendezvousParameters) -> None:
+        self._job = _job_of(parameters)
+        self._host = parameters.local_addr or socket.getfqdn()
+        with _torch_errors(), contextlib.ExitStack() as on_failure:
+            self._client = on_failure.enter_context(_client_of(parameters))
+            self._server = TCPStore(self._host, 0, is_master=True, wait_for_workers=False, timeout=_STORE_TIMEOUT)
+            self._rendezvous = Rendezvous(self._client, (self._host, self._server.port), self._job)
+            on_failure.pop_all()
+        # After a signal, torchrun stops the workers but does not call shutdown. Without deregistration, the other
+        # agents would have to wait for this agent's lease to expire.
+        atexit.register(self._close, is_job_finished=False)
+
+    def get_backend(self) -> str:
+        return "rollcall"
+
+    def get_run_id(self) -> str:
+        return self._job.id
+
+    def next_rendezvous(self) -> RendezvousInfo:
+        failures = 0
+        while True:
+            with _torch_errors():
+                current = self._rendezvous.next_round()
+            try:
+                return self._connect(current)
+            except DistError as e:
+                failures += 1
+                problem = f"nodes {list(current.members)} did not all reach rank 0 at {current.host}:{current.port}"
+                if failures == _MAX_STORE_ATTEMPTS:
+                    raise RendezvousConnectionError(f"{problem}; check --local-addr and the firewall") from e
+                _log.warning("Round %s is abandoned, because %s: %s", current.number, problem, e)
+
+    def _connect(self, current: Round) -> RendezvousInfo:
+        rank, size = current.members.index(self._rendezvous.node_id), len(current.members)
+        store = PrefixStore(current.key, TCPStore(current.host, current.port, timeout=_STORE_TIMEOUT))
+        # torchrun exits if the store fails after this method has returned, so check first that all members reach it.
+        store.set(f"arrived/{rank}", "")
+        store.wait([f"arrived/{other}" for other in range(size)])
+        return RendezvousInfo(store, rank, size, RendezvousStoreInfo.build(rank, store, self._host))
+
+    def num_nodes_waiting(self) -> int:
+        with _torch_errors():
+            return self._rendezvous.restart_reasons()
+
+    def is_closed(self) -> bool:
+        return self._rendezvous.is_closed
+
+    def set_closed(self) -> None:
+        self._close(is_job_finished=True)
+
+    def shutdown(self) -> bool:
+        # torchrun calls this method from a finally block, with an exception in flight unless the workers succeeded.
+        # An agent that has failed only leaves, so that the others can continue.
+        self._close(is_job_finished=sys.exc_info()[1] is None)
+        return True
+
+    def _close(self, is_job_finished: bool) -> None:
+        atexit.unregister(self._close)
+        self._rendezvous.close(is_job_finished)
+        self._client.close()
+
+
+def _job_of(parameters: RendezvousParameters) -> Job:
+    # torchrun always adds "timeout", which is 900 unless the user has set it.
+    unknown = sorted(set(parameters.config) - {*_SETTINGS, "timeout"})
+    if unknown:
+        raise ValueError(f"--rdzv-conf: unknown setting {unknown[0]} (expected: any of {', '.join(_SETTINGS)})")
+    join_timeout = parameters.get_as_int("join_timeout", parameters.get_as_int("timeout", 900))
+    last_call_timeout = parameters.get_as_int("last_call_timeout", 30)
+    if not 0 <= last_call_timeout < join_timeout:
+        raise ValueError(
+            f"--rdzv-conf: last_call_timeout is {last_call_timeout} (expected: 0 or more seconds, and less than"
+            f" join_timeout, which is {join_timeout})"
+        )
+    return Job(parameters.run_id, parameters.min_nodes, parameters.max_nodes, last_call_timeout, join_timeout)
+
+
+def _client_of(parameters: RendezvousParameters) -> GatewayClient:
+    credentials = parameters.get("credentials") or os.environ.get("ROLLCALL_CREDENTIALS")
+    if not credentials:
+        raise ValueError("no credentials were given; pass --rdzv-conf credentials=DIR or set ROLLCALL_CREDENTIALS")
+    targets = [target.strip() for target in parameters.endpoint.split(",")] if parameters.endpoint else None
+    return GatewayClient(targets, credentials, parameters.get("server_name"))
+
+
+@contextlib.contextmanager
+def _torch_errors() -> Iterator[None]:
+    try:
+        yield
+    except ClosedError as e:
+        raise RendezvousClosedError(str(e)) from None
+    except TimeoutError as e:
+        raise RendezvousTimeoutError(str(e)) from None
+    except (GatewayError, CredentialsError) as e:
+        raise RendezvousConnectionError(str(e)) from None

@@ -1,0 +1,147 @@
+"""Tests the protocol of the torchrun backend without torch. test_torchrun.py runs real agents."""
+
+import contextlib
+import logging
+import math
+import subprocess
+import sys
+import time
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from types import SimpleNamespace
+
+import rollcall
+from harness import TIMEOUT, GatewayCase, eventually
+from rollcall._rendezvous import ClosedError, Job, Rendezvous
+from rollcall._rounds import RUNNING, WAITING, AgentState, holders, queue
+
+JOB = Job("job", min_agents=2, max_agents=3, last_call_timeout=0, join_timeout=math.inf)
+
+
+class RendezvousTest(GatewayCase):
+    def setUp(self):
+        super().setUp()
+        self.gateway = self.shared()
+        self.pool = ThreadPoolExecutor(4)
+        self.addCleanup(self.pool.shutdown)
+        self.messages = []
+        handler = logging.Handler()
+        handler.emit = lambda record: self.messages.append(record.getMessage())
+        logging.getLogger("rollcall").addHandler(handler)
+        self.addCleanup(logging.getLogger("rollcall").removeHandler, handler)
+
+    def agent(self, node_id, job=JOB, target=None):
+        """The agent's clock runs fast, so that the agent soon logs what it is waiting for."""
+        client = self.client(node_id, target or self.gateway.target)
+        agent = Rendezvous(client, ("10.0.0.1", 5000 + node_id), job, lambda: 1000 * time.monotonic())
+        self.addCleanup(agent.close)
+        return agent
+
+    def enter(self, *agents):
+        return [self.pool.submit(agent.next_round) for agent in agents]
+
+    def assert_round(self, futures, number, members):
+        (formed,) = {future.result(TIMEOUT) for future in futures}
+        self.assertEqual((number, members, 5000 + members[0]), (formed.number, formed.members, formed.port))
+
+    def await_message(self, text):
+        eventually(lambda: any(text in message for message in self.messages), text)
+
+    def test_job_grows_loses_rank_0_and_finishes(self):
+        first, second = self.agent(2), self.agent(3)
+        self.assert_round(self.enter(first, second), 1, (2, 3))
+        self.assertEqual(0, first.restart_reasons())
+
+        third = self.agent(1)
+        joining = self.enter(third)
+        eventually(lambda: first.restart_reasons() == second.restart_reasons() == 1, "the late agent is noticed")
+        self.assert_round(joining + self.enter(first, second), 2, (2, 3, 1))
+
+        spare = self.agent(0)
+        joining = self.enter(spare)
+        self.await_message("Node 0 is waiting for nodes [1, 2, 3] to leave round 2")
+        eventually(lambda: queue(second._view, "job") == [0], "the spare agent is noticed")
+        self.assertEqual(0, second.restart_reasons(), "a full round has no use for another agent")
+
+        self.operator(self.gateway).remove(2)
+        eventually(lambda: second.restart_reasons() == 1, "the loss is noticed")
+        first._session.heartbeat_interval = 0.02
+        eventually(lambda: first.is_closed, "the removed agent notices its removal")
+        self.assertRaisesRegex(ClosedError, "removed", first.restart_reasons)
+        joining += self.enter(second)
+        self.await_message("Node 3 is waiting for nodes [1] to leave round 2")
+        self.assert_round(joining + self.enter(third), 3, (3, 1, 0))
+
+        (waiting,) = self.enter(self.agent(2))
+        self.await_message("Node 2 is waiting for nodes [0, 1, 3] to leave round 3")
+        second.close(is_job_finished=True)
+        self.assertRaisesRegex(ClosedError, "job job has finished", waiting.result, TIMEOUT)
+        eventually(lambda: 3 not in third._view.nodes, "the finished agent has left")
+        self.assertEqual(0, third.restart_reasons(), "the remaining workers may finish")
+
+    def test_no_second_world_forms_while_a_member_holds_its_lease(self):
+        relay = self.relay(self.gateway)
+        running = [self.agent(node_id, target=relay.target) for node_id in (0, 1)]
+        self.assert_round(self.enter(*running), 1, (0, 1))
+        relay.cut()
+        operator = self.operator(self.gateway)
+        operator.remove(0)
+        next_job = replace(JOB, id="next")
+        joining = self.enter(self.agent(2, next_job), self.agent(3, next_job))
+        for node_id in (2, 3):
+            self.await_message(f"Node {node_id} is waiting for nodes [1] to leave round 1")
+        self.assertEqual(1, operator.leader().term)
+        self.assertEqual(0, running[1].restart_reasons(), "an outage does not stop the workers")
+
+        operator.remove(1)
+        self.assert_round(joining, 2, (2, 3))
+        with contextlib.closing(self.agent(0, replace(JOB, id="third", join_timeout=TIMEOUT))) as lone:
+            operator.remove(2)
+            operator.remove(3)
+            self.assertRaisesRegex(TimeoutError, "node 0 is still waiting for", lone.next_round)
+
+
+class RoundsTest(unittest.TestCase):
+    def view(self, leader_id, *nodes):
+        """Returns a view in term 7. Each node is a tuple of status, phase and round; the ids count from 0."""
+        listed = {
+            i: SimpleNamespace(id=i, joined_at=0, status=status, metadata=AgentState("job", *state).to_metadata())
+            for i, (status, *state) in enumerate(nodes)
+        }
+        return SimpleNamespace(term=7, leader_id=leader_id, nodes=listed)
+
+    def test_suspected_agent_holds_its_round_but_enters_no_new_one(self):
+        view = self.view(None, ("suspected", RUNNING, 7), ("suspected", WAITING, 8), ("active", WAITING, 8))
+        self.assertEqual(([0], [2]), (holders(view), queue(view, "job")))
+        self.assertEqual([], queue(view, "other"))
+
+    def test_leader_holds_its_round_before_announcing_it(self):
+        self.assertEqual([0], holders(self.view(0, ("active", WAITING, 7), ("active", WAITING, 7))))
+        self.assertEqual([], holders(self.view(0, ("active", WAITING, 8))))
+
+    def test_large_round_fits_the_metadata_limits(self):
+        state = AgentState("job", RUNNING, 1, tuple(range(2**31 - 1, 2**31 - 1001, -1)), "key")
+        metadata = state.to_metadata()
+        self.assertLessEqual(max(map(len, metadata.values())), 1024)
+        self.assertLessEqual(sum(map(len, [*metadata, *metadata.values()])), 15_000)
+        self.assertEqual(state, AgentState.of(SimpleNamespace(metadata=metadata)))
+
+    def test_node_with_other_metadata_is_no_agent(self):
+        for metadata in ({}, {**AgentState("job", RUNNING, 1).to_metadata(), "torchrun.round": "one"}):
+            self.assertIsNone(AgentState.of(SimpleNamespace(metadata=metadata)))
+
+
+class PluginTest(unittest.TestCase):
+    def test_loading_the_entry_point_imports_neither_grpc_nor_torch(self):
+        program = """
+import importlib.metadata, sys
+(entry,) = [e for e in importlib.metadata.distribution("rollcall-client").entry_points if e.name == "rollcall"]
+print(entry.group, entry.load()().__name__, {"grpc", "torch"} & set(sys.modules))
+"""
+        output = subprocess.run([sys.executable, "-c", program], check=True, stdout=subprocess.PIPE, text=True).stdout
+        self.assertEqual("torchrun.handlers create_handler set()\n", output)
+
+    def test_every_public_name_can_be_imported(self):
+        self.assertEqual(rollcall.__all__, [getattr(rollcall, name).__name__ for name in rollcall.__all__])
+        self.assertFalse(hasattr(rollcall, "Calls"))

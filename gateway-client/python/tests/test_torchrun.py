@@ -1,0 +1,130 @@
+"""Runs real torchrun agents with the backend "rollcall", under scripts/test --all."""
+
+import collections
+import importlib.metadata
+import itertools
+import json
+import logging
+import os
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from harness import ROOT, TIMEOUT, GatewayCase, eventually, long_form
+
+TORCHRUN = ROOT / "target" / "tools" / "torch" / "bin" / "torchrun"
+WORKER = Path(__file__).with_name("torchrun_worker.py")
+
+
+@unittest.skipUnless(TORCHRUN.exists(), "PyTorch is missing (scripts/test --all installs it if micromamba is present)")
+class TorchrunTest(GatewayCase):
+    def setUp(self):
+        super().setUp()
+        self.directory = Path(tempfile.mkdtemp(dir=self.files.directory))
+        # Make only the installed client visible to torch's Python, which has its own grpcio and protobuf.
+        self.packages = self.directory / "packages"
+        self.packages.mkdir()
+        installed = importlib.metadata.distribution("rollcall-client")
+        for name in {file.parts[0] for file in installed.files} - {".."}:
+            (self.packages / name).symlink_to(installed.locate_file(name))
+
+    def torchrun(self, name, target, settings, **environment):
+        command = [
+            *(TORCHRUN, "--nnodes", "2:3", "--max-restarts", "3", "--local-addr", "127.0.0.1"),
+            *("--rdzv-backend", "rollcall", "--rdzv-endpoint", target, "--rdzv-conf", settings),
+            *("--log-dir", self.directory / "logs", WORKER, self.directory, name),
+        ]
+        environment.update(PYTHONPATH=str(self.packages), OMP_NUM_THREADS="1", GLOO_SOCKET_IFNAME="lo")
+        with open(self.directory / f"{name}.log", "wb") as log:
+            agent = subprocess.Popen(command, env={**os.environ, **environment}, stdout=log, stderr=log)
+        self.addCleanup(lambda: logging.info("Output of agent %s:\n%s", name, self.output(name)))
+        self.addCleanup(agent.wait)
+        self.addCleanup(agent.terminate)
+        return agent
+
+    def agent(self, name, node_id, target):
+        return self.torchrun(name, target, "last_call_timeout=1", ROLLCALL_CREDENTIALS=str(self.node(node_id)))
+
+    def output(self, name):
+        return (self.directory / f"{name}.log").read_text()
+
+    def steps(self, name):
+        path = self.directory / f"{name}.steps"
+        return [json.loads(line) for line in path.read_text().split("\n")[:-1]] if path.exists() else []
+
+    def await_training(self, names):
+        """Waits until exactly these agents have made five more steps together. Returns their last steps by name."""
+        before = {name: len(self.steps(name)) for name in names}
+
+        def is_training(name):
+            return sum(step["size"] == len(names) for step in self.steps(name)[before[name] :]) >= 5
+
+        eventually(lambda: all(map(is_training, names)), f"agents {names} train together")
+        latest = {name: self.steps(name)[-1] for name in names}
+        self.assertEqual(list(range(len(names))), sorted(step["rank"] for step in latest.values()))
+        return latest
+
+    @long_form
+    def test_job_grows_loses_rank_0_survives_a_gateway_restart_and_never_splits(self):
+        gateway = self.start("--heartbeat-interval", "1s", "--node-timeout", "10s")
+        relay, operator = self.relay(gateway), self.operator(gateway)
+        agents = {"a": self.agent("a", 0, relay.target), "b": self.agent("b", 1, relay.target)}
+        self.await_training("ab")
+        agents["c"] = self.torchrun("c", relay.target, f"last_call_timeout=1,credentials={self.node(2)}")
+        lost = next(name for name, step in self.await_training("abc").items() if step["rank"] == 0)
+
+        agents.pop(lost).kill()
+        survivors = "".join(agents)
+        world = self.await_training(survivors)["c"]["world"]
+        term = operator.leader().term
+
+        gateway.change_option("--node-timeout", "1h")  # The outage below must be shorter, even on a slow machine.
+        with self.killed(gateway):
+            self.await_training(survivors)
+        eventually(lambda: relay.connections >= 2, "the agents have reconnected")
+        self.await_training(survivors)
+
+        relay.cut()
+        newcomers = {"d": self.agent("d", 3, gateway.target), "e": self.agent("e", "ab".index(lost), gateway.target)}
+        for name in newcomers:
+            eventually(lambda name=name: f"to leave round {term}" in self.output(name), f"agent {name} is blocked")
+        self.assertEqual(["active", "active", "suspected", "suspected"], sorted(n.status for n in operator.nodes()))
+        self.assertEqual((term, [], []), (operator.leader().term, self.steps("d"), self.steps("e")))
+        self.assertEqual(world, self.await_training(survivors)["c"]["world"], "the workers were never restarted")
+
+        newcomers.pop("e").kill()
+        eventually(lambda: [node.status for node in operator.nodes()].count("active") == 1, "agent e is suspected")
+        relay.restore()
+        agents.update(newcomers)
+        self.await_training(survivors + "d")
+
+        agents.pop(survivors[0]).terminate()  # Leases now last an hour, so the others need this agent to deregister.
+        self.await_training("cd")
+        watch = operator.watch()
+        watch.wait_for(bool, TIMEOUT)
+        (self.directory / "stop").touch()
+        self.assertEqual([0, 0], [agent.wait(TIMEOUT) for agent in agents.values()])
+        self.assertEqual(["suspected"], [node.status for node in operator.nodes()], "only agent e is still listed")
+        changes = itertools.takewhile(lambda change: len(change.view.nodes) > 1, watch)
+        self.assertIn("finished", [change.node.metadata["torchrun.phase"] for change in changes if change.node])
+
+        weights = collections.defaultdict(set)
+        for name in "abcd":
+            steps = self.steps(name)
+            for step in steps:
+                weights[step["world"], step["step"]].add(step["weights"])
+            self.assertEqual(name in "ab", steps[0]["step"] == 1, "a late agent continues from the job's weights")
+        self.assertEqual({1}, set(map(len, weights.values())), "all ranks have identical weights after every step")
+        self.assertEqual(1, len({self.steps(name)[-1]["weights"] for name in agents}))
+
+    @long_form
+    def test_bad_settings_are_explained(self):
+        cases = {
+            "credential=x": "unknown setting credential",
+            "join_timeout=5": "last_call_timeout is 30",
+            "join_timeout=60": "pass --rdzv-conf credentials=DIR or set ROLLCALL_CREDENTIALS",
+        }
+        for settings, message in cases.items():
+            self.assertEqual(1, self.torchrun("a", "localhost:1", settings, ROLLCALL_CREDENTIALS="").wait(TIMEOUT))
+            self.assertIn(message, self.output("a"))
