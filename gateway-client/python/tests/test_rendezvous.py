@@ -25,6 +25,7 @@ class RendezvousTest(GatewayCase):
         self.gateway = self.shared()
         self.pool = ThreadPoolExecutor(4)
         self.addCleanup(self.pool.shutdown)
+        self.skipped = 0
         self.messages = []
         handler = logging.Handler()
         handler.emit = lambda record: self.messages.append(record.getMessage())
@@ -34,7 +35,7 @@ class RendezvousTest(GatewayCase):
     def agent(self, node_id, job=JOB, target=None):
         """The agent's clock runs fast, so that the agent soon logs what it is waiting for."""
         client = self.client(node_id, target or self.gateway.target)
-        agent = Rendezvous(client, ("10.0.0.1", 5000 + node_id), job, lambda: 1000 * time.monotonic())
+        agent = Rendezvous(client, ("10.0.0.1", 5000 + node_id), job, lambda: 1000 * time.monotonic() + self.skipped)
         self.addCleanup(agent.close)
         return agent
 
@@ -100,6 +101,22 @@ class RendezvousTest(GatewayCase):
             operator.remove(2)
             operator.remove(3)
             self.assertRaisesRegex(TimeoutError, "node 0 is still waiting for", lone.next_round)
+
+    def test_round_starts_after_the_last_call_and_only_if_every_member_enters(self):
+        job = replace(JOB, max_agents=4, last_call_timeout=1e9)
+        agents = self.agent(0, job), self.agent(1, job)
+        client = self.client(2, self.gateway.target)
+        stalled = client.register("10.0.0.1", 5002, metadata=AgentState("job", WAITING, 1).to_metadata())
+        joining = self.enter(*agents)
+        eventually(lambda: agents[0]._view and len(queue(agents[0]._view, "job")) == 3, "all agents are waiting")
+        self.await_message("Node 0 is waiting for more agents")
+        self.skipped += 1e9
+        self.await_message("Node 0 is waiting for nodes [2] to enter round 1")
+        self.messages.clear()
+        stalled.close()
+        self.await_message("Node 0 is waiting for more agents")
+        self.skipped += 1e9
+        self.assert_round(joining, 2, (0, 1))
 
 
 class RoundsTest(unittest.TestCase):
