@@ -219,7 +219,7 @@ class SessionTest(GatewayCase):
                 lambda: setattr(session, "heartbeat_interval", 1),
                 lambda: next(changes),
             ):
-                self.assertRaisesRegex(RuntimeError, "create a new client in this process", call)
+                self.assertRaisesRegex(RuntimeError, "'spawn', and create a new client there", call)
             for resource in (watch, member, session, client):
                 resource.close()
         self.assertEqual([SessionState.REGISTERED] * 2, [session.state, member.state])

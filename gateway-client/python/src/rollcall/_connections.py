@@ -175,7 +175,7 @@ class Connections:
         if self.is_inherited:
             raise RuntimeError(
                 f"this client belongs to process {self._creator_pid} and cannot be used after a fork;"
-                " create a new client in this process"
+                " start the worker process with the method 'spawn', and create a new client there"
             )
 
     def set_health_check(self, health_check: Callable[[Connection], bool]) -> None:
