@@ -108,6 +108,7 @@ class ArgumentTest(unittest.TestCase):
                 set_interval = partial(setattr, owner, "heartbeat_interval")
                 self.assertRaisesRegex(TypeError, "^heartbeat_interval", set_interval, "5")
                 self.assertRaisesRegex(ValueError, "^heartbeat_interval", set_interval, -1)
+            self.assert_refused(member.update_metadata, {}, *(("metadata", value, TypeError) for value in (None, "")))
             self.assert_refused(member.wait_for_start, {}, *timeouts)
             self.assert_refused(member.report_ready, {"start": ClusterStart(2, True, False)}, *timeouts)
             for call in (member.has_ended, partial(member.report_ready, timeout=0)):

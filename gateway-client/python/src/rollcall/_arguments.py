@@ -9,6 +9,7 @@ import numbers
 import operator
 import os
 from pathlib import Path
+from types import FunctionType, MethodType
 from typing import Any, Optional, TypeVar
 
 T = TypeVar("T")
@@ -38,7 +39,8 @@ def callback(name: str, value: object) -> None:
     """Refuses a coroutine function, because its body would never run."""
     if not callable(value):
         raise wrong_type(name, value, "a function")
-    if inspect.iscoroutinefunction(value):
+    # The exact type is checked because inspect mistakes a method of mock.create_autospec for a coroutine function.
+    if type(value) in (FunctionType, MethodType) and inspect.iscoroutinefunction(value):
         raise TypeError(f"{name}: a coroutine function (expected: a function that is defined without async)")
 
 

@@ -149,6 +149,8 @@ class ClusterMember:
         Raises a transient GatewayError if the node has not registered yet. Other errors are as in
         :meth:`NodeSession.update`.
         """
+        if metadata is None:  # The loop would keep the previous metadata.
+            raise _arguments.wrong_type("metadata", metadata, "a dict with str values")
         self._loop.require_open()
         if self._loop.latest is None:
             raise GatewayError(f"node {self.node_id} has not registered yet", "UNAVAILABLE")

@@ -77,11 +77,11 @@ def checked_listener(listener: Optional[SessionListener]) -> SessionListener:
     """Returns the listener, or a listener that does nothing for None. Raises TypeError if it cannot be called."""
     if listener is None:
         return SessionListener()
-    if not isinstance(listener, SessionListener):
+    names = [name for name in vars(SessionListener) if not name.startswith("_")]
+    if isinstance(listener, type) or not all(hasattr(listener, name) for name in names):
         raise _arguments.wrong_type("listener", listener, "an instance of a subclass of SessionListener")
-    for name in vars(SessionListener):
-        if not name.startswith("_"):
-            _arguments.callback(f"listener.{name}", getattr(listener, name))
+    for name in names:
+        _arguments.callback(f"listener.{name}", getattr(listener, name))
     return listener
 
 
