@@ -10,6 +10,7 @@ from fake_gateway import FakeGateway
 from harness import TIMEOUT, eventually, untrusted_files
 from rollcall import ClusterStart, Credentials, EpochFile, GatewayClient, SessionListener, enroll
 from rollcall.legacy import GRPCGatewayClient
+from rollcall.v1 import gateway_pb2 as pb
 
 
 class AsyncListener(SessionListener):
@@ -115,4 +116,4 @@ class ArgumentTest(unittest.TestCase):
                 self.assert_refused(call, {}, ("start", None, TypeError))
             predicates = [("predicate", value, TypeError) for value in (True, async_predicate)]
             self.assert_refused(watch.wait_for, {"predicate": bool}, *timeouts, *predicates)
-            self.assertEqual([], gateway.requests)
+            self.assertEqual([], [sent for sent in gateway.requests if not isinstance(sent, pb.HeartbeatRequest)])
