@@ -54,7 +54,8 @@ class Group:
             self.members = json.loads(self._members_file.read_text())
         else:
             self._store_members([address] if start.is_bootstrap else self._wait_until_added(start))
-        member.report_ready(start)
+        if address not in self.members:
+            raise SystemExit(f"A node cannot change its address, and {self._members_file} does not list {address}.")
 
         self._rounds = Rounds()
         settings = SyncObjConf(
@@ -72,6 +73,7 @@ class Group:
         # PySyncObj 0.3.11 restarts at term 0, and has no public way to set the term. Rollcall would refuse such an old
         # term, and a stale member could win an election. Continue from the term of the last log entry instead.
         self._raft._SyncObj__raftCurrentTerm = self._raft._SyncObj__getCurrentLogTerm()
+        member.report_ready(start)  # This comes last, so that a node that cannot open its Raft port is never ready.
 
     def _wait_until_added(self, start):
         """Returns the group's members once they include this node.

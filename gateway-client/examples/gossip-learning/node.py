@@ -23,6 +23,8 @@ PEERS_PER_ROUND = 2
 METADATA_INTERVAL = 3.0
 """The seconds between metadata updates. By default, the gateway allows one write per second from each node."""
 
+stopping = threading.Event()
+
 
 class Learner:
     """Holds this node's data, which never leaves the node, and its model, which peers fetch."""
@@ -30,17 +32,22 @@ class Learner:
     def __init__(self, data, directory):
         self._data = data
         self._checkpoint = directory / "weights.npy"
-        self.weights = np.load(self._checkpoint) if self._checkpoint.exists() else learning.initial_weights()
+        is_restart = self._checkpoint.exists()
+        self._weights = np.load(self._checkpoint) if is_restart else learning.train(learning.initial_weights(), data)
+        self.model = {"round": 0, "before": self._weights.tolist(), "after": self._weights.tolist()}
 
-    def run_round(self, peers):
-        """Trains on the local data, averages the model with those of a few random peers, and returns its accuracy."""
-        self.weights = learning.train(self.weights, self._data)
+    def run_round(self, number, peers):
+        """Averages the model with those of a few random peers, and trains it. Returns the accuracy of the average."""
         documents = gossip.fetch(random.sample(peers, min(PEERS_PER_ROUND, len(peers))))
-        self.weights = learning.average([self.weights, *(peer["weights"] for peer in documents)])
+        # Use each peer's weights from before this round. Otherwise, the data of faster nodes would count for more.
+        models = [peer["before" if peer["round"] == number else "after"] for peer in documents]
+        average = learning.average([self._weights, *models])
+        self._weights = learning.train(average, self._data)
+        self.model = {"round": number, "before": self.model["after"], "after": self._weights.tolist()}
         temporary = self._checkpoint.with_name("new.npy")
-        np.save(temporary, self.weights)
+        np.save(temporary, self._weights)
         temporary.replace(self._checkpoint)
-        return learning.accuracy(self.weights)
+        return learning.accuracy(average)
 
 
 def publish(member, progress):
@@ -58,15 +65,18 @@ def run(client, options):
     learner = Learner(learning.training_data(client.node_id % options.parts, options.parts), options.state)
     with client.join(options.host, options.port, [CAPABILITY], epoch_file=EpochFile(options.state)) as member:
         group = Group(member, address, options.state, options.round_interval)
-        gossip.serve(address, lambda: {"members": group.members, "weights": learner.weights.tolist()})
+        gossip.serve(address, lambda: {"members": group.members, **learner.model})
         last_number, progress = 0, {}
         threading.Thread(target=publish, args=(member, progress), daemon=True).start()
         with ThreadPoolExecutor(max_workers=1) as worker:
             while not member.state.is_terminal:  # An outage of the gateway does not end the session.
+                if stopping.is_set():  # PySyncObj swallows a SystemExit that is raised while it decodes a message.
+                    return
                 current = group.poll()
                 if current is None or current.number == last_number:
                     continue
-                result = worker.submit(learner.run_round, [peer for peer in current.participants if peer != address])
+                peers = [peer for peer in current.participants if peer != address]
+                result = worker.submit(learner.run_round, current.number, peers)
                 while not result.done():
                     group.poll()  # Raft must keep running while the node trains.
                 last_number, accuracy = current.number, result.result()
@@ -75,6 +85,11 @@ def run(client, options):
                 line = dict(node=member.node_id, round=current.number, leader=current.leader_id, accuracy=accuracy)
                 print(json.dumps(line) + "\n", end="", flush=True)  # One write keeps the lines of nodes apart.
         sys.exit(f"Node {member.node_id} stops, because its session has ended: {member.state.name}")
+
+
+def stop(*_):
+    stopping.set()
+    sys.exit()  # Leaving the "with" blocks deregisters the node.
 
 
 def main():
@@ -89,7 +104,7 @@ def main():
     options = parser.parse_args()
     logging.basicConfig(level=logging.INFO, format=f"{Path(options.credentials).name}: %(message)s")
     for number in signal.SIGINT, signal.SIGTERM:
-        signal.signal(number, lambda *_: sys.exit())  # Leaving the "with" blocks deregisters the node.
+        signal.signal(number, stop)
     try:
         with GatewayClient(options.gateway, options.credentials) as client:
             run(client, options)

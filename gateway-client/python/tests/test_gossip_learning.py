@@ -14,6 +14,7 @@ import tempfile
 import unittest
 from importlib.util import find_spec
 from pathlib import Path
+from unittest import mock
 
 from harness import ROOT, GatewayCase, eventually, long_form
 
@@ -98,6 +99,21 @@ class GossipLearningTest(GatewayCase):
             eventually(is_shown, f"the gateway shows the group's leader in a term after {after_term}")
         self.assertIsNone(record.conflict)
         return record
+
+    def test_result_of_a_round_does_not_depend_on_which_node_is_faster(self):
+        with mock.patch.object(sys, "path", [str(EXAMPLE), *sys.path]):
+            example = runpy.run_path(str(EXAMPLE / "node.py"))
+
+        def models(order):
+            parts = [example["learning"].training_data(part, 2) for part in (0, 1)]
+            nodes = [example["Learner"](part, Path(tempfile.mkdtemp(dir=self.directory))) for part in parts]
+            with mock.patch("gossip.fetch", lambda peers: [nodes[peer].model for peer in peers]):
+                for number in 1, 2:
+                    for index in order:
+                        nodes[index].run_round(number, [1 - index])
+            return [node.model for node in nodes]
+
+        self.assertTrue(models([0, 1]) == models([1, 0]))
 
     def test_all_nodes_learn_the_pooled_data_despite_failures_and_restarts(self):
         learning = runpy.run_path(str(EXAMPLE / "learning.py"))
