@@ -10,6 +10,7 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from types import SimpleNamespace
+from unittest import mock
 
 import rollcall
 from harness import TIMEOUT, GatewayCase, eventually
@@ -117,6 +118,31 @@ class RendezvousTest(GatewayCase):
         self.await_message("Node 0 is waiting for more agents")
         self.skipped += 1e9
         self.assert_round(joining, 2, (0, 1))
+
+    def test_join_timeout_excludes_the_lease_of_a_leader_that_never_announces_its_round(self):
+        client = self.client(1, self.gateway.target)
+        stalled = client.register("10.0.0.1", 5001, metadata=AgentState("job", WAITING, 1).to_metadata())
+        agent = self.agent(0, replace(JOB, min_agents=1, join_timeout=1e9))
+        joining = self.enter(agent)
+        self.await_message("Node 0 is waiting for node 1 to begin round 1")
+        stalled.report_leader(1, 1)
+        self.await_message("Node 0 is waiting for node 1 to announce round 1")
+        for _ in range(2):
+            self.skipped += 0.6e9
+            eventually(lambda: agent._deadline > self.skipped + 1e9 or joining[0].done(), "the deadline has moved")
+        stalled.close()
+        self.assert_round(joining, 2, (0,))
+
+    def test_agent_reports_an_unreachable_gateway_and_keeps_trying(self):
+        relay = self.relay(self.gateway)
+        relay.cut()
+        with mock.patch("rollcall._rendezvous._FIRST_LOG_DELAY", 0.01):
+            starting = self.pool.submit(self.agent, 0, target=relay.target)
+            try:
+                self.await_message("Node 0 is waiting for the gateway")
+            finally:
+                relay.restore()
+            self.assertEqual(0, starting.result(TIMEOUT).node_id)
 
 
 class RoundsTest(unittest.TestCase):

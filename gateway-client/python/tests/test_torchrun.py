@@ -6,15 +6,23 @@ import itertools
 import json
 import logging
 import os
+import socket
 import subprocess
 import tempfile
 import unittest
+from contextlib import closing
 from pathlib import Path
 
 from harness import ROOT, TIMEOUT, GatewayCase, eventually, long_form
+from rollcall._rendezvous import Job, Rendezvous
 
 TORCHRUN = ROOT / "target" / "tools" / "torch" / "bin" / "torchrun"
 WORKER = Path(__file__).with_name("torchrun_worker.py")
+WITH_SHORT_STORE_TIMEOUT = """
+import datetime, rollcall._torchrun_handler, torch.distributed.run
+rollcall._torchrun_handler._STORE_TIMEOUT = datetime.timedelta(seconds=3)
+torch.distributed.run.main()
+"""
 
 
 @unittest.skipUnless(TORCHRUN.exists(), "PyTorch is missing (scripts/test --all installs it if micromamba is present)")
@@ -29,9 +37,9 @@ class TorchrunTest(GatewayCase):
         for name in {file.parts[0] for file in installed.files} - {".."}:
             (self.packages / name).symlink_to(installed.locate_file(name))
 
-    def torchrun(self, name, target, settings, **environment):
+    def torchrun(self, name, target, settings, program=(TORCHRUN,), **environment):
         command = [
-            *(TORCHRUN, "--nnodes", "2:3", "--max-restarts", "3", "--local-addr", "127.0.0.1"),
+            *(*program, "--nnodes", "2:3", "--max-restarts", "3", "--local-addr", "127.0.0.1"),
             *("--rdzv-backend", "rollcall", "--rdzv-endpoint", target, "--rdzv-conf", settings),
             *("--log-dir", self.directory / "logs", WORKER, self.directory, name),
         ]
@@ -117,6 +125,35 @@ class TorchrunTest(GatewayCase):
             self.assertEqual(name in "ab", steps[0]["step"] == 1, "a late agent continues from the job's weights")
         self.assertEqual({1}, set(map(len, weights.values())), "all ranks have identical weights after every step")
         self.assertEqual(1, len({self.steps(name)[-1]["weights"] for name in agents}))
+
+    @long_form
+    def test_job_survives_a_frozen_rank_0_and_a_late_agent_that_cannot_reach_the_store(self):
+        gateway = self.shared()
+        unresponsive = socket.create_server(("127.0.0.1", 0))
+        self.addCleanup(unresponsive.close)
+
+        def faulty_agent(node_id):
+            """Returns an agent that enters rounds, but neither serves nor uses a store."""
+            job = Job("none", min_agents=3, max_agents=3, last_call_timeout=0, join_timeout=TIMEOUT)
+            return closing(Rendezvous(self.client(node_id, gateway.target), unresponsive.getsockname(), job))
+
+        def spoil_round(agent, rank):
+            current = agent.next_round()
+            self.assertEqual(agent.node_id, current.members[rank])
+            message = f"Round {current.number} is abandoned"
+            eventually(lambda: all(message in self.output(name) for name in "ab"), message)
+
+        with faulty_agent(2) as rank_0:
+            program = (TORCHRUN.with_name("python"), "-c", WITH_SHORT_STORE_TIMEOUT)
+            for node_id, name in enumerate("ab"):
+                self.torchrun(name, gateway.target, f"last_call_timeout=1,credentials={self.node(node_id)}", program)
+            spoil_round(rank_0, rank=0)
+        self.await_training("ab")
+
+        with faulty_agent(3) as late:
+            for _ in range(3):  # The same number of rounds as a real agent would try.
+                spoil_round(late, rank=2)
+        self.await_training("ab")
 
     @long_form
     def test_bad_settings_are_explained(self):

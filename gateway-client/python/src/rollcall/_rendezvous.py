@@ -22,6 +22,7 @@ from ._rounds import (
     phase_in,
     queue,
 )
+from ._session import NodeSession
 from ._watch import ClusterView
 from .client import GatewayClient
 
@@ -55,6 +56,18 @@ class _Pending:
     missing: str
 
 
+def _register(client: GatewayClient, address: Tuple[str, int], timeout: float) -> NodeSession:
+    """Warns if the gateway is unreachable, because the client logs its retries at a level that torchrun hides."""
+    register = functools.partial(client.register, *address, ["torchrun"])
+    try:
+        return register(timeout=min(timeout, _FIRST_LOG_DELAY))
+    except GatewayError as e:
+        if not e.is_transient or timeout <= _FIRST_LOG_DELAY:
+            raise
+        _log.warning("Node %s is waiting for the gateway (%s)", client.node_id, e)
+    return register(timeout=timeout - _FIRST_LOG_DELAY)
+
+
 class Rendezvous:
     """Registers an agent, whose store listens at ``address``. Not thread-safe."""
 
@@ -63,7 +76,7 @@ class Rendezvous:
     ) -> None:
         self._job = job
         self._clock = clock
-        self._session = client.register(*address, ["torchrun"], timeout=job.join_timeout)
+        self._session = _register(client, address, job.join_timeout)
         self.node_id = self._session.node_id
         self._round: Optional[Round] = None
         self._deadline = math.inf
@@ -150,6 +163,8 @@ class Rendezvous:
             return announced_round(view)
         if view.leader_id == self.node_id:
             self._publish_once(AgentState(self._job.id, RUNNING, number, self._claimed_members, self._key))
+        else:
+            self._extend_deadline()
         return _Pending(f"node {view.leader_id} to announce round {number}")
 
     def _claim_if_due(self, view: ClusterView) -> _Pending:
@@ -158,8 +173,7 @@ class Rendezvous:
         last_call_ends = min(self._last_call_ends, self._clock() + job.last_call_timeout)
         self._last_call_ends = last_call_ends if has_minimum else math.inf
         if blocking:
-            if self._watch.disconnect_reason is None:
-                self._deadline = self._clock() + job.join_timeout
+            self._extend_deadline()
             return _Pending(f"nodes {blocking} to leave round {view.term}, or for their leases to expire")
         if not has_minimum:
             return _Pending(f"{job.min_agents} agents of job {job.id} (present: nodes {waiting})")
@@ -171,6 +185,11 @@ class Rendezvous:
             self._session.report_leader(self.node_id, view.term + 1)
             self._changed.wait(_RETRY_DELAY)
         return _Pending(f"node {waiting[0]} to begin round {view.term + 1}")
+
+    def _extend_deadline(self) -> None:
+        """Restarts ``join_timeout`` while another agent holds a round, unless the view may be stale."""
+        if self._watch.disconnect_reason is None:
+            self._deadline = self._clock() + self._job.join_timeout
 
     def _confirm(self, announced: Round, view: ClusterView) -> Union[Round, None, _Pending]:
         if announced_round(view) != announced:

@@ -2,12 +2,15 @@
 
 import atexit
 import contextlib
+import functools
 import logging
 import os
 import socket
 import sys
+import threading
+from concurrent import futures
 from datetime import timedelta
-from typing import Iterator
+from typing import Callable, Iterator, TypeVar
 
 from torch.distributed import DistError, PrefixStore, TCPStore
 from torch.distributed.elastic.rendezvous import (
@@ -29,6 +32,8 @@ _log = logging.getLogger("rollcall")
 _SETTINGS = ("credentials", "server_name", "join_timeout", "last_call_timeout")
 _STORE_TIMEOUT = timedelta(seconds=60)
 _MAX_STORE_ATTEMPTS = 3
+
+T = TypeVar("T")
 
 
 class RollcallHandler(RendezvousHandler):
@@ -57,18 +62,23 @@ class RollcallHandler(RendezvousHandler):
         while True:
             with _torch_errors():
                 current = self._rendezvous.next_round()
+            address, store = f"{current.host}:{current.port}", None
             try:
-                return self._connect(current)
+                store = _call_store(functools.partial(TCPStore, current.host, current.port, timeout=_STORE_TIMEOUT))
+                return _call_store(functools.partial(self._meet_members, current, PrefixStore(current.key, store)))
             except DistError as e:
-                failures += 1
-                problem = f"nodes {list(current.members)} did not all reach rank 0 at {current.host}:{current.port}"
+                # Only this agent's own failures count. Otherwise, one misconfigured agent would end the whole job.
+                if store is None:
+                    failures += 1
+                    problem = f"this agent cannot reach rank 0 at {address}"
+                else:
+                    problem = f"nodes {list(current.members)} did not all reach rank 0 at {address}"
                 if failures == _MAX_STORE_ATTEMPTS:
                     raise RendezvousConnectionError(f"{problem}; check --local-addr and the firewall") from e
                 _log.warning("Round %s is abandoned, because %s: %s", current.number, problem, e)
 
-    def _connect(self, current: Round) -> RendezvousInfo:
+    def _meet_members(self, current: Round, store: PrefixStore) -> RendezvousInfo:
         rank, size = current.members.index(self._rendezvous.node_id), len(current.members)
-        store = PrefixStore(current.key, TCPStore(current.host, current.port, timeout=_STORE_TIMEOUT))
         # torchrun exits if the store fails after this method has returned, so check first that all members reach it.
         store.set(f"arrived/{rank}", "")
         store.wait([f"arrived/{other}" for other in range(size)])
@@ -94,6 +104,27 @@ class RollcallHandler(RendezvousHandler):
         atexit.unregister(self._close)
         self._rendezvous.close(is_job_finished)
         self._client.close()
+
+
+def _call_store(call: Callable[[], T]) -> T:
+    """Runs the call on a daemon thread, because TCPStore ignores its timeout if the server stops responding.
+
+    An agent that hung here would keep its lease, and so would prevent every later round.
+    """
+    result: "futures.Future[T]" = futures.Future()
+
+    def run() -> None:
+        try:
+            result.set_result(call())
+        except Exception as e:
+            result.set_exception(e)
+
+    threading.Thread(target=run, name="rollcall-store", daemon=True).start()
+    timeout = 2 * _STORE_TIMEOUT.total_seconds()
+    try:
+        return result.result(timeout)
+    except futures.TimeoutError:
+        raise DistError(f"the store did not respond within {timeout:g} s") from None
 
 
 def _job_of(parameters: RendezvousParameters) -> Job:
