@@ -129,7 +129,7 @@ class RendezvousTest(GatewayCase):
         self.await_message("Node 0 is waiting for node 1 to announce round 1")
         for _ in range(2):
             self.skipped += 0.6e9
-            eventually(lambda: agent._deadline > self.skipped + 1e9 or joining[0].done(), "the deadline has moved")
+            eventually(lambda: agent._deadline > agent._clock() + 0.5e9, "the deadline has moved")
         stalled.close()
         self.assert_round(joining, 2, (0,))
 
