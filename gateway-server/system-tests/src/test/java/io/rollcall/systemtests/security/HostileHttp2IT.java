@@ -298,7 +298,9 @@ class HostileHttp2IT {
         }
         try (RawHttp2 connection = connect()) {
             runUntilDisconnected(connection, attacker -> {
-                for (int i = 0; i < 1_000; i++) {
+                // The flood must exceed the sockets' buffers by far. If it fitted, this test would start to read the
+                // acknowledgments before the gateway had queued enough of them.
+                for (int i = 0; i < 10_000; i++) {
                     attacker.raw(settingsFrames.array());
                 }
                 attacker.flush();
