@@ -44,8 +44,14 @@
       <artifactId>jackson-datatype-jsr310</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Earlier versions hashed passwords with this library. The tests check that its hashes still work. -->
       <groupId>com.password4j</groupId>
       <artifactId>password4j</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.nimbusds</groupId>

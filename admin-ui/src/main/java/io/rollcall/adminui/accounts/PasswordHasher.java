@@ -1,8 +1,5 @@
 package io.rollcall.adminui.accounts;
 
-import com.password4j.Argon2Function;
-import com.password4j.Password;
-import com.password4j.types.Argon2;
 import io.javalin.http.HttpStatus;
 import io.rollcall.https.limits.Caller;
 import io.rollcall.https.limits.LimitExceededException;
@@ -10,13 +7,12 @@ import io.rollcall.https.limits.SharedPool;
 import io.rollcall.https.limits.SharedPool.Permit;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Hashes passwords with Argon2id, using OWASP's first recommended parameters: 19 MiB, two passes, one lane.
+ * Hashes and checks passwords with {@link Argon2Hash}.
  *
  * <p>Hashing is expensive, so concurrency is limited. Clients that have never signed in may together run two hash
  * computations at a time, with up to 32 more waiting. Clients that have signed in before have a separate limit of one
@@ -25,37 +21,20 @@ import java.util.function.Supplier;
  */
 public final class PasswordHasher {
 
-    private static final int MEMORY_KIB = 19 * 1024;
-    private static final int PASSES = 2;
-    private static final int LANES = 1;
-    private static final int HASH_BYTES = 32;
-    private static final int SALT_BYTES = 16;
     private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(5);
 
-    private final Argon2Function argon2 = Argon2Function.getInstance(
-            MEMORY_KIB, PASSES, LANES, HASH_BYTES, Argon2.ID, Argon2Function.ARGON2_VERSION_13);
     private final ConcurrencyLimiter unknownClients = new ConcurrencyLimiter(2, 32);
     private final ConcurrencyLimiter knownClients = new ConcurrencyLimiter(1, 12);
     private final SharedPool knownClientQueue = new SharedPool("password checks", 3, 4, 8);
-    private final String decoy;
+    private final SecureRandom random;
 
     PasswordHasher(SecureRandom random) {
-        this.decoy = "$argon2id$v=19$m=" + MEMORY_KIB + ",t=" + PASSES + ",p=" + LANES + "$"
-                + randomBase64(random, SALT_BYTES) + "$" + randomBase64(random, HASH_BYTES);
-    }
-
-    private static String randomBase64(SecureRandom random, int count) {
-        byte[] bytes = new byte[count];
-        random.nextBytes(bytes);
-        return Base64.getEncoder().withoutPadding().encodeToString(bytes);
+        this.random = random;
     }
 
     /** Returns the hash with its salt and parameters, in the format {@code $argon2id$…}. */
     String hash(Caller owner, String password) {
-        return runForKnownClient(owner, () -> Password.hash(password)
-                .addRandomSalt(SALT_BYTES)
-                .with(argon2)
-                .getResult());
+        return runForKnownClient(owner, () -> Argon2Hash.of(password, random).format());
     }
 
     /**
@@ -68,9 +47,8 @@ public final class PasswordHasher {
      * @throws BusyException if too many password checks are in progress
      */
     boolean matches(Caller owner, String password, String hash, boolean isKnownClient) {
-        String effectiveHash = hash.startsWith("$argon2id$") ? hash : decoy;
-        Supplier<Boolean> check =
-                () -> Argon2Function.getInstanceFromHash(effectiveHash).check(password, effectiveHash);
+        Argon2Hash expected = Argon2Hash.parse(hash).orElseGet(() -> Argon2Hash.decoy(random));
+        Supplier<Boolean> check = () -> expected.matches(password);
         return isKnownClient ? runForKnownClient(owner, check) : unknownClients.run(check);
     }
 
