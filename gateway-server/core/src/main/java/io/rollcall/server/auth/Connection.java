@@ -52,7 +52,7 @@ public final class Connection {
             Runnable disconnect)
             throws CertificateEncodingException {
         this.caller = validation.id().caller();
-        this.identity = new CallIdentity(caller, validation.id().toString(), address, CallIdentity.serial(leaf), "");
+        this.identity = new CallIdentity(caller, validation.id().toString(), address, validation.serial(), "");
         this.presenter = new TokenPresenter(identity.id(), leaf);
         this.chain = chain;
         this.validation = validation;

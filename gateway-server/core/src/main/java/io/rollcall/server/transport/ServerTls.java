@@ -64,6 +64,8 @@ public final class ServerTls {
                     .clientAuth(ClientAuth.REQUIRE)
                     .trustManager(new AlertingTrustManager(trust))
                     .option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, settings.maxCertificateChainSize())
+                    // A task would suspend and resume the handshake, only to run on the same event loop.
+                    .option(OpenSslContextOption.USE_TASKS, false)
                     .build();
         } catch (SSLException e) {
             throw new IllegalArgumentException("the TLS library rejected the server certificate: " + e.getMessage(), e);

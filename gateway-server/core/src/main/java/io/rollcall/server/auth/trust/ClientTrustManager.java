@@ -35,8 +35,7 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * The certification path is validated against that one bundle only. One tenant's CA can therefore never issue a valid
- * certificate for another tenant. This class is thread-safe. It runs on the event loop, performs no I/O, and takes
- * about 0.1 ms per new connection.
+ * certificate for another tenant. This class is thread-safe. It runs on the event loop, and performs no I/O.
  */
 public final class ClientTrustManager extends ChainTrustManager {
     private static final Logger log = LoggerFactory.getLogger(ClientTrustManager.class);
@@ -44,8 +43,8 @@ public final class ClientTrustManager extends ChainTrustManager {
     private final TrustPolicies policies;
     private final Clock clock;
     /**
-     * Successful validation results, keyed by the hash of the chain. Each chain is checked during the handshake and
-     * again when its connection is registered; the cache avoids validating the path twice.
+     * Successful validation results, keyed by the hash of the chain. Each chain is checked during the handshake, when
+     * its connection is registered, and at every reconnect. After a hit, the certificates are not even parsed.
      */
     private final Cache<HashCode, Validation> cache = Caffeine.newBuilder()
             .maximumSize(CACHE_SIZE)
@@ -61,13 +60,10 @@ public final class ClientTrustManager extends ChainTrustManager {
     /**
      * The result of validating a certificate.
      *
+     * @param serial the leaf's serial number, in the format of {@link CallIdentity#serial(X509Certificate)}
      * @param generation the generation (version number) of the trust policy that the certificate was validated against
      */
-    public record Validation(SpiffeId id, long generation, ValidPath path) {
-        boolean isCurrent(long currentGeneration, long nowMillis) {
-            return generation == currentGeneration && nowMillis <= path.validUntilMillis();
-        }
-    }
+    public record Validation(SpiffeId id, String serial, long generation, ValidPath path) {}
 
     /**
      * Validates a client's certificate chain against the active trust policy. Results are cached.
@@ -109,6 +105,12 @@ public final class ClientTrustManager extends ChainTrustManager {
     private Validation validateChain(X509Certificate[] chain, @Nullable ValidPath previous)
             throws CertificateException {
         ChainValidator.requireLength(chain);
+        Instant now = clock.instant();
+        HashCode chainHash = hash(chain);
+        Validation cached = cache.getIfPresent(chainHash);
+        if (cached != null && isCurrent(cached, now)) {
+            return cached;
+        }
         requireLeafFirst(chain);
         SpiffeId id = LeafValidator.identify(chain[0]);
         TrustPolicy policy = policies.find(id.caller().namespace());
@@ -116,19 +118,14 @@ public final class ClientTrustManager extends ChainTrustManager {
             throw new CertificateRefusedException(
                     Reason.NAMESPACE_UNKNOWN, "the certificate names an unknown trust domain or namespace");
         }
-        Instant now = clock.instant();
-        HashCode chainHash = hash(chain);
-        Validation cached = cache.getIfPresent(chainHash);
-        if (cached != null && cached.isCurrent(policy.generation(), now.toEpochMilli())) {
-            return cached;
-        }
         ValidPath path = previous != null && previous.isStillValid(policy.material(), chain, now)
                 ? previous
                 : policy.material().validate(chain, now);
-        Validation validation = new Validation(id.withNamespace(policy.namespace()), policy.generation(), path);
+        Validation validation = new Validation(
+                id.withNamespace(policy.namespace()), CallIdentity.serial(chain[0]), policy.generation(), path);
         // Check the blocklist after path validation, so that a client cannot use forged certificates to find out which
         // serial numbers are blocked.
-        if (policies.isBlocked(validation.id().caller(), CallIdentity.serial(chain[0]))) {
+        if (policies.isBlocked(validation.id().caller(), validation.serial())) {
             throw new CertificateRefusedException(
                     Reason.CERTIFICATE_BLOCKED,
                     "the certificate was blocked by an administrator; see the console's security page for the reason");
@@ -141,6 +138,14 @@ public final class ClientTrustManager extends ChainTrustManager {
         }
         cache.put(chainHash, validation);
         return validation;
+    }
+
+    /** Every revocation gives the namespace's policy a new generation, which makes the cached results outdated. */
+    private boolean isCurrent(Validation cached, Instant now) {
+        TrustPolicy policy = policies.find(cached.id().caller().namespace());
+        return policy != null
+                && policy.generation() == cached.generation()
+                && now.toEpochMilli() <= cached.path().validUntilMillis();
     }
 
     /**
@@ -158,7 +163,9 @@ public final class ClientTrustManager extends ChainTrustManager {
     private static HashCode hash(X509Certificate[] chain) throws CertificateException {
         Hasher hasher = Hashing.sha256().newHasher();
         for (X509Certificate certificate : chain) {
-            hasher.putBytes(certificate.getEncoded());
+            // The bytes have not been parsed yet, so only the length shows where one certificate ends.
+            byte[] encoded = certificate.getEncoded();
+            hasher.putInt(encoded.length).putBytes(encoded);
         }
         return hasher.hash();
     }

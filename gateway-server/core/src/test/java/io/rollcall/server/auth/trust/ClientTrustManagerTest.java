@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.handler.ssl.util.LazyX509Certificate;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
@@ -35,6 +36,7 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -98,6 +100,30 @@ class ClientTrustManagerTest {
     @MethodSource("goodCertificates")
     void aValidClientCertificate_isAccepted(String description, CertificateSpec spec) {
         assertThatCode(() -> check(issuedByAlpha(spec))).doesNotThrowAnyException();
+    }
+
+    @Test
+    void aKnownChain_isNotParsedAgain_butItsExpiryIsChecked() throws Exception {
+        X509Certificate leaf = issuedByAlpha(alpha.nodeSpec(1));
+        check(leaf);
+        LazyX509Certificate reconnecting = new LazyX509Certificate(leaf.getEncoded());
+
+        check(reconnecting);
+
+        assertThat(reconnecting).extracting("wrapped").isNull();
+        clock.advance(Duration.between(NOW, leaf.getNotAfter().toInstant()).plusSeconds(1));
+        assertThatThrownBy(() -> check(reconnecting)).hasMessageContaining("expired");
+    }
+
+    @Test
+    void theBytesOfAKnownChain_areRefused_ifTheyAreDividedDifferently() throws Exception {
+        byte[] leaf = issuedByAlpha(alpha.nodeSpec(1)).getEncoded();
+        check(new LazyX509Certificate(leaf));
+
+        assertThatThrownBy(() -> check(
+                        new LazyX509Certificate(Arrays.copyOf(leaf, 100)),
+                        new LazyX509Certificate(Arrays.copyOfRange(leaf, 100, leaf.length))))
+                .hasMessageContaining("cannot be parsed");
     }
 
     static Stream<Arguments> badCertificates() {
