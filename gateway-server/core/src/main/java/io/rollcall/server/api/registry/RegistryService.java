@@ -144,7 +144,7 @@ public final class RegistryService {
         ReadCost cost = ReadCost.current();
         Function<RegisterNode.Registration, EncodedReply> toReply =
                 registration -> registrationReply(namespace, registration, limit, cost);
-        if (registered.isDone() && isSmall(registry.of(namespace).state())) {
+        if (limit == 0 || (registered.isDone() && isSmall(registry.of(namespace).state()))) {
             Replies.send(reply, registered, toReply);
         } else {
             // Build the reply on the executor, so that encoding the node list does not block the registry's writer
