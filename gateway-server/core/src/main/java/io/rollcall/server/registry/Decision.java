@@ -5,7 +5,9 @@ import io.rollcall.server.ops.watchdog.CatchAll;
 import io.rollcall.server.registry.NamespaceRegistry.Pending;
 import io.rollcall.server.registry.RegistryStore.Limits;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -49,29 +51,34 @@ record Decision(
                 state,
                 draft.state(),
                 draft.entries(),
-                outcome(
-                        namespace,
-                        pending,
-                        reply,
-                        draft.entries(),
-                        draft.state().revision() > state.revision()),
+                outcome(namespace, pending, reply, state, draft),
                 () -> pending.reply().complete(reply));
     }
 
     private static <R> Optional<CommandOutcome> outcome(
-            NamespaceRegistry namespace, Pending<R> pending, R reply, List<LogEntry> entries, boolean hasChanges) {
+            NamespaceRegistry namespace, Pending<R> pending, R reply, NamespaceState before, Draft draft) {
         Command<R> command = pending.command();
         Optional<String> rejection = command.rejection(reply);
-        return !hasChanges && rejection.isEmpty()
+        return draft.state().revision() == before.revision() && rejection.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new CommandOutcome(
                         namespace.name(),
                         pending.identity(),
                         command.name(),
-                        command.parameters(),
-                        entries,
+                        parameters(command, before),
+                        draft.entries(),
                         rejection,
                         command.isAggregated(reply)));
+    }
+
+    /** Marks a repeated request, because its changes alone do not show that the session already existed. */
+    private static Map<String, Object> parameters(Command<?> command, NamespaceState before) {
+        if (!command.isRepeatedIn(before)) {
+            return command.parameters();
+        }
+        Map<String, Object> parameters = new HashMap<>(command.parameters());
+        parameters.put("repeated", true);
+        return parameters;
     }
 
     /** Returns whether there is anything to commit. An {@linkplain EraseNamespace erasure} has no entries. */

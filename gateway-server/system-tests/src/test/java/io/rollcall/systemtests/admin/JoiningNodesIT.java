@@ -52,6 +52,7 @@ class JoiningNodesIT {
             NodeCalls.join(one, 1, UnaryOperator.identity());
             NodeCalls.join(two, 2, UnaryOperator.identity());
             NodeCalls.join(three, 3, request -> request.setJoining(false));
+            NodeCalls.join(three, 3, request -> request.setJoining(false).putMetadata("round", "2"));
             assertWaits("creating_cluster", "bootstrap_pending", "bootstrap_pending", "");
             assertThat(cli("nodes"))
                     .containsPattern("2 +joining +active .* waiting for bootstrap node 1")
@@ -99,6 +100,7 @@ class JoiningNodesIT {
                     .contains(
                             "node 4 registered (not leader-eligible)",
                             "node 2 registered as joining",
+                            "node 3 updated its registration",
                             "node 1 became ready",
                             "node 1 remained the leader when the conflict ended",
                             "RegisterNode request from node 2 was refused",

@@ -11,6 +11,9 @@ import java.util.stream.Collectors;
  * field of its record.
  */
 final class ChangeDescriber {
+    /** Stands for the method RegisterNode if the session already existed, as when a node changes its metadata. */
+    static final String UPDATE = "repeated RegisterNode";
+
     /**
      * The maximum number of node IDs that a sentence lists. If a change affects more nodes than this, the sentence
      * gives only the number of nodes, such as "40 nodes".
@@ -101,6 +104,9 @@ final class ChangeDescriber {
             return "was dropped and had to register again";
         }
         String status = String.valueOf(fields.get("status"));
+        if (method.equals(UPDATE) && status.equals("active")) {
+            return "updated its registration";
+        }
         return switch (status) {
             case "active" -> method.equals("RegisterNode") ? registration(fields) : "became active again";
             case "suspected" -> "was suspected (missed heartbeats)";

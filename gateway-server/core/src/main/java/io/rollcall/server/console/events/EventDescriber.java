@@ -98,8 +98,12 @@ final class EventDescriber {
 
     private Optional<ChangeDescriber> changes() {
         return fields.get("changes") instanceof List<?> changes && !changes.isEmpty()
-                ? Optional.of(new ChangeDescriber(text("method"), changes))
+                ? Optional.of(new ChangeDescriber(isRepeated() ? ChangeDescriber.UPDATE : text("method"), changes))
                 : Optional.empty();
+    }
+
+    private boolean isRepeated() {
+        return fields.get("request") instanceof Map<?, ?> request && request.containsKey("repeated");
     }
 
     /** Capitalizes a sentence unless it starts with the caller's name, because names are case-sensitive. */

@@ -5,6 +5,7 @@ import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.SessionEnd;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,11 +20,18 @@ import org.jspecify.annotations.Nullable;
 final class MethodInference {
     private final Map<NodeId, Node> joining = new HashMap<>();
     private @Nullable LeaderRegister leader;
+    private NodeMap beforeCommit = NodeMap.empty();
 
     /** Continues from a state whose history may be incomplete. */
     void continueFrom(NamespaceState state) {
         state.liveNodes().filter(node -> node.role().isJoining()).forEach(node -> joining.put(node.id(), node));
         leader = state.leader();
+        committed(state);
+    }
+
+    /** Must be called after the last change of each commit. */
+    void committed(NamespaceState after) {
+        beforeCommit = after.nodes();
     }
 
     /** Returns the method, or an empty string if it is unknown. Must be called for every change, in order. */
@@ -56,12 +64,22 @@ final class MethodInference {
                 node.isLive() && node.role().isJoining() ? joining.put(node.id(), node) : joining.remove(node.id());
         if (before != null && before.session().equals(node.session())) {
             if (before.epoch() != node.epoch()) {
-                return "RegisterNode";
+                return ChangeDescriber.UPDATE;
             }
             if (!node.role().isJoining()) {
                 return "ReportReady";
             }
         }
+        if (isUpdate(node)) {
+            return ChangeDescriber.UPDATE;
+        }
         return node.statusSince().equals(node.joinedAt()) ? "RegisterNode" : "";
+    }
+
+    private boolean isUpdate(Node node) {
+        Node before = beforeCommit.get(node.id());
+        return before != null
+                && before.session().equals(node.session())
+                && (before.epoch() != node.epoch() || !before.details().equals(node.details()));
     }
 }

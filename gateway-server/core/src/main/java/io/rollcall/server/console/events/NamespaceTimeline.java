@@ -53,7 +53,13 @@ final class NamespaceTimeline {
      * @param isLogged returns true for an entry that is in this gateway's audit log, and so is not listed again
      * @param estimate the time to show if the entries contain none
      */
-    synchronized void add(List<LogEntry> entries, Predicate<LogEntry> isLogged, Instant estimate) {
+    synchronized void add(
+            NamespaceState after, List<LogEntry> entries, Predicate<LogEntry> isLogged, Instant estimate) {
+        add(entries, isLogged, estimate);
+        methods.committed(after);
+    }
+
+    private void add(List<LogEntry> entries, Predicate<LogEntry> isLogged, Instant estimate) {
         if (entries.isEmpty()) {
             return;
         }

@@ -99,7 +99,7 @@ public final class ReplicatedEvents implements RegistryListener {
         NamespaceTimeline timeline = timelines.get(namespace.value());
         if (timeline != null) {
             long own = ownBranches.getOrDefault(namespace, 0L);
-            timeline.add(entries, entry -> own != 0 && after.branchOf(entry.revision()) == own, clock.instant());
+            timeline.add(after, entries, entry -> own != 0 && after.branchOf(entry.revision()) == own, clock.instant());
         }
     }
 

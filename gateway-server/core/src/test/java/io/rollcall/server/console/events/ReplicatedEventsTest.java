@@ -117,6 +117,23 @@ class ReplicatedEventsTest extends AuditTrailFixture {
     }
 
     @Test
+    void changedDetails_areNotDescribedAsARegistration_butANewSessionIs() {
+        owner.registerAs(NodeRole.MEMBER, 1, 0);
+        replicated.begin(ALPHA, owner.state(), List.of());
+        int truncated = owner.history().size();
+
+        owner.register(1, 1); // adds a capability
+        owner.register(1, 2);
+        replicated.committed(
+                ALPHA, owner.state(), history().subList(truncated, history().size()));
+
+        assertThat(Lists.reverse(events.find(CHANGES).events()))
+                .extracting(GatewayEvent::summary)
+                .startsWith("Node 1 updated its registration")
+                .containsOnlyOnce("Node 1 registered");
+    }
+
+    @Test
     void aChangeThatWasLoggedButLostInACrash_doesNotHideTheNextOwnersChange() throws IOException {
         SynchronousNamespace next = new SynchronousNamespace();
         owner.register(1, 11);
