@@ -15,7 +15,8 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The tests run gateways inside the test JVM, so give that JVM the same options as a released gateway. -->
-    <test.jvm.flags>@../core/jvm.options</test.jvm.flags>
+    <!-- The last three options restore defaults, because a test JVM runs many gateways and has no optimizing compiler. -->
+    <test.jvm.flags>@../core/jvm.options -XX:MaxNewSize=680m -XX:C1MaxInlineLevel=9 -XX:C1MaxInlineSize=35</test.jvm.flags>
     <!-- These tests spend most of their time waiting, so several JVMs can run in parallel. -->
     <test.jvms>3</test.jvms>
   </properties>
