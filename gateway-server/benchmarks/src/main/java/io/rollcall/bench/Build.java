@@ -3,58 +3,53 @@ package io.rollcall.bench;
 import io.rollcall.server.config.RenamedSettings;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A compiled version of the gateway that can be benchmarked. The class path and the JVM options are the same ones that
- * {@code scripts/run} uses in that version.
+ * A compiled version of the gateway that can be benchmarked.
  *
  * @param name the build's label in the result tables
+ * @param command the command that starts the gateway with its default JVM options, without the gateway's own options
  * @param hasOriginalSettingNames whether the build predates the renaming of settings, and so expects the old names in
  *     {@link RenamedSettings}
- * @param hasSubcommands whether the build has the program {@code rollcall-gateway}. Earlier builds have another main
- *     class, which takes no {@code serve} argument.
  */
-record Build(
-        String name, String classPath, List<String> options, boolean hasOriginalSettingNames, boolean hasSubcommands) {
+record Build(String name, List<String> command, boolean hasOriginalSettingNames) {
     /** The label that the result tables use for the gateway built from this checkout. */
     static final String GATEWAY = "gateway";
 
     /** The label that the result tables use for the comparison gateway, which is built from another checkout. */
     static final String BASELINE = "baseline";
 
+    /** The gateway as this checkout's own launcher starts it. Unlike a release, it has a class-data archive. */
+    static final Build WITH_CLASS_ARCHIVE =
+            new Build("gateway with class archive", List.of("scripts/rollcall-gateway", "serve"), false);
+
     private static final Pattern TOP_LEVEL_KEY = Pattern.compile("(?m)^[a-z-]+(?=:)");
 
     /**
-     * Locates the built gateway in the given checkout.
+     * Locates the built gateway in the given checkout. It is started by the launcher of the release archive, or as
+     * {@code scripts/run} started it in commit e144776, which had no such archive.
      *
      * @throws IOException if the checkout has not been built
      */
     static Build at(String name, Path checkout) throws IOException {
         Path server = checkout.toAbsolutePath().resolve("gateway-server");
-        // Up to commit e144776, the gateway's code was directly in gateway-server/, and the xDS module was named
-        // "mesh".
-        boolean isOldLayout = Files.exists(server.resolve("jvm.options"));
-        Path core = isOldLayout ? server : server.resolve("core");
-        Path xds = server.resolve(isOldLayout ? "mesh" : "xds");
-        String classPath = classPath(core) + ":" + classPath(xds);
-
-        List<String> options = new ArrayList<>(List.of("@" + core.resolve("jvm.options")));
-        Optional<Path> archive = find(core, "classes-.*\\.jsa");
-        if (archive.isPresent()) {
-            options.add("-XX:SharedArchiveFile=" + archive.get());
-        } else {
-            System.out.println("The " + name + " build has no class data sharing archive, so it starts more slowly.");
+        if (!Files.exists(server.resolve("jvm.options"))) {
+            Path tree = find(server.resolve("distribution"), "rollcall-\\d.*(?<!\\.gz)");
+            return new Build(name, List.of(tree.resolve("bin/rollcall-gateway").toString(), "serve"), false);
         }
-        boolean hasOriginalSettingNames =
-                !Files.exists(core.resolve("src/main/java/io/rollcall/server/config/RenamedSettings.java"));
-        boolean hasSubcommands = Files.exists(core.resolve("src/main/java/io/rollcall/server/command/Main.java"));
-        return new Build(name, classPath, options, hasOriginalSettingNames, hasSubcommands);
+        List<String> command = List.of(
+                ServerProcess.JAVA,
+                "@" + server.resolve("jvm.options"),
+                "-XX:SharedArchiveFile=" + find(server, "classes-.*\\.jsa"),
+                "-cp",
+                classPath(server) + ":" + classPath(server.resolve("mesh")),
+                "io.rollcall.server.Main");
+        return new Build(name, command, true);
     }
 
     /**
@@ -83,20 +78,16 @@ record Build(
     }
 
     private static String classPath(Path module) throws IOException {
-        Path jar = find(module, "rollcall-.*(?<!-tests)\\.jar")
-                .orElseThrow(() -> new IOException(
-                        module + " has not been built. Run scripts/run once in that checkout to build it."));
-        return jar + ":" + module.resolve("target/lib") + "/*";
+        return find(module, "rollcall-.*(?<!-tests)\\.jar") + ":" + module.resolve("target/lib") + "/*";
     }
 
-    private static Optional<Path> find(Path module, String namePattern) throws IOException {
-        Path target = module.resolve("target");
-        if (!Files.isDirectory(target)) {
-            return Optional.empty();
-        }
-        try (Stream<Path> files = Files.list(target)) {
+    private static Path find(Path module, String namePattern) throws IOException {
+        try (Stream<Path> files = Files.list(module.resolve("target"))) {
             return files.filter(file -> file.getFileName().toString().matches(namePattern))
-                    .findFirst();
+                    .findFirst()
+                    .orElseThrow(() -> new NoSuchFileException(namePattern));
+        } catch (NoSuchFileException e) {
+            throw new IOException(module + " has not been built", e);
         }
     }
 }

@@ -5,6 +5,11 @@ import io.grpc.Metadata;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,21 +19,19 @@ final class Channels {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** The bystander's event loop. On a shared loop, its latency would include the load generator's own work. */
+    private static final EventLoopGroup BYSTANDER_LOOP = new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("bystander", true), EpollIoHandler.newFactory());
+
     private Channels() {}
 
     static ManagedChannel open(Path certs, String namespace, int node, int port) throws IOException {
-        return open(credentials(certs, namespace, node), certs, port);
+        return withToken(builder(certs, namespace, node, port), credentials(certs, namespace, node));
     }
 
     /** Opens a channel with the certificate, key and token in the directory {@code credentials}. */
     static ManagedChannel open(Path credentials, Path certs, int port) throws IOException {
-        Metadata headers = new Metadata();
-        headers.put(
-                AUTHORIZATION,
-                "Bearer " + Files.readString(credentials.resolve("token.jwt")).strip());
-        return builder(credentials, certs, port)
-                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
-                .build();
+        return withToken(builder(credentials, certs, port), credentials);
     }
 
     /**
@@ -36,11 +39,27 @@ final class Channels {
      * because etcd rejects tokens that it did not issue.
      */
     static ManagedChannel openWithoutToken(Path certs, String namespace, int node, int port) throws IOException {
-        return builder(credentials(certs, namespace, node), certs, port).build();
+        return builder(certs, namespace, node, port).build();
+    }
+
+    private static ManagedChannel withToken(NettyChannelBuilder builder, Path credentials) throws IOException {
+        Metadata headers = new Metadata();
+        headers.put(
+                AUTHORIZATION,
+                "Bearer " + Files.readString(credentials.resolve("token.jwt")).strip());
+        return builder.intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .build();
     }
 
     private static Path credentials(Path certs, String namespace, int node) {
         return certs.resolve(namespace).resolve("node-" + node);
+    }
+
+    private static NettyChannelBuilder builder(Path certs, String namespace, int node, int port) throws IOException {
+        NettyChannelBuilder builder = builder(credentials(certs, namespace, node), certs, port);
+        return namespace.equals(Bystander.NAMESPACE)
+                ? builder.eventLoopGroup(BYSTANDER_LOOP).channelType(EpollSocketChannel.class)
+                : builder;
     }
 
     private static NettyChannelBuilder builder(Path credentials, Path certs, int port) throws IOException {

@@ -87,17 +87,16 @@ final class Load implements AutoCloseable {
     }
 
     /**
-     * Measures the server's CPU time per reply, in microseconds. Time spent in the JIT compiler is excluded, because
-     * compilation time is negligible for a long-running server.
+     * Measures the server's CPU time per reply, in microseconds.
      *
      * @throws IOException if a call failed
      */
     double cpuMicros(ServerProcess server) throws IOException, InterruptedException {
         run(RAMP_UP);
         long replies = replyCount.sum();
-        long cpu = server.workMicros();
+        long cpu = server.cpuMicros();
         run(MEASUREMENT_TIME);
-        return (double) (server.workMicros() - cpu) / (replyCount.sum() - replies);
+        return (double) (server.cpuMicros() - cpu) / (replyCount.sum() - replies);
     }
 
     /**

@@ -26,7 +26,7 @@ public final class Main {
      * Runs the selected benchmarks. The working directory must be the root of the checkout. The arguments are:
      *
      * <ol>
-     * <li>a directory with certificates for nodes 1 to 2000 of the namespace "bench", and for node 1 of the namespace
+     * <li>a directory with certificates for nodes 1 to 10,000 of the namespace "bench", and for node 1 of the namespace
      *     "quiet"
      * <li>a scratch directory for the servers' files
      * <li>a comma-separated list of benchmark names
@@ -58,6 +58,8 @@ public final class Main {
         // PrefilledStore runs the gateway's store code in this process. Suppress its log output, which would be mixed
         // with the results.
         ((Logger) LoggerFactory.getLogger("io.rollcall")).setLevel(Level.WARN);
+        // The gateway never resumes a TLS session. Without this property, only etcd would be spared full handshakes.
+        System.setProperty("io.netty.handler.ssl.openssl.sessionCacheClient", "false");
         TlsLibrary.require();
         SqliteLibrary.require();
         if (!Etcd.isInstalled()) {
@@ -85,7 +87,9 @@ public final class Main {
             case "watches" -> new WatchBenchmark(builds, certs, scratch).measure();
             case "starts" -> new StartupBenchmark(builds, certs, scratch).measure();
             case "restarts" -> new RestartBenchmark(builds, certs, scratch).measure();
+            case "connections" -> new ConnectionBenchmark(builds, certs, scratch).measure();
             case "memory" -> new MemoryBenchmark(builds, certs, scratch).measure();
+            case "scale" -> new ScaleBenchmark(builds.get(0), certs, scratch).measure();
             case "failover" -> new FailoverBenchmark(builds.get(0), certs, scratch).measure();
             case "floods" -> new FloodBenchmark(builds, certs, scratch).measure();
             case "bursts" -> new BurstBenchmark(builds, certs, scratch).measure();

@@ -47,19 +47,21 @@ final class MemoryBenchmark {
     }
 
     Table measure() throws Exception {
-        Table table =
-                new Table("Memory use (heap measured after full garbage collections)", "metric", "server", "value");
+        Table table = new Table(
+                "Memory use (heap measured after full garbage collections)",
+                "metric",
+                "server",
+                "value",
+                "ratio (gateway / row)");
         Path empty = createStore(0);
         Path filled = createStore(NODES);
         for (Build build : builds) {
             long bytes = heapAfterListing(build, filled, NODES) - heapAfterListing(build, empty, 0);
             table.row("heap per node, bytes", build.name(), bytes / NODES);
         }
-        Map<String, Double> resident = new LinkedHashMap<>();
         for (Build build : builds) {
             try (ServerProcess gateway =
                     ServerProcess.gateway(build, certs, scratch.resolve(build.name()), List.of())) {
-                resident.put(build.name(), residentWhenIdle(gateway));
                 table.row(PER_CONNECTION, build.name(), heapPerConnection(gateway));
             }
         }
@@ -68,18 +70,31 @@ final class MemoryBenchmark {
         try (ServerProcess ceiling = ServerProcess.ceiling(certs, 1)) {
             table.row(PER_CONNECTION, CeilingServer.NAME, heapPerConnection(ceiling));
         }
-        if (Etcd.isInstalled()) {
-            try (ServerProcess etcd = Etcd.start(certs, scratch)) {
-                resident.put(Etcd.NAME, residentWhenIdle(etcd));
-            }
-        }
-        resident.forEach((name, mebibytes) -> table.row("resident memory when idle, MiB", name, mebibytes));
+        addResidentMemory(table);
         return table;
     }
 
+    private void addResidentMemory(Table table) throws Exception {
+        Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
+        for (Build build : builds) {
+            Path dataDir = scratch.resolve(build.name());
+            measurements.put(
+                    build.name(), () -> residentWhenIdle(ServerProcess.gateway(build, certs, dataDir, List.of())));
+        }
+        if (Etcd.isInstalled()) {
+            measurements.put(Etcd.NAME, () -> residentWhenIdle(Etcd.start(certs, scratch)));
+        }
+        Comparison resident = Comparison.of(measurements);
+        for (String name : measurements.keySet()) {
+            table.row("resident memory when idle, MiB", name, resident.median(name), resident.gatewayRatio(name));
+        }
+    }
+
     private static double residentWhenIdle(ServerProcess server) throws IOException, InterruptedException {
-        Thread.sleep(IDLE_TIME.toMillis());
-        return server.residentMebibytes();
+        try (server) {
+            Thread.sleep(IDLE_TIME.toMillis());
+            return server.residentMebibytes();
+        }
     }
 
     private Path createStore(int nodes) throws IOException {

@@ -1,5 +1,6 @@
 package io.rollcall.bench;
 
+import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.ManagedChannel;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceFutureStub;
@@ -13,15 +14,16 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
- * A group of simulated nodes in the namespace {@value #NAMESPACE}, numbered from 1. Each node has its own connection
- * and credentials.
+ * A group of simulated nodes, numbered from 1, by default in the namespace {@value #NAMESPACE}. Each node has its own
+ * connection and credentials. The TLS contexts are built by the constructor, so that they do not affect a measurement.
  */
 final class Nodes implements Closeable {
     static final String NAMESPACE = "bench";
 
-    /** The default number of registered nodes. {@code scripts/bench} issues certificates for twice this number. */
+    /** The default number of registered nodes. */
     static final int DEFAULT_COUNT = 1_000;
 
     /** The metadata key that the benchmarks update when they need to change a node. */
@@ -38,6 +40,7 @@ final class Nodes implements Closeable {
             "--quota-write-rate", "10000000", "--quota-node-write-rate", "10000000", "--quota-read-rate", "10000000");
 
     private static final int BATCH_SIZE = 32;
+    private static final int CALL_TIMEOUT_SECONDS = 120;
     private static final long INCARNATION = 1;
 
     private final List<ManagedChannel> channels = new ArrayList<>();
@@ -46,7 +49,7 @@ final class Nodes implements Closeable {
         this(count, id -> Channels.open(certs, NAMESPACE, id, port));
     }
 
-    private Nodes(int count, ChannelFactory factory) throws IOException {
+    Nodes(int count, ChannelFactory factory) throws IOException {
         for (int id = 1; id <= count; id++) {
             channels.add(factory.open(id));
         }
@@ -57,7 +60,7 @@ final class Nodes implements Closeable {
         return new Nodes(count, id -> Channels.openWithoutToken(certs, NAMESPACE, id, port));
     }
 
-    private interface ChannelFactory {
+    interface ChannelFactory {
         ManagedChannel open(int id) throws IOException;
     }
 
@@ -72,8 +75,11 @@ final class Nodes implements Closeable {
 
     /** Registers all nodes with a gateway. */
     void register() throws IOException, InterruptedException {
-        register((channel, id) ->
-                stub(id).registerNode(registration(id).setNodesLimit(0).build()));
+        register((channel, id) -> register(id));
+    }
+
+    ListenableFuture<?> register(int id) {
+        return stub(id).registerNode(registration(id).setNodesLimit(0).build());
     }
 
     /** Registers all nodes using the given registrar. */
@@ -92,9 +98,11 @@ final class Nodes implements Closeable {
 
     static void await(Future<?> reply) throws IOException, InterruptedException {
         try {
-            reply.get();
+            reply.get(CALL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
-            throw new IOException("a call failed", e);
+            throw new IOException("a call failed: " + e.getCause(), e);
+        } catch (TimeoutException e) {
+            throw new IOException("a call got no reply within " + CALL_TIMEOUT_SECONDS + " s", e);
         }
     }
 

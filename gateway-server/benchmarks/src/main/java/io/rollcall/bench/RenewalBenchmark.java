@@ -137,11 +137,11 @@ final class RenewalBenchmark {
 
     /** Runs the task for one node after another, and returns the gateway's CPU time per node. */
     private static double cpuMicros(ServerProcess gateway, int nodes, NodeTask task) throws Exception {
-        long before = gateway.workMicros();
+        long before = gateway.cpuMicros();
         for (int node = 0; node < nodes; node++) {
             task.run(node);
         }
-        return (gateway.workMicros() - before) / (double) nodes;
+        return (gateway.cpuMicros() - before) / (double) nodes;
     }
 
     private void renew(ServerProcess gateway, int node, KeyPair key) throws IOException, JOSEException {

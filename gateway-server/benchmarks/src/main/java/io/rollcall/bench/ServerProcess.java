@@ -9,11 +9,11 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -21,8 +21,7 @@ import java.util.regex.Pattern;
 
 /**
  * A server under test that runs in its own process. It may be a gateway with development certificates, the minimal gRPC
- * server ({@link CeilingServer}), or another server for comparison. All Java servers get the same JVM options. Closing
- * this object terminates the process.
+ * server ({@link CeilingServer}), or another server for comparison. Closing this object terminates the process.
  */
 final class ServerProcess implements Closeable {
     static final String JAVA =
@@ -31,12 +30,10 @@ final class ServerProcess implements Closeable {
     // The unit of CPU time in /proc is 1/100 s (USER_HZ), regardless of the kernel's tick rate.
     private static final long CLOCK_TICKS = 100;
 
-    /** Matches the names of the JIT compiler threads, which Linux truncates to 15 characters. */
-    private static final Pattern COMPILER = Pattern.compile("C[12] CompilerThre");
-
     private static final Pattern NUMBER = Pattern.compile("\\d+");
 
     private final Process process;
+    private final boolean isJvm;
     private final List<Integer> ports;
     private final Duration startupTime;
 
@@ -47,23 +44,12 @@ final class ServerProcess implements Closeable {
 
     private ServerProcess(List<String> command, Readiness readiness) throws IOException {
         long start = System.nanoTime();
-        process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment().remove("JAVA_OPTS"); // These options are meant for the benchmark's own JVM.
+        process = builder.start();
+        isJvm = !command.get(0).equals(Etcd.NAME);
         ports = readiness.await(process);
         startupTime = Duration.ofNanos(System.nanoTime() - start);
-    }
-
-    private static ServerProcess java(String ready, Build build, String main, List<String> arguments)
-            throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(JAVA);
-        command.addAll(build.options());
-        // Keep the compiler threads alive, because a thread's CPU time cannot be read after it terminates.
-        command.add("-XX:-UseDynamicNumberOfCompilerThreads");
-        command.addAll(List.of("-cp", build.classPath(), main));
-        command.addAll(arguments);
-        return new ServerProcess(command, started -> awaitReady(started, ready));
     }
 
     /**
@@ -72,7 +58,8 @@ final class ServerProcess implements Closeable {
      * @param options additional command-line options
      */
     static ServerProcess gateway(Build build, Path certs, Path dataDir, List<String> options) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of(
+        List<String> command = new ArrayList<>(build.command());
+        command.addAll(List.of(
                 "--config",
                 build.translate(certs.resolve("gateway.yaml")).toString(),
                 "--data-dir",
@@ -83,30 +70,25 @@ final class ServerProcess implements Closeable {
                 "0",
                 "--log-level",
                 "error"));
-        options.forEach(option -> arguments.add(build.translate(option)));
-        if (build.hasSubcommands()) {
-            arguments.add(0, "serve");
-        }
-        String main = build.hasSubcommands() ? "io.rollcall.server.command.Main" : "io.rollcall.server.Main";
-        return java("Gateway ready: nodes localhost:", build, main, arguments);
+        options.forEach(option -> command.add(build.translate(option)));
+        return new ServerProcess(command, started -> awaitReady(started, "Gateway ready: nodes localhost:"));
     }
 
     /**
-     * Starts a {@link CeilingServer}.
+     * Starts a {@link CeilingServer} with the gateway's JVM options.
      *
      * @param replyBytes the length of the server's unary replies
      */
     static ServerProcess ceiling(Path certs, int replyBytes) throws IOException {
-        return java(
-                CeilingServer.READY,
-                new Build(
-                        CeilingServer.NAME,
-                        System.getProperty("java.class.path"),
-                        List.of("@gateway-server/core/jvm.options"),
-                        false,
-                        false),
+        List<String> command = List.of(
+                JAVA,
+                "@gateway-server/core/jvm.options",
+                "-cp",
+                System.getProperty("java.class.path"),
                 CeilingServer.class.getName(),
-                List.of(certs.toString(), Integer.toString(replyBytes)));
+                certs.toString(),
+                Integer.toString(replyBytes));
+        return new ServerProcess(command, started -> awaitReady(started, CeilingServer.READY));
     }
 
     /**
@@ -163,8 +145,8 @@ final class ServerProcess implements Closeable {
     }
 
     /** Returns how long to warm this server up: the given time for a JVM, and two seconds for a native program. */
-    Duration warmUpTime(Duration forJvm) throws IOException {
-        return compilerMicros() > 0 ? forJvm : Duration.ofSeconds(2);
+    Duration warmUpTime(Duration forJvm) {
+        return isJvm ? forJvm : Duration.ofSeconds(2);
     }
 
     /** Returns the time from launching the process until the server was ready. */
@@ -172,44 +154,19 @@ final class ServerProcess implements Closeable {
         return startupTime;
     }
 
-    /** Returns the CPU time of all of the server's threads in microseconds, with a resolution of 10 ms. */
+    /**
+     * Returns the server's CPU time in microseconds, with a resolution of 10 ms. It includes the JIT compiler, the
+     * garbage collector, and the programs that the launcher has run.
+     */
     long cpuMicros() throws IOException {
-        return cpuMicros(proc());
-    }
-
-    /** Returns the server's CPU time in microseconds, excluding the JIT compiler. */
-    long workMicros() throws IOException {
-        return cpuMicros() - compilerMicros();
-    }
-
-    /** Returns the CPU time of the JIT compiler threads in microseconds, or 0 if the server is not a JVM. */
-    private long compilerMicros() throws IOException {
-        long micros = 0;
-        try (DirectoryStream<Path> threads = Files.newDirectoryStream(proc().resolve("task"))) {
-            for (Path thread : threads) {
-                try {
-                    if (COMPILER.matcher(Files.readString(thread.resolve("comm")))
-                            .lookingAt()) {
-                        micros += cpuMicros(thread);
-                    }
-                } catch (IOException terminated) {
-                    // The thread terminated after it was listed. The thread can be ignored, because only compiler
-                    // threads are counted here, and compiler threads never terminate.
-                }
-            }
-        }
-        return micros;
+        String stat = Files.readString(proc().resolve("stat"));
+        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+        // utime, stime, cutime and cstime in proc_pid_stat(5)
+        return Arrays.stream(fields, 11, 15).mapToLong(Long::parseLong).sum() * 1_000_000 / CLOCK_TICKS;
     }
 
     private Path proc() {
         return Path.of("/proc/" + process.pid());
-    }
-
-    /** Reads the CPU time of a process or thread from its {@code /proc} directory, and returns it in microseconds. */
-    private static long cpuMicros(Path directory) throws IOException {
-        String stat = Files.readString(directory.resolve("stat"));
-        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-        return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * 1_000_000 / CLOCK_TICKS;
     }
 
     /** Returns the server's resident memory in MiB. */

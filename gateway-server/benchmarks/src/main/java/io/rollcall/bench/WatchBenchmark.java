@@ -41,7 +41,12 @@ final class WatchBenchmark {
         try (Closer closer = Closer.create()) {
             Map<String, WatchedServer> servers = start(closer);
             for (WatchedServer server : servers.values()) {
-                server.warmUp(WARM_UP);
+                server.openWatches();
+            }
+            for (int pass = 0; pass < Comparison.WARM_UP_PASSES; pass++) {
+                for (WatchedServer server : servers.values()) {
+                    server.warmUp(WARM_UP);
+                }
             }
             Comparison latency = new Comparison();
             Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();

@@ -60,12 +60,14 @@ final class WatchedServer implements Closeable {
         return server.port();
     }
 
-    /** Opens the watches, and publishes changes to warm the server up. */
-    void warmUp(Duration time) throws IOException, InterruptedException {
+    void openWatches() throws IOException, InterruptedException {
         nodes.register((channel, node) -> client.publish(channel, node, DeliveryRecorder.now()));
         for (ManagedChannel channel : nodes.channels().subList(0, workload.watchers)) {
             client.watch(channel, deliveries);
         }
+    }
+
+    void warmUp(Duration time) throws IOException, InterruptedException {
         measure(server.warmUpTime(time));
     }
 
@@ -81,9 +83,9 @@ final class WatchedServer implements Closeable {
                     TimeUnit.MICROSECONDS);
             Thread.sleep(RAMP_UP.toMillis());
             deliveries.reset();
-            long cpu = server.workMicros();
+            long cpu = server.cpuMicros();
             Thread.sleep(time.toMillis());
-            cpu = server.workMicros() - cpu;
+            cpu = server.cpuMicros() - cpu;
             List<Long> delays = deliveries.delays();
             p99Millis = delays.get((int) (delays.size() * 0.99)) / 1e6;
             return (double) cpu / delays.size();

@@ -1,0 +1,79 @@
+package io.rollcall.bench;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+
+/** One node's stream of heartbeats, to a gateway or to etcd. Only one heartbeat may be unanswered at a time. */
+final class HeartbeatStream {
+    private final ClientCall<byte[], byte[]> call;
+    private final byte[] request;
+    private final CompletableFuture<Status> closed = new CompletableFuture<>();
+    private volatile CompletableFuture<Void> acknowledged = CompletableFuture.completedFuture(null);
+
+    /** Checks whether a reply is an acknowledgment, which shows that the node is still registered. */
+    interface ReplyCheck {
+        boolean isAcknowledgment(byte[] reply) throws IOException;
+    }
+
+    /** Opens the stream as soon as the channel has connected. */
+    HeartbeatStream(ManagedChannel channel, String method, byte[] request, ReplyCheck check) {
+        this.request = request;
+        call = channel.newCall(
+                RawMethod.of(method, RawMethod.BYTES),
+                CallOptions.DEFAULT.withWaitForReady().withExecutor(MoreExecutors.directExecutor()));
+        call.start(new Replies(check), new Metadata());
+    }
+
+    /** Sends a heartbeat. The result fails if the stream closes first, or if the reply is not an acknowledgment. */
+    CompletableFuture<Void> send() {
+        CompletableFuture<Void> reply = new CompletableFuture<>();
+        acknowledged = reply;
+        if (closed.isDone()) {
+            reply.completeExceptionally(closed.join().asException());
+        } else {
+            call.sendMessage(request);
+            call.request(1);
+        }
+        return reply;
+    }
+
+    CompletableFuture<Status> whenClosed() {
+        return closed;
+    }
+
+    void cancel() {
+        call.cancel("the node disconnects", null);
+    }
+
+    private final class Replies extends ClientCall.Listener<byte[]> {
+        private final ReplyCheck check;
+
+        Replies(ReplyCheck check) {
+            this.check = check;
+        }
+
+        @Override
+        public void onMessage(byte[] reply) {
+            try {
+                if (!check.isAcknowledgment(reply)) {
+                    throw new IOException("the node is no longer registered");
+                }
+                acknowledged.complete(null);
+            } catch (IOException e) {
+                acknowledged.completeExceptionally(e);
+            }
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            closed.complete(status);
+            acknowledged.completeExceptionally(status.asException());
+        }
+    }
+}
