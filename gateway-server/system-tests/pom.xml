@@ -66,6 +66,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- The console's test fixture needs this library. -->
+      <groupId>com.password4j</groupId>
+      <artifactId>password4j</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-xds</artifactId>
     </dependency>

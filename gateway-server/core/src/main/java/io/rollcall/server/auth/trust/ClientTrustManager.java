@@ -163,7 +163,7 @@ public final class ClientTrustManager extends ChainTrustManager {
     private static HashCode hash(X509Certificate[] chain) throws CertificateException {
         Hasher hasher = Hashing.sha256().newHasher();
         for (X509Certificate certificate : chain) {
-            // The bytes have not been parsed yet, so only the length shows where one certificate ends.
+            // The bytes have not been parsed yet, so only the lengths separate the certificates.
             byte[] encoded = certificate.getEncoded();
             hasher.putInt(encoded.length).putBytes(encoded);
         }

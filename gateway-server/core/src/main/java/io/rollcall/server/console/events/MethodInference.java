@@ -18,20 +18,15 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class MethodInference {
-    private final Map<NodeId, Node> joining = new HashMap<>();
     private @Nullable LeaderRegister leader;
     private NodeMap beforeCommit = NodeMap.empty();
+    private final Map<NodeId, Node> changedInCommit = new HashMap<>();
 
-    /** Continues from a state whose history may be incomplete. */
+    /** Continues from the state after a commit, or after a history that may be incomplete. */
     void continueFrom(NamespaceState state) {
-        state.liveNodes().filter(node -> node.role().isJoining()).forEach(node -> joining.put(node.id(), node));
         leader = state.leader();
-        committed(state);
-    }
-
-    /** Must be called after the last change of each commit. */
-    void committed(NamespaceState after) {
-        beforeCommit = after.nodes();
+        beforeCommit = state.nodes();
+        changedInCommit.clear();
     }
 
     /** Returns the method, or an empty string if it is unknown. Must be called for every change, in order. */
@@ -40,7 +35,6 @@ final class MethodInference {
             return next(changed.node());
         }
         if (change instanceof Change.NodeRemoved removed) {
-            joining.remove(removed.node());
             return removed.ended()
                             .filter(end -> end.reason() == SessionEnd.Reason.REMOVED)
                             .isPresent()
@@ -60,26 +54,16 @@ final class MethodInference {
     }
 
     private String next(Node node) {
-        Node before =
-                node.isLive() && node.role().isJoining() ? joining.put(node.id(), node) : joining.remove(node.id());
+        Node before = changedInCommit.put(node.id(), node);
+        before = before == null ? beforeCommit.get(node.id()) : before;
         if (before != null && before.session().equals(node.session())) {
-            if (before.epoch() != node.epoch()) {
+            if (before.epoch() != node.epoch() || !before.details().equals(node.details())) {
                 return ChangeDescriber.UPDATE;
             }
-            if (!node.role().isJoining()) {
+            if (before.role().isJoining() && !node.role().isJoining()) {
                 return "ReportReady";
             }
         }
-        if (isUpdate(node)) {
-            return ChangeDescriber.UPDATE;
-        }
         return node.statusSince().equals(node.joinedAt()) ? "RegisterNode" : "";
-    }
-
-    private boolean isUpdate(Node node) {
-        Node before = beforeCommit.get(node.id());
-        return before != null
-                && before.session().equals(node.session())
-                && (before.epoch() != node.epoch() || !before.details().equals(node.details()));
     }
 }

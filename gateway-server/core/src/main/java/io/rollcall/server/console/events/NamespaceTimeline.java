@@ -56,7 +56,7 @@ final class NamespaceTimeline {
     synchronized void add(
             NamespaceState after, List<LogEntry> entries, Predicate<LogEntry> isLogged, Instant estimate) {
         add(entries, isLogged, estimate);
-        methods.committed(after);
+        methods.continueFrom(after);
     }
 
     private void add(List<LogEntry> entries, Predicate<LogEntry> isLogged, Instant estimate) {

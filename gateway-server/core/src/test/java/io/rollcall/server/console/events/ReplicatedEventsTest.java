@@ -134,6 +134,16 @@ class ReplicatedEventsTest extends AuditTrailFixture {
     }
 
     @Test
+    void changedDetails_areAlsoRecognized_inTheHistoryThatIsLoadedAtStartup() {
+        owner.registerAs(NodeRole.MEMBER, 1, 0);
+        owner.register(1, 1);
+
+        replicated.begin(ALPHA, owner.state(), history());
+
+        assertThat(events.find(CHANGES).events().get(0).summary()).isEqualTo("Node 1 updated its registration");
+    }
+
+    @Test
     void aChangeThatWasLoggedButLostInACrash_doesNotHideTheNextOwnersChange() throws IOException {
         SynchronousNamespace next = new SynchronousNamespace();
         owner.register(1, 11);
