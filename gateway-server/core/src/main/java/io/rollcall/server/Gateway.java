@@ -400,7 +400,9 @@ public final class Gateway implements AutoCloseable {
         // before the port closes, so that it does not suspect the nodes that the shutdown disconnects.
         List<EventLoops> eventLoops = new ArrayList<>(forwarding.eventLoops());
         eventLoops.add(nodePort.eventLoops());
-        lifecycle.register(sweeper).start(() -> EventLoops.whenAllCaughtUp(eventLoops));
+        lifecycle
+                .register(sweeper)
+                .start(() -> EventLoops.whenAllCaughtUp(eventLoops), nodePort.eventLoops()::hasHandshakeBacklog);
         enrollment.start(nodePort.endpoint().port(), enrollPort.port(), threads);
         lifecycle.register(reloader).start();
         lifecycle.register(deletion).start(console::removeRoles, threads);

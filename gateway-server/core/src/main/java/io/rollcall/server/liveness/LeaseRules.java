@@ -96,6 +96,19 @@ final class LeaseRules {
         return node.status() == NodeStatus.ACTIVE ? trySuspect(lease) : Optional.empty();
     }
 
+    /** Returns whether the given time is at most one node timeout ago, excluding gateway pauses. */
+    boolean isWithinTimeout(long time) {
+        return pauses.since(time) <= timeout;
+    }
+
+    /**
+     * Evaluates the lease of a node that may have been unable to connect until {@code backlogAt} (T4). The node can be
+     * marked as suspected, but does not expire.
+     */
+    Optional<LeaseVerdict> evaluateAfterBacklog(Node node, Lease lease, long backlogAt) {
+        return pauses.since(backlogAt) > suspicionThreshold ? evaluatePostponed(node, lease) : Optional.empty();
+    }
+
     private Optional<LeaseVerdict> evaluateRunning(Node node, Lease lease) {
         boolean missedHeartbeats = heartbeatAge(lease) > suspectAfter;
         if (node.status() == NodeStatus.ACTIVE) {

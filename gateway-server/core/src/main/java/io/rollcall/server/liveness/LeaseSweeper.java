@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -76,11 +77,24 @@ public final class LeaseSweeper implements AutoCloseable {
      * (T4).
      *
      * @param eventLoopsCaughtUp returns a future that completes once the event loops have handled their pending input
+     * @param hasHandshakeBacklog returns whether new connections of nodes have to wait for their TLS handshakes
      */
-    public void start(Supplier<CompletableFuture<?>> eventLoopsCaughtUp) {
+    public void start(Supplier<CompletableFuture<?>> eventLoopsCaughtUp, BooleanSupplier hasHandshakeBacklog) {
         long period = period(settings.nodeTimeout()).toNanos();
         var unused = executor.scheduleWithFixedDelay(
-                () -> sweepAfter(eventLoopsCaughtUp), period, period, TimeUnit.NANOSECONDS);
+                () -> {
+                    if (hasHandshakeBacklog.getAsBoolean()) {
+                        recordHandshakeBacklog();
+                    }
+                    sweepAfter(eventLoopsCaughtUp);
+                },
+                period,
+                period,
+                TimeUnit.NANOSECONDS);
+    }
+
+    void recordHandshakeBacklog() {
+        registry.all().forEach(namespace -> sweepOf(namespace).recordHandshakeBacklog());
     }
 
     /** Schedules a sweep, unless the previous one is still waiting for the event loops. */

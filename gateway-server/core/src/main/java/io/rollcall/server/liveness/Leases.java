@@ -127,6 +127,12 @@ public final class Leases implements RegistryListener {
         return owned == null ? null : owned.promotedAt();
     }
 
+    /** Returns whether this gateway has not renewed the lease since it became the namespace's owner. */
+    boolean isUnchangedSincePromotion(NamespaceName namespace, Lease lease) {
+        NamespaceLeases owned = namespaces.get(namespace);
+        return owned != null && owned.isUnchangedSincePromotion(lease);
+    }
+
     /** Returns the current {@link Ticker} time. */
     long now() {
         return ticker.read();

@@ -6,6 +6,7 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -39,12 +40,19 @@ final class NamespaceSweep {
      */
     static final int MAX_BATCH_SIZE = 64;
 
+    /**
+     * How long after a restart or takeover a backlog of handshakes can postpone expiry. Without this bound, a flood of
+     * connections could keep failed nodes in the list forever.
+     */
+    static final Duration MAX_RECONNECT_TIME = Duration.ofMinutes(5);
+
     private final NamespaceRegistry namespace;
     private final Leases leases;
     private final LeaseRules rules;
     private final Clock clock;
     private final BooleanSupplier isClosed;
     private volatile @Nullable MassFailure massFailure;
+    private @Nullable Long backlogAt;
     private CompletableFuture<?> pendingCommit = CompletableFuture.completedFuture(null);
 
     /** @param isClosed whether the gateway is shutting down, in which case the remaining batches are not submitted */
@@ -88,6 +96,17 @@ final class NamespaceSweep {
      */
     CompletableFuture<?> whenCommitted() {
         return pendingCommit.handle((result, failure) -> true);
+    }
+
+    /**
+     * Records that TLS handshakes are waiting for their turn. After a restart or takeover, the nodes that have not sent
+     * a heartbeat yet may be among those waiting, so their timeouts start only when the backlog is over (T4).
+     */
+    void recordHandshakeBacklog() {
+        Long promotedAt = leases.promotedAt(namespace.name());
+        if (promotedAt != null && leases.now() - promotedAt <= MAX_RECONNECT_TIME.toNanos()) {
+            backlogAt = leases.now();
+        }
     }
 
     /** Checks every lease, and submits the resulting status changes to the registry without waiting for the commit. */
@@ -150,6 +169,7 @@ final class NamespaceSweep {
         List<Overdue> overdue = new ArrayList<>();
         int unresponsive = 0;
         long now = leases.now();
+        Long recentBacklog = backlogAt != null && rules.isWithinTimeout(backlogAt) ? backlogAt : null;
         for (Lease lease : leases.all(namespace.name())) {
             if (rules.canSkip(lease, now)) {
                 continue;
@@ -161,6 +181,11 @@ final class NamespaceSweep {
             }
             Node node = state.node(lease.session().node()).orElse(null);
             if (node == null || !node.session().equals(lease.session())) {
+                continue;
+            }
+            if (recentBacklog != null && node.isLive() && leases.isUnchangedSincePromotion(namespace.name(), lease)) {
+                rules.evaluateAfterBacklog(node, lease, recentBacklog)
+                        .ifPresent(verdict -> findings.add(new Finding(verdict, lease)));
                 continue;
             }
             unresponsive += node.isLive() && rules.isNearlyOverdue(lease) ? 1 : 0;

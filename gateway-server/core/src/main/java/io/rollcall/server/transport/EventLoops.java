@@ -93,6 +93,11 @@ public final class EventLoops implements AutoCloseable {
                 loops.stream().map(worker -> whenCaughtUp(worker.loop())).toArray(CompletableFuture<?>[]::new));
     }
 
+    /** Returns whether many TLS handshakes are waiting for their turn on some loop. */
+    public boolean hasHandshakeBacklog() {
+        return loops.stream().anyMatch(worker -> worker.handshakes().isCongested());
+    }
+
     /** Like {@link #whenCaughtUp()}, for the loops of several ports. */
     public static CompletableFuture<Void> whenAllCaughtUp(List<EventLoops> ports) {
         return CompletableFuture.allOf(

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Schedules the TLS handshakes of one event loop, so that a burst of new connections delays neither established
@@ -26,7 +27,7 @@ import java.util.concurrent.Executor;
  * <p>Each network may have {@value #MAX_OPEN} open handshakes, because each holds about 50 KiB. Its further sockets
  * wait. There is no limit across networks, because clients that send nothing could exhaust such a limit.
  *
- * <p>This class must be used only on its event loop.
+ * <p>Except where noted, this class must be used only on its event loop.
  */
 final class HandshakeQueue {
     /** How long one network's steps may run before the next network has its turn. A step is never interrupted. */
@@ -50,7 +51,7 @@ final class HandshakeQueue {
     /** The networks that have a step that may run, in the order of their next turns. */
     private final Set<Steps> turns = new LinkedHashSet<>();
 
-    private int size;
+    private final AtomicInteger size = new AtomicInteger();
     private boolean isScheduled;
     private long scheduledAt;
 
@@ -106,8 +107,9 @@ final class HandshakeQueue {
         update(steps);
     }
 
+    /** May be called from any thread. */
     boolean isCongested() {
-        return size > MAX_UNCONGESTED;
+        return size.get() > MAX_UNCONGESTED;
     }
 
     private Steps stepsOf(Network client) {
@@ -116,7 +118,7 @@ final class HandshakeQueue {
 
     private void add(Network client, Queue<Runnable> queue, Runnable step) {
         queue.add(step);
-        size++;
+        size.incrementAndGet();
         update(stepsOf(client));
     }
 
@@ -163,7 +165,7 @@ final class HandshakeQueue {
         long start = ticker.read();
         try {
             do {
-                size--;
+                size.decrementAndGet();
                 steps.next().run();
             } while (steps.hasNext() && ticker.read() - start < TURN_NANOS);
         } finally {

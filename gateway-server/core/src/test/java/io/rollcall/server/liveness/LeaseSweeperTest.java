@@ -116,6 +116,46 @@ class LeaseSweeperTest {
     }
 
     @Test
+    void t4_afterARestart_aTimeoutStartsOnlyWhenTheHandshakeBacklogIsOver() {
+        restart();
+        sweepDuringBacklog(Duration.ofMinutes(2));
+        assertThat(status()).isEqualTo("active");
+        sweepAfter(Duration.ofSeconds(60));
+        assertThat(status()).isEqualTo("suspected");
+        sweepAfter(Duration.ofSeconds(1));
+        assertThat(status()).isEqualTo("failed");
+    }
+
+    @Test
+    void t2_aHandshakeBacklog_doesNotProtectANodeThatHasReconnected() {
+        restart();
+        sweepDuringBacklog(Duration.ofSeconds(10));
+        assertThat(TestLease.renew(leases, ALPHA, NODE_1, 11).join()).isTrue();
+        sweepDuringBacklog(Duration.ofSeconds(61));
+        assertThat(status()).isEqualTo("failed");
+    }
+
+    @Test
+    void t2_anEndlessHandshakeBacklog_postponesExpiryOnlyForALimitedTime() {
+        restart();
+        sweepDuringBacklog(NamespaceSweep.MAX_RECONNECT_TIME.plusSeconds(60));
+        assertThat(status()).isEqualTo("suspected");
+        sweepDuringBacklog(Duration.ofSeconds(1));
+        assertThat(status()).isEqualTo("failed");
+    }
+
+    private void restart() {
+        leases.promoted(ALPHA, registry.of(ALPHA).state(), leases.find(ALPHA).ownership());
+    }
+
+    private void sweepDuringBacklog(Duration time) {
+        for (long second = 0; second < time.toSeconds(); second++) {
+            sweepAfter(Duration.ofSeconds(1));
+            sweeper.recordHandshakeBacklog();
+        }
+    }
+
+    @Test
     void t4_anUnwritableStore_expiresNoLease() {
         sweepAfter(Duration.ofSeconds(20));
         store.setFailing(true);
