@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Measures a warm server while {@value #NODES} nodes reconnect in turn, {@value #CONCURRENT} at a time. A node performs
- * a full TLS handshake, sends one heartbeat, and disconnects. Meanwhile, a node of another tenant sends heartbeats on a
- * connection that stays open.
+ * a full TLS handshake with a certificate that the server has seen before, sends one heartbeat, and disconnects.
+ * Meanwhile, a node of another tenant sends heartbeats on a connection that stays open.
  */
 final class ConnectionBenchmark {
     private static final int NODES = 2_000;

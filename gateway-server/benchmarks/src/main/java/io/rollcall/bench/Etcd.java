@@ -52,6 +52,10 @@ final class Etcd implements RegistrationBenchmark.Registrar {
     static ServerProcess start(Path certs, Path dataDir, int port) throws IOException {
         String url = "https://localhost:" + port;
         String peers = "http://127.0.0.1:" + ServerProcess.freePort();
+        Path trusted = Files.writeString(
+                certs.resolve("etcd-clients.pem"),
+                Files.readString(certs.resolve(Nodes.NAMESPACE).resolve("ca.pem"))
+                        + Files.readString(certs.resolve(Bystander.NAMESPACE).resolve("ca.pem")));
         return ServerProcess.of(
                 List.of(
                         NAME,
@@ -63,7 +67,7 @@ final class Etcd implements RegistrationBenchmark.Registrar {
                         "--initial-advertise-peer-urls=" + peers,
                         "--initial-cluster=bench=" + peers,
                         "--client-cert-auth",
-                        "--trusted-ca-file=" + certs.resolve("bench/ca.pem"),
+                        "--trusted-ca-file=" + trusted,
                         "--cert-file=" + certs.resolve("gateway/cert.pem"),
                         "--key-file=" + certs.resolve("gateway/key.pem"),
                         "--enable-grpc-gateway=false",

@@ -24,6 +24,7 @@ final class ScaleBenchmark {
     private static final int NODES = 10_000;
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
     private static final Duration NODE_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration MAX_RECOVERY_TIME = Duration.ofMinutes(5);
     private static final Duration RUN_TIME = Duration.ofMinutes(10);
 
     private final Build build;
@@ -56,8 +57,10 @@ final class ScaleBenchmark {
             Nodes nodes = closer.register(new Nodes(certs, port, NODES));
             closer.register(timer::shutdownNow);
             startNodes(nodes);
+            long registered = revision(nodes);
             measureSteadyState(first);
             long revision = revision(nodes);
+            table.row("changes to the registry, such as suspected nodes", revision - registered);
 
             long killedAt = System.nanoTime();
             first.kill();
@@ -68,11 +71,6 @@ final class ScaleBenchmark {
             table.row("after kill -9: time until all nodes are back, s", secondsSince(killedAt));
             table.row("after kill -9: CPU time until then, s", second.cpuMicros() / 1e6);
             table.row("after kill -9: resident memory, MiB", second.residentMebibytes());
-            // The restart has renewed every lease, so a node that the gateway has missed expires only now.
-            run(NODE_TIMEOUT
-                    .minusNanos(System.nanoTime() - killedAt)
-                    .plus(second.startupTime())
-                    .plus(HEARTBEAT_INTERVAL));
             table.row("after kill -9: changes to the registry, such as suspected nodes", revision(nodes) - revision);
         }
         return table;
@@ -116,7 +114,7 @@ final class ScaleBenchmark {
     /** Waits until every node has received an acknowledgment after the given time. */
     private void awaitAcknowledgments(long since) throws IOException, InterruptedException {
         while (IntStream.range(0, NODES).anyMatch(node -> acknowledgedAt.get(node) - since < 0)) {
-            if (secondsSince(since) > 2 * NODE_TIMEOUT.toSeconds()) {
+            if (secondsSince(since) > MAX_RECOVERY_TIME.toSeconds()) {
                 throw new IOException("some nodes receive no acknowledgments");
             }
             run(Duration.ofMillis(100));
