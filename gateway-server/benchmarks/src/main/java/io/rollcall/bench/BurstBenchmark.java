@@ -4,7 +4,6 @@ import com.google.common.io.Closer;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.rollcall.bench.Bystander.Request;
 import io.rollcall.bench.HandshakeBurst.Kind;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -161,6 +160,10 @@ final class BurstBenchmark {
             pollers.shutdownNow();
             burst.destroyForcibly();
         }
+    }
+
+    private interface Request {
+        void send() throws IOException, InterruptedException;
     }
 
     /** Repeats a request until the burst is over, and returns the longest latency in milliseconds. */

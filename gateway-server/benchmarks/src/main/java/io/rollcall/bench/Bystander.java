@@ -5,6 +5,7 @@ import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.HeartbeatRequest;
+import io.rollcall.v1.HeartbeatResponse;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,11 +15,10 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** The only node of the namespace {@value #NAMESPACE}. It measures how another tenant's load affects its heartbeats. */
+/** The only node of the namespace "quiet". It measures how the load of another tenant affects its heartbeats. */
 final class Bystander implements Closeable {
     static final String NAMESPACE = "quiet";
-
-    private static final Duration PERIOD = Duration.ofMillis(10);
+    static final Duration PERIOD = Duration.ofMillis(10);
 
     private final ManagedChannel channel;
     private final GatewayServiceBlockingStub stub;
@@ -47,40 +47,28 @@ final class Bystander implements Closeable {
         return hasExpired;
     }
 
-    List<Double> sendHeartbeats(Duration time) throws IOException, InterruptedException {
+    List<Double> sendHeartbeats(Duration time) {
         long start = System.nanoTime();
         return sendHeartbeatsWhile(() -> System.nanoTime() - start < time.toNanos());
     }
 
-    /** Sends unary heartbeats, and returns their latencies as {@link #latenciesWhile} does. */
-    List<Double> sendHeartbeatsWhile(BooleanSupplier condition) throws IOException, InterruptedException {
+    /**
+     * Sends heartbeats at a fixed rate of 100 per second, regardless of late replies. Returns their sorted latencies in
+     * milliseconds, each measured from the time at which the heartbeat was due.
+     */
+    List<Double> sendHeartbeatsWhile(BooleanSupplier condition) {
         HeartbeatRequest request = HeartbeatRequest.newBuilder()
                 .setNodeId(1)
                 .setIncarnation(incarnation)
                 .build();
-        return latenciesWhile(
-                condition,
-                () -> hasExpired |= !stub.heartbeat(request).getStatus().equals("acknowledged"));
-    }
-
-    /** Sends a request, and waits for its reply. */
-    interface Request {
-        void send() throws IOException, InterruptedException;
-    }
-
-    /**
-     * Sends requests at a fixed rate of 100 per second, regardless of late replies. Returns their sorted latencies in
-     * milliseconds, each measured from the time at which the request was due.
-     */
-    static List<Double> latenciesWhile(BooleanSupplier condition, Request request)
-            throws IOException, InterruptedException {
         List<Double> millis = new ArrayList<>();
         for (long due = System.nanoTime(); millis.isEmpty() || condition.getAsBoolean(); due += PERIOD.toNanos()) {
             while (System.nanoTime() - due < 0) {
                 LockSupport.parkNanos(due - System.nanoTime());
             }
-            request.send();
+            HeartbeatResponse reply = stub.heartbeat(request);
             millis.add((System.nanoTime() - due) / 1e6);
+            hasExpired |= !reply.getStatus().equals("acknowledged");
         }
         millis.sort(null);
         return millis;

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -104,11 +106,27 @@ final class ConnectionBenchmark {
         Reconnects reconnects = new Reconnects(target.fleet, time);
         CompletableFuture<?> done = CompletableFuture.allOf(
                 Stream.generate(reconnects::next).limit(CONCURRENT).toArray(CompletableFuture<?>[]::new));
-        List<Double> millis =
-                Bystander.latenciesWhile(() -> !done.isDone(), () -> Nodes.await(target.bystander.send()));
+        List<Double> millis = sendHeartbeatsUntil(done, target.bystander);
         Nodes.await(done);
         return new Result(
                 (double) (target.server.cpuMicros() - cpu) / reconnects.count.sum(), Bystander.percentile(millis, 99));
+    }
+
+    /**
+     * Sends heartbeats at a fixed rate, without waiting for replies. Returns their sorted latencies in milliseconds,
+     * each measured from the time at which the heartbeat was due.
+     */
+    private static List<Double> sendHeartbeatsUntil(Future<?> done, HeartbeatStream stream)
+            throws IOException, InterruptedException {
+        List<CompletableFuture<Double>> latencies = new ArrayList<>();
+        long start = System.nanoTime();
+        while (!done.isDone()) {
+            long due = start + latencies.size() * Bystander.PERIOD.toNanos();
+            TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+            latencies.add(stream.send().thenApply(acknowledged -> (System.nanoTime() - due) / 1e6));
+        }
+        Nodes.await(CompletableFuture.allOf(latencies.toArray(CompletableFuture<?>[]::new)));
+        return latencies.stream().map(CompletableFuture::join).sorted().toList();
     }
 
     /** Reconnects the nodes of a fleet for a fixed time. */

@@ -7,14 +7,16 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.io.IOException;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** One node's stream of heartbeats, to a gateway or to etcd. Only one heartbeat may be unanswered at a time. */
+/** One node's stream of heartbeats, to a gateway or to etcd. Only one thread at a time may send. */
 final class HeartbeatStream {
     private final ClientCall<byte[], byte[]> call;
     private final byte[] request;
     private final CompletableFuture<Status> closed = new CompletableFuture<>();
-    private volatile CompletableFuture<Void> acknowledged = CompletableFuture.completedFuture(null);
+    private final Queue<CompletableFuture<Void>> unanswered = new ConcurrentLinkedQueue<>();
 
     /** Checks whether a reply is an acknowledgment, which shows that the node is still registered. */
     interface ReplyCheck {
@@ -33,7 +35,7 @@ final class HeartbeatStream {
     /** Sends a heartbeat. The result fails if the stream closes first, or if the reply is not an acknowledgment. */
     CompletableFuture<Void> send() {
         CompletableFuture<Void> reply = new CompletableFuture<>();
-        acknowledged = reply;
+        unanswered.add(reply);
         if (closed.isDone()) {
             reply.completeExceptionally(closed.join().asException());
         } else {
@@ -60,6 +62,7 @@ final class HeartbeatStream {
 
         @Override
         public void onMessage(byte[] reply) {
+            CompletableFuture<Void> acknowledged = unanswered.remove();
             try {
                 if (!check.isAcknowledgment(reply)) {
                     throw new IOException("the node is no longer registered");
@@ -73,7 +76,7 @@ final class HeartbeatStream {
         @Override
         public void onClose(Status status, Metadata trailers) {
             closed.complete(status);
-            acknowledged.completeExceptionally(status.asException());
+            unanswered.forEach(reply -> reply.completeExceptionally(status.asException()));
         }
     }
 }
