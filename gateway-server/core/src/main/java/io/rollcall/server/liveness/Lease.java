@@ -73,6 +73,8 @@ final class Lease implements RenewableSession {
      */
     private volatile long suspectedRenewal;
 
+    private volatile boolean awaitsFirstHeartbeat;
+
     private volatile @Nullable BrokenStream brokenStream;
     /**
      * The heartbeats that arrived while the lease's expiry was being committed and that are waiting for the result,
@@ -139,6 +141,16 @@ final class Lease implements RenewableSession {
         return (suspectedRenewal & SUSPECTED) != 0;
     }
 
+    /** Marks a lease that this gateway has restored from the store, before any heartbeat can renew it. */
+    void markRestored() {
+        awaitsFirstHeartbeat = true;
+    }
+
+    /** Returns whether the lease was restored after a restart or takeover, and has not been renewed since. */
+    boolean awaitsFirstHeartbeat() {
+        return awaitsFirstHeartbeat;
+    }
+
     /** Returns the time at which the expiry or removal was committed. Valid only after {@link #end}. */
     long endedAt() {
         return endedAt;
@@ -151,6 +163,9 @@ final class Lease implements RenewableSession {
 
     /** Renews the lease, unless it has ended or its expiry is being committed. */
     RenewResult renew(long now) {
+        if (awaitsFirstHeartbeat) { // Reading first saves a volatile write for each heartbeat.
+            awaitsFirstHeartbeat = false;
+        }
         long current = lastRenewal;
         while ((current & STATE_MASK) == 0) {
             // Never move the renewal time backward. It can be later than "now" if another thread recorded a newer

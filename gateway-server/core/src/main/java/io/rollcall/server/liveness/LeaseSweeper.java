@@ -49,6 +49,7 @@ public final class LeaseSweeper implements AutoCloseable {
     private final Clock clock;
     private final Map<NamespaceName, NamespaceSweep> sweeps = new ConcurrentHashMap<>();
     private CompletableFuture<?> nextSweep = CompletableFuture.completedFuture(null);
+    private volatile BooleanSupplier hasHandshakeBacklog = () -> false;
     private volatile boolean isClosed;
     private final SharedTimer executor = new SharedTimer("lease-sweeper");
 
@@ -80,21 +81,10 @@ public final class LeaseSweeper implements AutoCloseable {
      * @param hasHandshakeBacklog returns whether new connections of nodes have to wait for their TLS handshakes
      */
     public void start(Supplier<CompletableFuture<?>> eventLoopsCaughtUp, BooleanSupplier hasHandshakeBacklog) {
+        this.hasHandshakeBacklog = hasHandshakeBacklog;
         long period = period(settings.nodeTimeout()).toNanos();
         var unused = executor.scheduleWithFixedDelay(
-                () -> {
-                    if (hasHandshakeBacklog.getAsBoolean()) {
-                        recordHandshakeBacklog();
-                    }
-                    sweepAfter(eventLoopsCaughtUp);
-                },
-                period,
-                period,
-                TimeUnit.NANOSECONDS);
-    }
-
-    void recordHandshakeBacklog() {
-        registry.all().forEach(namespace -> sweepOf(namespace).recordHandshakeBacklog());
+                () -> sweepAfter(eventLoopsCaughtUp), period, period, TimeUnit.NANOSECONDS);
     }
 
     /** Schedules a sweep, unless the previous one is still waiting for the event loops. */
@@ -134,8 +124,13 @@ public final class LeaseSweeper implements AutoCloseable {
             return;
         }
         pauses.tick();
+        boolean hasBacklog = hasHandshakeBacklog.getAsBoolean();
         for (NamespaceRegistry namespace : registry.all()) {
-            sweepOf(namespace).sweep();
+            NamespaceSweep sweep = sweepOf(namespace);
+            if (hasBacklog) {
+                sweep.recordHandshakeBacklog();
+            }
+            sweep.sweep();
         }
     }
 
@@ -145,14 +140,16 @@ public final class LeaseSweeper implements AutoCloseable {
     }
 
     /**
-     * Returns whether this gateway has owned the namespace for longer than the node timeout, excluding gateway pauses.
-     * After that much time, every live node has contacted the gateway, so the node list is complete even if the
+     * Returns whether this gateway has owned the namespace for longer than the node timeout, excluding gateway pauses
+     * and an initial backlog of handshakes. After that much time, every live node has contacted the gateway, so the node list is complete even if the
      * registry started empty. May be called from any thread.
      */
     public boolean hasCompleteNodeList(NamespaceName namespace) {
         Long promotedAt = leases.promotedAt(namespace);
+        NamespaceSweep sweep = sweeps.get(namespace);
         return promotedAt != null
-                && pauses.since(promotedAt) > settings.nodeTimeout().toNanos();
+                && !rules.isWithinTimeout(promotedAt)
+                && (sweep == null || sweep.recentBacklog() == null);
     }
 
     /**

@@ -66,6 +66,7 @@ public final class Leases implements RegistryListener {
         Map<NodeId, Lease> leases = new ConcurrentHashMap<>(state.nodes().size());
         long extendedStart = now + ownership.credit().toNanos();
         state.nodes().values().forEach(node -> update(leases, node, extendedStart, now));
+        leases.values().forEach(Lease::markRestored);
         namespaces.put(namespace, new NamespaceLeases(leases, ownership, now));
     }
 
@@ -125,12 +126,6 @@ public final class Leases implements RegistryListener {
     Long promotedAt(NamespaceName namespace) {
         NamespaceLeases owned = namespaces.get(namespace);
         return owned == null ? null : owned.promotedAt();
-    }
-
-    /** Returns whether this gateway has not renewed the lease since it became the namespace's owner. */
-    boolean isUnchangedSincePromotion(NamespaceName namespace, Lease lease) {
-        NamespaceLeases owned = namespaces.get(namespace);
-        return owned != null && owned.isUnchangedSincePromotion(lease);
     }
 
     /** Returns the current {@link Ticker} time. */

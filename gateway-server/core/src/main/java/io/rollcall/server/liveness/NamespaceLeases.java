@@ -22,9 +22,4 @@ record NamespaceLeases(Map<NodeId, Lease> byNode, Ownership ownership, long prom
         Lease lease = byNode.get(node);
         return lease != null && lease.session().incarnation().matches(incarnationNumber) ? lease : null;
     }
-
-    /** Returns whether a lease still has the renewal time that it got when this gateway became the owner. */
-    boolean isUnchangedSincePromotion(Lease lease) {
-        return lease.lastRenewal() - (promotedAt + ownership.credit().toNanos()) <= 0;
-    }
 }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *       less than 20% of the live nodes, are unresponsive.
  * </ul>
  *
- * <p>Sweeps run only on the sweeper thread. {@link #massFailure()} may be called from any thread.
+ * <p>Sweeps run only on the sweeper thread. {@link #massFailure()} and {@link #recentBacklog()} may be called from any thread.
  */
 final class NamespaceSweep {
     private static final Logger log = LoggerFactory.getLogger(NamespaceSweep.class);
@@ -52,7 +52,7 @@ final class NamespaceSweep {
     private final Clock clock;
     private final BooleanSupplier isClosed;
     private volatile @Nullable MassFailure massFailure;
-    private @Nullable Long backlogAt;
+    private volatile @Nullable Long backlogAt;
     private CompletableFuture<?> pendingCommit = CompletableFuture.completedFuture(null);
 
     /** @param isClosed whether the gateway is shutting down, in which case the remaining batches are not submitted */
@@ -107,6 +107,13 @@ final class NamespaceSweep {
         if (promotedAt != null && leases.now() - promotedAt <= MAX_RECONNECT_TIME.toNanos()) {
             backlogAt = leases.now();
         }
+    }
+
+    /** Returns the monotonic time of the last recorded backlog, or null if that is over a node timeout ago. */
+    @Nullable
+    Long recentBacklog() {
+        Long last = backlogAt;
+        return last != null && rules.isWithinTimeout(last) ? last : null;
     }
 
     /** Checks every lease, and submits the resulting status changes to the registry without waiting for the commit. */
@@ -169,7 +176,7 @@ final class NamespaceSweep {
         List<Overdue> overdue = new ArrayList<>();
         int unresponsive = 0;
         long now = leases.now();
-        Long recentBacklog = backlogAt != null && rules.isWithinTimeout(backlogAt) ? backlogAt : null;
+        Long recentBacklog = recentBacklog();
         for (Lease lease : leases.all(namespace.name())) {
             if (rules.canSkip(lease, now)) {
                 continue;
@@ -183,13 +190,11 @@ final class NamespaceSweep {
             if (node == null || !node.session().equals(lease.session())) {
                 continue;
             }
-            if (recentBacklog != null && node.isLive() && leases.isUnchangedSincePromotion(namespace.name(), lease)) {
+            unresponsive += node.isLive() && rules.isNearlyOverdue(lease) ? 1 : 0;
+            if (node.isLive() && recentBacklog != null && lease.awaitsFirstHeartbeat()) {
                 rules.evaluateAfterBacklog(node, lease, recentBacklog)
                         .ifPresent(verdict -> findings.add(new Finding(verdict, lease)));
-                continue;
-            }
-            unresponsive += node.isLive() && rules.isNearlyOverdue(lease) ? 1 : 0;
-            if (node.isLive() && rules.isOverdue(lease)) {
+            } else if (node.isLive() && rules.isOverdue(lease)) {
                 overdue.add(new Overdue(node, lease, rules.heartbeatAge(lease)));
             } else {
                 rules.evaluate(node, lease).ifPresent(verdict -> findings.add(new Finding(verdict, lease)));

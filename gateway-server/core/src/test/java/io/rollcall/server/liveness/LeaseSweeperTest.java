@@ -18,10 +18,12 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.testing.DiscardingAuditSink;
 import io.rollcall.server.testing.Eventually;
 import io.rollcall.server.testing.FakeRegistryStore;
+import io.rollcall.server.testing.TestOwnership;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +44,7 @@ class LeaseSweeperTest {
     private final FakeRegistryStore store = new FakeRegistryStore();
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
+    private final AtomicBoolean hasHandshakeBacklog = new AtomicBoolean();
     private Registry registry;
     private LeaseSweeper sweeper;
 
@@ -52,6 +55,8 @@ class LeaseSweeperTest {
         registry = Registry.open(
                 store, new DiscardingAuditSink(), List.of(ALPHA, BETA), List.of(leases), Clock.systemUTC(), () -> 0);
         sweeper = new LeaseSweeper(registry, leases, SETTINGS.leases(), ticker, Clock.systemUTC());
+        // The event loops never catch up, so only the test starts sweeps.
+        sweeper.start(CompletableFuture::new, hasHandshakeBacklog::get);
         Registrations.register(registry.of(ALPHA), 1, 11);
     }
 
@@ -144,15 +149,51 @@ class LeaseSweeperTest {
         assertThat(status()).isEqualTo("failed");
     }
 
+    /** During the credit of a takeover, a heartbeat does not advance the renewal time, but must still count. */
+    @Test
+    void t1_t2_duringABacklogAfterATakeover_aHeartbeatClearsTheSuspicion_andEndsTheProtection() {
+        sweepAfter(Duration.ofSeconds(30));
+        leases.promoted(ALPHA, registry.of(ALPHA).state(), new TestOwnership(Duration.ofSeconds(30)));
+        sweepDuringBacklog(Duration.ofSeconds(5));
+        assertThat(status()).isEqualTo("suspected");
+        assertThat(TestLease.renew(leases, ALPHA, NODE_1, 11).join()).isTrue();
+        sweepDuringBacklog(Duration.ofSeconds(1));
+        assertThat(status()).isEqualTo("active");
+        sweepDuringBacklog(Duration.ofSeconds(85));
+        assertThat(status()).isEqualTo("failed");
+    }
+
+    @Test
+    void t5_nodesThatHaveNotReconnected_countTowardAMassFailure() {
+        for (int node = 2; node <= 40; node++) {
+            Registrations.register(registry.of(ALPHA), node, node);
+        }
+        restart();
+        for (int node = 2; node <= 7; node++) {
+            assertThat(TestLease.renew(leases, ALPHA, NodeId.of(node), node).join())
+                    .isTrue();
+        }
+        sweepDuringBacklog(Duration.ofSeconds(61));
+        assertThat(registry.of(ALPHA).state().failed()).isEqualTo(1);
+    }
+
+    @Test
+    void theNodeList_isCompleteOnlyOneNodeTimeoutAfterTheHandshakeBacklog() {
+        sweepDuringBacklog(Duration.ofMinutes(2));
+        sweepAfter(Duration.ofSeconds(60));
+        assertThat(sweeper.hasCompleteNodeList(ALPHA)).isFalse();
+        sweepAfter(Duration.ofSeconds(1));
+        assertThat(sweeper.hasCompleteNodeList(ALPHA)).isTrue();
+    }
+
     private void restart() {
         leases.promoted(ALPHA, registry.of(ALPHA).state(), leases.find(ALPHA).ownership());
     }
 
     private void sweepDuringBacklog(Duration time) {
-        for (long second = 0; second < time.toSeconds(); second++) {
-            sweepAfter(Duration.ofSeconds(1));
-            sweeper.recordHandshakeBacklog();
-        }
+        hasHandshakeBacklog.set(true);
+        sweepAfter(time);
+        hasHandshakeBacklog.set(false);
     }
 
     @Test
