@@ -105,9 +105,9 @@ final class RegistrationBenchmark {
         Comparison cpu = new Comparison();
         Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
         targets.forEach((name, target) -> measurements.put(name, () -> {
-            long before = target.server.cpuMicros();
+            long before = target.server.cpuMicrosWhenIdle();
             Run run = run(target, inFlight, MEASUREMENT_TIME);
-            cpu.add(name, (double) (target.server.cpuMicros() - before) / run.acknowledged());
+            cpu.add(name, (double) (target.server.cpuMicrosWhenIdle() - before) / run.acknowledged());
             return run.perSecond();
         }));
         Comparison rates = Comparison.of(measurements);

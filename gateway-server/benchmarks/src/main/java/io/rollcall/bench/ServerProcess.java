@@ -29,6 +29,9 @@ final class ServerProcess implements Closeable {
 
     // The unit of CPU time in /proc is 1/100 s (USER_HZ), regardless of the kernel's tick rate.
     private static final long CLOCK_TICKS = 100;
+    private static final Duration IDLE_PERIOD = Duration.ofMillis(600);
+    private static final long MAX_IDLE_CPU_MICROS = 30_000;
+    private static final Duration MAX_BACKGROUND_TIME = Duration.ofMinutes(2);
 
     private static final Pattern NUMBER = Pattern.compile("\\d+");
 
@@ -163,6 +166,25 @@ final class ServerProcess implements Closeable {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         // utime, stime, cutime and cstime in proc_pid_stat(5)
         return Arrays.stream(fields, 11, 15).mapToLong(Long::parseLong).sum() * 1_000_000 / CLOCK_TICKS;
+    }
+
+    /**
+     * Like {@link #cpuMicros}, but first waits until the server has finished the work that it does in the background,
+     * such as processing its audit log. That work would otherwise go uncounted, and slow down the next server.
+     */
+    long cpuMicrosWhenIdle() throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + MAX_BACKGROUND_TIME.toNanos();
+        long before = cpuMicros();
+        while (System.nanoTime() - deadline < 0) {
+            Thread.sleep(IDLE_PERIOD.toMillis());
+            long after = cpuMicros();
+            if (after - before <= MAX_IDLE_CPU_MICROS) {
+                return after;
+            }
+            before = after;
+        }
+        throw new IOException(
+                "the server is still busy " + MAX_BACKGROUND_TIME.toSeconds() + " s after the load ended");
     }
 
     private Path proc() {
