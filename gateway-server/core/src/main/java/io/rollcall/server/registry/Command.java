@@ -19,11 +19,16 @@ public interface Command<R> {
      */
     R decide(Draft draft);
 
+    /** Returns whether this command repeats an earlier one, possibly with other values. The audit log records this. */
+    default boolean isRepeatedIn(NamespaceState state) {
+        return false;
+    }
+
     /**
      * Returns whether this command appears to have been applied to {@code state} already, as when a client retries
      * after a lost reply. A result of true is only a hint that the command will probably change nothing.
      */
-    default boolean isRepeatedIn(NamespaceState state) {
+    default boolean isAlreadyAppliedTo(NamespaceState state) {
         return false;
     }
 

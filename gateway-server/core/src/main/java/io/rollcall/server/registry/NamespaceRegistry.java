@@ -190,7 +190,7 @@ public final class NamespaceRegistry {
      * a retry, would change something, or would be refused. Such a command must go to the writer thread.
      */
     private static <R> Optional<R> replyToRetry(Command<R> command, NamespaceState committed) {
-        if (!command.isRepeatedIn(committed)) {
+        if (!command.isAlreadyAppliedTo(committed)) {
             return Optional.empty();
         }
         Draft draft = new Draft(committed);

@@ -2,11 +2,11 @@ package io.rollcall.server.registry;
 
 import io.rollcall.net.HostPort;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * The details that a node sends when it registers.
@@ -56,14 +56,13 @@ public record NodeDetails(String host, int port, List<String> capabilities, Map<
 
     private static Map<String, String> intern(Map<String, String> texts) {
         return MAPS.find(texts).orElseGet(() -> {
-            Map<String, String> copy = texts.entrySet().stream()
-                    .collect(Collectors.toUnmodifiableMap(
-                            entry -> intern(entry.getKey()), entry -> intern(entry.getValue())));
-            // Iterate with entrySet() instead of keySet() and values(). A map caches each view object that it creates,
-            // so two views would use more memory than one.
-            boolean isSmall = copy.size() <= MAX_INTERNED_ELEMENTS
-                    && copy.entrySet().stream().allMatch(entry -> isShort(entry.getKey()) && isShort(entry.getValue()));
-            return isSmall ? MAPS.intern(copy) : copy;
+            Map<String, String> copy = new HashMap<>();
+            boolean isSmall = texts.size() <= MAX_INTERNED_ELEMENTS;
+            for (Map.Entry<String, String> entry : texts.entrySet()) {
+                copy.put(intern(entry.getKey()), intern(entry.getValue()));
+                isSmall &= isShort(entry.getKey()) && isShort(entry.getValue());
+            }
+            return isSmall ? MAPS.intern(Map.copyOf(copy)) : Map.copyOf(copy);
         });
     }
 

@@ -41,6 +41,11 @@ public record RateLimitedCommand<R>(Command<R> command, RefusedException refusal
     }
 
     @Override
+    public boolean isAlreadyAppliedTo(NamespaceState state) {
+        return command.isAlreadyAppliedTo(state);
+    }
+
+    @Override
     public int estimatedBytes() {
         return command.estimatedBytes();
     }

@@ -59,6 +59,13 @@ public record RegisterNode(
     }
 
     @Override
+    public boolean isAlreadyAppliedTo(NamespaceState state) {
+        return state.live(id)
+                .filter(node -> isSameSession(node) && node.details().equals(details))
+                .isPresent();
+    }
+
+    @Override
     public int estimatedBytes() {
         return details.estimatedBytes();
     }
