@@ -1,5 +1,6 @@
 package io.rollcall.bench;
 
+import com.google.common.math.Stats;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -59,6 +60,11 @@ final class Comparison {
 
     double median(String server) {
         return medianOf(samplesOf(server));
+    }
+
+    /** Unlike the median, the mean includes costs that arise in only a few rounds. */
+    double mean(String server) {
+        return Stats.meanOf(samplesOf(server));
     }
 
     /**

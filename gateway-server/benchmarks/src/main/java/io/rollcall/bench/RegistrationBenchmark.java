@@ -73,7 +73,8 @@ final class RegistrationBenchmark {
                 "registrations per second",
                 "rate ratio (gateway / row)",
                 "CPU µs per registration",
-                "CPU time ratio (gateway / row)");
+                "CPU time ratio (gateway / row)",
+                "mean CPU µs");
         Map<String, Target> targets = new LinkedHashMap<>();
         try (Closer closer = Closer.create()) {
             for (Build build : builds) {
@@ -118,7 +119,8 @@ final class RegistrationBenchmark {
                     Math.round(rates.median(name)),
                     rates.gatewayRatio(name),
                     cpu.median(name),
-                    cpu.gatewayRatio(name));
+                    cpu.gatewayRatio(name),
+                    cpu.mean(name));
         }
     }
 
