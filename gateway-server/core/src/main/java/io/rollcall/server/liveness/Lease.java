@@ -163,9 +163,16 @@ final class Lease implements RenewableSession {
 
     /** Renews the lease, unless it has ended or its expiry is being committed. */
     RenewResult renew(long now) {
-        if (awaitsFirstHeartbeat) { // Reading first saves a volatile write for each heartbeat.
+        RenewResult result = advanceRenewalTime(now);
+        // The flag is cleared last, so that the sweeper never sees an unprotected lease with its old renewal time.
+        // Reading it first saves a volatile write for each heartbeat.
+        if (awaitsFirstHeartbeat) {
             awaitsFirstHeartbeat = false;
         }
+        return result;
+    }
+
+    private RenewResult advanceRenewalTime(long now) {
         long current = lastRenewal;
         while ((current & STATE_MASK) == 0) {
             // Never move the renewal time backward. It can be later than "now" if another thread recorded a newer

@@ -100,11 +100,15 @@ final class NamespaceSweep {
 
     /**
      * Records that TLS handshakes are waiting for their turn. After a restart or takeover, the nodes that have not sent
-     * a heartbeat yet may be among those waiting, so their timeouts start only when the backlog is over (T4).
+     * a heartbeat yet may be among those waiting, so their timeouts start only when the backlog is over (T4). A
+     * backlog that begins after those nodes have had a whole timeout to reconnect is ignored.
      */
     void recordHandshakeBacklog() {
         Long promotedAt = leases.promotedAt(namespace.name());
-        if (promotedAt != null && leases.now() - promotedAt <= MAX_RECONNECT_TIME.toNanos()) {
+        if (promotedAt == null || leases.now() - promotedAt > MAX_RECONNECT_TIME.toNanos()) {
+            return;
+        }
+        if (rules.isWithinTimeout(promotedAt) || recentBacklog() != null) {
             backlogAt = leases.now();
         }
     }

@@ -186,6 +186,13 @@ class LeaseSweeperTest {
         assertThat(sweeper.hasCompleteNodeList(ALPHA)).isTrue();
     }
 
+    @Test
+    void theNodeList_staysComplete_duringALaterHandshakeBacklog() {
+        sweepAfter(Duration.ofSeconds(61));
+        sweepDuringBacklog(Duration.ofSeconds(10));
+        assertThat(sweeper.hasCompleteNodeList(ALPHA)).isTrue();
+    }
+
     private void restart() {
         leases.promoted(ALPHA, registry.of(ALPHA).state(), leases.find(ALPHA).ownership());
     }
