@@ -44,12 +44,13 @@ final class DeliveryRecorder {
     /** Discards the latencies recorded so far. */
     void reset() {
         delays.clear();
+        watchers.forEach(watcher -> watcher.hasReceived = false);
     }
 
     /**
      * Returns the sorted latencies of all deliveries, in nanoseconds.
      *
-     * @throws IOException if a watch failed, no deliveries were recorded, or a watcher has never received a change
+     * @throws IOException if a watch failed, no deliveries were recorded, or a watcher has received no change since the last reset
      */
     List<Long> delays() throws IOException {
         Throwable failed = failure.get();
@@ -59,8 +60,8 @@ final class DeliveryRecorder {
         long starved = watchers.stream().filter(watcher -> !watcher.hasReceived).count();
         List<Long> sorted = delays.stream().sorted().toList();
         if (starved > 0 || sorted.isEmpty()) {
-            throw new IOException(starved + " of " + watchers.size() + " watchers never received a change ("
-                    + sorted.size() + " deliveries in total)");
+            throw new IOException(starved + " of " + watchers.size() + " watchers received no change (" + sorted.size()
+                    + " deliveries in total)");
         }
         return sorted;
     }

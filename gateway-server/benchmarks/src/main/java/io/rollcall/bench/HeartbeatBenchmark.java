@@ -3,6 +3,7 @@ package io.rollcall.bench;
 import com.google.common.io.Closer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,12 +47,14 @@ final class HeartbeatBenchmark {
                 "CPU time ratio (gateway / row)");
         Map<String, LoadTarget> calls = new LinkedHashMap<>();
         Map<String, LoadTarget> streams = new LinkedHashMap<>();
+        List<Nodes> registered = new ArrayList<>();
         try (Closer closer = Closer.create()) {
             for (Build build : builds) {
                 ServerProcess gateway = closer.register(
                         ServerProcess.gateway(build, certs, scratch.resolve(build.name()), Nodes.LONG_TIMEOUTS));
                 Nodes nodes = closer.register(new Nodes(certs, gateway.port(), CONNECTIONS));
                 nodes.register();
+                registered.add(nodes);
                 calls.put(build.name(), target(gateway, nodes, HEARTBEAT, Nodes::heartbeat));
                 streams.put(build.name(), target(gateway, nodes, KEEP_ALIVE, Nodes::heartbeat));
             }
@@ -66,6 +69,10 @@ final class HeartbeatBenchmark {
             }
             LoadTarget.compare(calls, CALL_WARM_UP, table, "Heartbeat");
             LoadTarget.compare(streams, STREAM_WARM_UP, table, "KeepAlive");
+            // The load does not parse replies, so check that it was not measuring those for an unknown session.
+            for (Nodes nodes : registered) {
+                Nodes.await(Fleet.ofGateway(nodes).openStream(0).send());
+            }
         }
         return table;
     }

@@ -26,6 +26,7 @@ final class ListBenchmark {
     private static final String REGISTER_NODE = "GatewayService/RegisterNode";
     private static final int CONNECTIONS = 4;
     private static final int IN_FLIGHT = 4;
+    private static final int MIN_BYTES_PER_NODE = 100;
     private static final Duration WARM_UP = Duration.ofSeconds(8);
 
     private final List<Build> builds;
@@ -62,11 +63,7 @@ final class ListBenchmark {
     }
 
     private void compare(List<Gateway> gateways, String method, Load.Requests requests, Table table) throws Exception {
-        int bytes = ClientCalls.blockingUnaryCall(
-                gateways.get(0).nodes.channels().get(0),
-                RawMethod.of(method, RawMethod.LENGTH),
-                CallOptions.DEFAULT,
-                requests.of(0));
+        int bytes = gateways.get(0).replyBytes(method, requests);
         try (ServerProcess ceiling = ServerProcess.ceiling(certs, bytes);
                 Nodes clients = new Nodes(certs, ceiling.port(), CONNECTIONS)) {
             Map<String, LoadTarget> targets = new LinkedHashMap<>();
@@ -76,6 +73,11 @@ final class ListBenchmark {
             targets.put(CeilingServer.NAME, target(ceiling, clients, method, requests));
             String label = method.substring(method.indexOf('/') + 1) + ", " + bytes / 1024 + " KiB";
             LoadTarget.compare(targets, WARM_UP, table, label);
+            for (Gateway gateway : gateways) {
+                if (gateway.replyBytes(method, requests) < Nodes.DEFAULT_COUNT * MIN_BYTES_PER_NODE) {
+                    throw new IOException(gateway.name + " does not list all nodes in its reply to " + method);
+                }
+            }
         }
     }
 
@@ -103,6 +105,14 @@ final class ListBenchmark {
             heartbeats = Load.paced(nodes.channels(), HeartbeatBenchmark.HEARTBEAT, Nodes::heartbeat, 100);
             AtomicInteger turn = new AtomicInteger();
             var unused = changes.scheduleAtFixedRate(() -> change(turn.incrementAndGet()), 1, 1, TimeUnit.SECONDS);
+        }
+
+        int replyBytes(String method, Load.Requests requests) {
+            return ClientCalls.blockingUnaryCall(
+                    nodes.channels().get(0),
+                    RawMethod.of(method, RawMethod.LENGTH),
+                    CallOptions.DEFAULT,
+                    requests.of(0));
         }
 
         private void change(int turn) {

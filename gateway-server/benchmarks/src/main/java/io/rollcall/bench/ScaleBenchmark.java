@@ -72,6 +72,9 @@ final class ScaleBenchmark {
             table.row("after kill -9: CPU time until then, s", second.cpuMicros() / 1e6);
             table.row("after kill -9: resident memory, MiB", second.residentMebibytes());
             table.row("after kill -9: changes to the registry, such as suspected nodes", revision(nodes) - revision);
+            // An expired session stays expired, so one more heartbeat proves that no node has expired since it
+            // returned.
+            awaitAcknowledgments(System.nanoTime());
         }
         return table;
     }
