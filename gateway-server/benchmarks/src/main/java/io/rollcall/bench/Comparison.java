@@ -1,7 +1,10 @@
 package io.rollcall.bench;
 
 import com.google.common.math.Stats;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -18,10 +21,10 @@ final class Comparison {
     static final int ROUNDS = 6;
 
     /**
-     * How often to warm up the servers in turn. After only one pass, the server that came first is not yet fully
-     * optimized, and can appear to need twice the CPU time of an identical server.
+     * How often to warm up the servers in turn. There are many short passes, because the load generator is cold at
+     * first. With two long passes, the server that came first appeared to need up to a third more CPU time.
      */
-    static final int WARM_UP_PASSES = 2;
+    private static final int WARM_UP_PASSES = 12;
 
     /** A suffix for a table's title that explains how the values were aggregated. */
     static final String TITLE_SUFFIX =
@@ -32,6 +35,21 @@ final class Comparison {
     /** Measures one value on one server. */
     interface Measurement {
         double measure() throws Exception;
+    }
+
+    /** Puts load on one server for the given time. */
+    interface WarmUp<T> {
+        void run(T server, Duration time) throws IOException, InterruptedException;
+    }
+
+    /** Warms up the servers in turn, until each has been offered the given total time. */
+    static <T> void warmUp(Collection<T> servers, Duration total, WarmUp<T> warmUp)
+            throws IOException, InterruptedException {
+        for (int pass = 0; pass < WARM_UP_PASSES; pass++) {
+            for (T server : servers) {
+                warmUp.run(server, total.dividedBy(WARM_UP_PASSES));
+            }
+        }
     }
 
     /**

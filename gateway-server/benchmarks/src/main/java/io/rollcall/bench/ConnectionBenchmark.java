@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 final class ConnectionBenchmark {
     private static final int NODES = 2_000;
     private static final int CONCURRENT = 256;
-    private static final Duration WARM_UP = Duration.ofSeconds(15);
+    private static final Duration WARM_UP = Duration.ofSeconds(30);
     private static final Duration MEASUREMENT_TIME = Duration.ofSeconds(4);
 
     private final Comparison p99 = new Comparison();
@@ -48,11 +48,7 @@ final class ConnectionBenchmark {
     Table measure() throws Exception {
         try (Closer closer = Closer.create()) {
             List<Target> targets = startServers(closer);
-            for (int pass = 0; pass < Comparison.WARM_UP_PASSES; pass++) {
-                for (Target target : targets) {
-                    run(target, target.server.warmUpTime(WARM_UP));
-                }
-            }
+            Comparison.warmUp(targets, WARM_UP, (target, time) -> run(target, target.server.warmUpTime(time)));
             Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
             for (Target target : targets) {
                 measurements.put(target.name, () -> {

@@ -19,13 +19,13 @@ final class HeartbeatBenchmark {
     private static final int CONNECTIONS = 4;
     private static final int IN_FLIGHT = 16;
     private static final int REPLY_BYTES = 18;
-    private static final Duration CALL_WARM_UP = Duration.ofSeconds(15);
+    private static final Duration CALL_WARM_UP = Duration.ofSeconds(30);
 
     /**
      * The warm-up time before streamed heartbeats are measured. It is short because unary heartbeats are measured
      * first, which warms up most of the same code.
      */
-    private static final Duration STREAM_WARM_UP = Duration.ofSeconds(5);
+    private static final Duration STREAM_WARM_UP = Duration.ofSeconds(10);
 
     private final List<Build> builds;
     private final Path certs;

@@ -27,7 +27,7 @@ final class ListBenchmark {
     private static final int CONNECTIONS = 4;
     private static final int IN_FLIGHT = 4;
     private static final int MIN_BYTES_PER_NODE = 100;
-    private static final Duration WARM_UP = Duration.ofSeconds(8);
+    private static final Duration WARM_UP = Duration.ofSeconds(16);
 
     private final List<Build> builds;
     private final Path certs;

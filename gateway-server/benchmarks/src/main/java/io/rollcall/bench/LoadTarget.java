@@ -15,11 +15,7 @@ record LoadTarget(ServerProcess server, Supplier<Load> load) {
      * its CPU time per reply in microseconds, and the ratio of the gateway's CPU time to that server's.
      */
     static void compare(Map<String, LoadTarget> targets, Duration warmUp, Table table, String label) throws Exception {
-        for (int pass = 0; pass < Comparison.WARM_UP_PASSES; pass++) {
-            for (LoadTarget target : targets.values()) {
-                target.warmUp(warmUp);
-            }
-        }
+        Comparison.warmUp(targets.values(), warmUp, LoadTarget::warmUp);
         Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
         for (Map.Entry<String, LoadTarget> target : targets.entrySet()) {
             measurements.put(target.getKey(), target.getValue()::cpuMicros);

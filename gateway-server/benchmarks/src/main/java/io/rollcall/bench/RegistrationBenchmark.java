@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RegistrationBenchmark {
     private static final int MAX_IN_FLIGHT = 32;
-    private static final Duration WARM_UP = Duration.ofSeconds(25);
+    private static final Duration WARM_UP = Duration.ofSeconds(50);
     private static final Duration MEASUREMENT_TIME = Duration.ofSeconds(2);
 
     /**
@@ -88,11 +88,10 @@ final class RegistrationBenchmark {
                 Nodes nodes = closer.register(Nodes.withoutTokens(certs, etcd.port(), MAX_IN_FLIGHT));
                 targets.put(Etcd.NAME, new Target(etcd, nodes, new Etcd()));
             }
-            for (int pass = 0; pass < Comparison.WARM_UP_PASSES; pass++) {
-                for (Target target : targets.values()) {
-                    run(target, MAX_IN_FLIGHT, target.server.warmUpTime(WARM_UP));
-                }
-            }
+            Comparison.warmUp(
+                    targets.values(),
+                    WARM_UP,
+                    (target, time) -> run(target, MAX_IN_FLIGHT, target.server.warmUpTime(time)));
             // First measure with one registration in flight at a time. This also warms up the servers for the more
             // important measurement, which uses concurrent registrations.
             compare(targets, 1, table);

@@ -147,9 +147,9 @@ final class ServerProcess implements Closeable {
         return ports.get(ports.size() - 1);
     }
 
-    /** Returns how long to warm this server up: the given time for a JVM, and two seconds for a native program. */
+    /** Returns how long to warm this server up: the given time for a JVM, and a fifth of it for a native program. */
     Duration warmUpTime(Duration forJvm) {
-        return isJvm ? forJvm : Duration.ofSeconds(2);
+        return isJvm ? forJvm : forJvm.dividedBy(5);
     }
 
     /** Returns the time from launching the process until the server was ready. */

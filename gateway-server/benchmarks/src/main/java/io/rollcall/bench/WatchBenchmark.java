@@ -16,7 +16,7 @@ import java.util.Map;
  */
 final class WatchBenchmark {
     private static final WatchedServer.Workload WORKLOAD = new WatchedServer.Workload(100, 50);
-    private static final Duration WARM_UP = Duration.ofSeconds(15);
+    private static final Duration WARM_UP = Duration.ofSeconds(30);
     private static final Duration MEASUREMENT_TIME = Duration.ofMillis(2_500);
 
     private final List<Build> builds;
@@ -43,11 +43,7 @@ final class WatchBenchmark {
             for (WatchedServer server : servers.values()) {
                 server.openWatches();
             }
-            for (int pass = 0; pass < Comparison.WARM_UP_PASSES; pass++) {
-                for (WatchedServer server : servers.values()) {
-                    server.warmUp(WARM_UP);
-                }
-            }
+            Comparison.warmUp(servers.values(), WARM_UP, WatchedServer::warmUp);
             Comparison latency = new Comparison();
             Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
             servers.forEach((name, server) -> measurements.put(name, () -> {
