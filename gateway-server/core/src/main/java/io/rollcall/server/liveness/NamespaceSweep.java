@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  *       less than 20% of the live nodes, are unresponsive.
  * </ul>
  *
- * <p>Sweeps run only on the sweeper thread. {@link #massFailure()} and {@link #recentBacklog()} may be called from any thread.
+ * <p>Sweeps run only on the sweeper thread. {@link #massFailure()} and {@link #recentBacklog()} may be called from
+ * any thread.
  */
 final class NamespaceSweep {
     private static final Logger log = LoggerFactory.getLogger(NamespaceSweep.class);
