@@ -11,6 +11,7 @@
       <outputDirectory/>
       <includes>
         <include>bin/**</include>
+        <include>lib/create-class-archive</include>
       </includes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
@@ -20,6 +21,7 @@
       <outputDirectory/>
       <excludes>
         <exclude>bin/**</exclude>
+        <exclude>lib/create-class-archive</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

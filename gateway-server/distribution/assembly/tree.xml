@@ -27,8 +27,12 @@
 
   <fileSets>
     <fileSet>
-      <directory>archive/bin</directory>
-      <outputDirectory>bin</outputDirectory>
+      <directory>archive</directory>
+      <outputDirectory/>
+      <includes>
+        <include>bin/**</include>
+        <include>lib/create-class-archive</include>
+      </includes>
       <fileMode>0755</fileMode>
     </fileSet>
     <fileSet>
@@ -36,6 +40,7 @@
       <outputDirectory/>
       <excludes>
         <exclude>bin/**</exclude>
+        <exclude>lib/create-class-archive</exclude>
       </excludes>
       <fileMode>0644</fileMode>
     </fileSet>

@@ -69,7 +69,7 @@
             <!-- Jib ignores the modes of the source files, and uses 644 for files and 755 for directories. -->
             <permissions>
               <permission>
-                <file>{**/bin/*,**/ld-*.so*,**/jspawnhelper}</file>
+                <file>{**/bin/*,**/ld-*.so*,**/jspawnhelper,**/create-class-archive}</file>
                 <mode>755</mode>
               </permission>
               <permission>

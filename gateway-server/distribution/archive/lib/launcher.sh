@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# The part that the launchers in bin/ have in common. A launcher sets $home to the root of the installation, sources
-# this file, and calls one of the two functions at the end.
+# The part that the launchers in bin/ and create-class-archive have in common. Set $home to the root of the installation
+# before you source this file. A launcher then calls one of the two functions at the end.
 # shellcheck disable=SC2154
 
 min_java=17
@@ -21,16 +21,16 @@ find_java() {
 }
 
 # Prints the version of $java, such as 17.0.15 or 1.8.0_402. Reading the runtime's "release" file avoids starting a JVM.
-# A wrapper, such as /usr/bin/java on macOS, has no such file.
+# A wrapper, such as /usr/bin/java on macOS, has no such file, and older versions of macOS have no "readlink -f".
 java_version() {
-  release=$(follow_links "$java")
+  release=$(readlink -f "$java" 2>/dev/null) || release=$java
   release=${release%/*}/../release
   if [ -r "$release" ]; then cat "$release"; else "$java" -version 2>&1; fi |
     sed -n -e 's/^JAVA_VERSION="\([^"]*\)".*/\1/p' -e 's/^[a-z]* version "\([^"]*\)".*/\1/p'
 }
 
-# launch JVM_OPTIONS_FILE JAR ARGUMENT...: replaces this process with the JVM, so that signals reach the program.
-launch() {
+# Sets $java and $version, and selects a locale in which that JVM can open any file. Exits if Java is missing or too old.
+prepare_java() {
   find_java
   version=$(java_version)
   major=${version%%[!0-9]*}
@@ -42,7 +42,18 @@ launch() {
   case $(locale charmap 2>&1) in
     ANSI_X3.4-1968 | *' '*) export LC_ALL=C.UTF-8 ;;
   esac
+}
 
+# Prints the path of the class-data archive for this installation and $version of Java. The JVM recognizes a changed jar
+# only by its size and timestamp. A reproducible build can preserve both, and the JVM would then run the archived
+# classes of the old jar. The name therefore depends on the contents of Rollcall's jars, which also list the libraries.
+class_archive() {
+  checksum=$({ printf '%s\n' "$home" "$version" && cat "$home"/lib/rollcall*.jar; } | cksum)
+  printf '%s\n' "$home/lib/classes-${checksum%% *}.jsa"
+}
+
+# launch JVM_OPTIONS_FILE JAR ARGUMENT...: replaces this process with the JVM, so that signals reach the program.
+launch() {
   # A JVM that cannot read its working directory, as after "sudo -u" in root's home, stays in /tmp/hsperfdata_USER after
   # it has created its performance counters there. A backup with a relative path would be written to that directory, and
   # the next JVM would delete it as a stale file.
@@ -53,17 +64,25 @@ launch() {
   shift 2
   set -f # JAVA_OPTS is split into words, but an option such as -Xlog:gc* must not be expanded as a file name pattern.
   # shellcheck disable=SC2086
-  exec "$java" "@$options" ${collector:-} $counters ${JAVA_OPTS:-} -jar "$home/lib/$jar" "$@"
+  exec "$java" "@$options" $collector ${archive:+"-XX:SharedArchiveFile=$archive" -Xlog:cds=off} $counters \
+    ${JAVA_OPTS:-} -jar "$home/lib/$jar" "$@"
 }
 
-# run_server JAR ARGUMENT...: runs a program with the gateway's JVM options.
+# run_server JAR ARGUMENT...: runs a program with the gateway's JVM options, and with the archive that
+# create-class-archive has created, if that is up to date.
 run_server() {
-  collector=
+  prepare_java
+  collector='' archive=''
+  for file in "$home"/lib/classes-*.jsa; do
+    if [ -r "$file" ] && [ "$file" = "$(class_archive)" ]; then archive=$file; fi
+  done
   launch "$home/conf/jvm.options" "$@"
 }
 
 # run_tool JAR ARGUMENT...: runs a program that should start quickly and use little memory.
 run_tool() {
+  prepare_java
+  archive=
   # The serial garbage collector needs the least memory, but the JVM refuses to start if two collectors are selected.
   case "${JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}" in
     *-XX:+Use*GC*) collector= ;;

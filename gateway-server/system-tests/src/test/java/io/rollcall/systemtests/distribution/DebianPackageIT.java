@@ -70,6 +70,7 @@ class DebianPackageIT {
                             .arguments()
                             .orElseThrow())
                     .contains("-Xmx2g");
+            assertThat(mappedFiles(gateway)).contains(classArchive());
             sh("MAINPID=" + gateway.process().pid() + "; " + unitSetting("ExecReload"));
             gateway.awaitLogged("SIGHUP");
             gateway.shutDown();
@@ -122,6 +123,25 @@ class DebianPackageIT {
                     .contains("Using the configuration in /etc/rollcall/gateway.yaml");
             gateway.shutDown();
         }
+    }
+
+    @Test
+    void aChangeOfJava_replacesTheClassArchive_andAFailureToCreateItIsOnlyAWarning() throws Exception {
+        sh("dpkg --unpack /tmp/rollcall.deb; echo 'JAVA_HOME=\"/usr/lib/jvm/new\"' >>/etc/default/rollcall-gateway");
+        assertThat(sh("dpkg --force-confold --configure rollcall 2>&1"))
+                .contains("JAVA_HOME is /usr/lib/jvm/new,", "will start more slowly");
+
+        sh("""
+                cd /tmp
+                mkdir -p java/DEBIAN java/usr/lib/jvm
+                ln -s "$(readlink -f /usr/bin/java | sed 's|/bin/java$||')" java/usr/lib/jvm/new
+                printf 'Package: new-java\\nVersion: 1\\nArchitecture: all\\n' >java/DEBIAN/control
+                dpkg-deb -Znone --build java
+                touch /usr/share/rollcall/lib/classes-1.jsa
+                dpkg -i java.deb
+                """);
+
+        assertThat(classArchive()).matches("/usr/share/rollcall/lib/classes-\\d{2,}\\.jsa");
     }
 
     /** Earlier versions of the package had gateway.yaml as a conffile. */
@@ -223,6 +243,14 @@ class DebianPackageIT {
         String user = unitSetting("User") + ":" + unitSetting("Group");
         List<String> command = List.of(unitSetting("ExecStart").split(" "));
         return new GatewayProcess(host.start(user, environment, command), certs, host.path("/var/lib/rollcall"));
+    }
+
+    private String classArchive() throws Exception {
+        return sh("ls -d /usr/share/rollcall/lib/classes-*");
+    }
+
+    private static String mappedFiles(GatewayProcess gateway) throws IOException {
+        return Files.readString(Path.of("/proc/" + gateway.process().pid() + "/maps"));
     }
 
     private String unitSetting(String name) throws Exception {

@@ -70,7 +70,8 @@ class ReleaseFilesIT {
 
         assertThat(entries).isNotEmpty().allSatisfy(entry -> {
             String name = entry.substring(entry.lastIndexOf(' ') + 1);
-            String mode = name.endsWith("/") ? "drwxr-xr-x" : name.contains("/bin/") ? "-rwxr-xr-x" : "-rw-r--r--";
+            boolean isProgram = name.contains("/bin/") || name.endsWith("/lib/create-class-archive");
+            String mode = name.endsWith("/") ? "drwxr-xr-x" : isProgram ? "-rwxr-xr-x" : "-rw-r--r--";
             assertThat(name).startsWith(top.replace("VERSION", VERSION) + "/");
             assertThat(entry).startsWith(mode + " 0/0 ");
         });
