@@ -24,23 +24,18 @@ record Build(String name, List<String> command, boolean hasOriginalSettingNames)
     /** The label that the result tables use for the comparison gateway, which is built from another checkout. */
     static final String BASELINE = "baseline";
 
-    /** The gateway as this checkout's own launcher starts it. Unlike a release, it has a class-data archive. */
-    static final Build WITH_CLASS_ARCHIVE =
-            new Build("gateway with class archive", List.of("scripts/rollcall-gateway", "serve"), false);
-
     private static final Pattern TOP_LEVEL_KEY = Pattern.compile("(?m)^[a-z-]+(?=:)");
 
     /**
-     * Locates the built gateway in the given checkout. It is started by the launcher of the release archive, or as
-     * {@code scripts/run} started it in commit e144776, which had no such archive.
+     * Locates the built gateway in the given checkout. It is started from the release that {@code scripts/bench} has
+     * installed, or as {@code scripts/run} started it in commit e144776, which had no release.
      *
      * @throws IOException if the checkout has not been built
      */
     static Build at(String name, Path checkout) throws IOException {
         Path server = checkout.toAbsolutePath().resolve("gateway-server");
         if (!Files.exists(server.resolve("jvm.options"))) {
-            Path tree = find(server.resolve("distribution"), "rollcall-\\d.*(?<!\\.gz)");
-            return new Build(name, List.of(tree.resolve("bin/rollcall-gateway").toString(), "serve"), false);
+            return installedIn(name, find(checkout.toAbsolutePath(), "bench-release"));
         }
         List<String> command = List.of(
                 ServerProcess.JAVA,
@@ -50,6 +45,16 @@ record Build(String name, List<String> command, boolean hasOriginalSettingNames)
                 classPath(server) + ":" + classPath(server.resolve("mesh")),
                 "io.rollcall.server.Main");
         return new Build(name, command, true);
+    }
+
+    /** Returns this checkout's release as it runs if nobody has created a class-data archive for it. */
+    static Build withoutClassArchive() throws IOException {
+        Path module = Path.of("gateway-server/distribution").toAbsolutePath();
+        return installedIn("gateway without class archive", find(module, "rollcall-\\d.*(?<!\\.gz)"));
+    }
+
+    private static Build installedIn(String name, Path home) {
+        return new Build(name, List.of(home.resolve("bin/rollcall-gateway").toString(), "serve"), false);
     }
 
     /**

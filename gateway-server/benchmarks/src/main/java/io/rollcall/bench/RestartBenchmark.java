@@ -42,7 +42,8 @@ final class RestartBenchmark {
             for (Build build : builds) {
                 measurements.put(build.name(), prepareGateway(build, closer));
             }
-            measurements.put(Build.WITH_CLASS_ARCHIVE.name(), prepareGateway(Build.WITH_CLASS_ARCHIVE, closer));
+            Build withoutArchive = Build.withoutClassArchive();
+            measurements.put(withoutArchive.name(), prepareGateway(withoutArchive, closer));
             if (Etcd.isInstalled()) {
                 measurements.put(Etcd.NAME, prepareEtcd(closer));
             }
