@@ -6,6 +6,7 @@ import io.rollcall.server.namespace.Session;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jetbrains.lincheck.Lincheck;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
@@ -87,6 +88,19 @@ public class LeaseLincheckTest {
                 .iterations(Boolean.getBoolean("rollcall.all") ? 25 : 12)
                 .invocationsPerIteration(500)
                 .check(LeaseLincheckTest.class);
+    }
+
+    /** The sweeper spares a restored lease only while its flag is set, and afterward relies on the renewal time. */
+    @Test
+    void t4_theFirstHeartbeatOfARestoredLease_neverExposesTheOldRenewalTime() {
+        Lincheck.runConcurrentTest(50, () -> {
+            Lease restored = new Lease(lease.session(), 0);
+            restored.markRestored();
+            new Thread(() -> restored.renew(nanos(9))).start();
+            if (!restored.awaitsFirstHeartbeat() && restored.lastRenewal() == 0) {
+                throw new AssertionError("the lease is unprotected, but has not been renewed");
+            }
+        });
     }
 
     /** The sequential specification of a lease. */
