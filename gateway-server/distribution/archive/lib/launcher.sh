@@ -20,19 +20,21 @@ find_java() {
   fi
 }
 
-# Prints the version of $java, such as 17.0.15 or 1.8.0_402. Reading the runtime's "release" file avoids starting a JVM.
+# Prints a description of $java, including its version and build. Reading the runtime's "release" file avoids starting a JVM.
 # A wrapper, such as /usr/bin/java on macOS, has no such file, and older versions of macOS have no "readlink -f".
-java_version() {
+describe_java() {
   release=$(readlink -f "$java" 2>/dev/null) || release=$java
   release=${release%/*}/../release
-  if [ -r "$release" ]; then cat "$release"; else "$java" -version 2>&1; fi |
-    sed -n -e 's/^JAVA_VERSION="\([^"]*\)".*/\1/p' -e 's/^[a-z]* version "\([^"]*\)".*/\1/p'
+  if [ -r "$release" ]; then cat "$release"; else "$java" -version 2>&1 | sed '/Picked up /d'; fi
 }
 
-# Sets $java and $version, and selects a locale in which that JVM can open any file. Exits if Java is missing or too old.
+# Sets $java, its description $runtime, and its $version, such as 17.0.15 or 1.8.0_402. Selects a locale in which that
+# JVM can open any file. Exits if Java is missing or too old.
 prepare_java() {
   find_java
-  version=$(java_version)
+  runtime=$(describe_java)
+  version=$(printf '%s\n' "$runtime" |
+    sed -n -e 's/^JAVA_VERSION="\([^"]*\)".*/\1/p' -e 's/^[a-z]* version "\([^"]*\)".*/\1/p')
   major=${version%%[!0-9]*}
   [ "${major:-$min_java}" -ge "$min_java" ] ||
     fail "$java is Java $version. Install Java $min_java or later, and add it to PATH or set JAVA_HOME."
@@ -44,11 +46,11 @@ prepare_java() {
   esac
 }
 
-# Prints the path of the class-data archive for this installation and $version of Java. The JVM recognizes a changed jar
+# Prints the path of the class-data archive for this installation and this build of Java. The JVM recognizes a changed jar
 # only by its size and timestamp. A reproducible build can preserve both, and the JVM would then run the archived
 # classes of the old jar. The name therefore depends on the contents of Rollcall's jars, which also list the libraries.
 class_archive() {
-  checksum=$({ printf '%s\n' "$home" "$version" && cat "$home"/lib/rollcall*.jar; } | cksum)
+  checksum=$({ printf '%s\n' "$home" "$runtime" && cat "$home"/lib/rollcall*.jar; } | cksum)
   printf '%s\n' "$home/lib/classes-${checksum%% *}.jsa"
 }
 

@@ -57,7 +57,7 @@ class ClassArchiveIT {
         return ShellCommand.lines(dir, "find ./*home/lib -maxdepth 1 -name 'classes-*' -printf '%m %f\\n'");
     }
 
-    /** The directory's name has no space, because JDK 17 would then archive only its own classes. */
+    /** The path has no space, because JDK 17 would then load only the JDK's classes from the archive. */
     @Test
     @Tag("long")
     void aRealJvm_loadsTheGatewaysClassesFromTheArchive() throws Exception {
@@ -89,7 +89,7 @@ class ClassArchiveIT {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "sed -i s/17.0.1/17.0.2/ jre/release",
+                "echo JAVA_RUNTIME_VERSION=17.0.1+2 >>jre/release",
                 "mv 'my home' 'other home'",
                 // The jar keeps its size and its timestamp, which are all that the JVM compares.
                 "jar=$(ls 'my home'/lib/rollcall-gateway-server-*); touch -r \"$jar\" time;"
