@@ -59,12 +59,10 @@ public final class AdmissionInterceptor implements ServerInterceptor {
         NamespaceRateLimiter limiter = kind == Traffic.HEARTBEAT ? null : rateLimiterOf(namespace, limits);
         Context context = Context.current();
         if (limiter != null && kind == Traffic.CHANGE) {
-            limiter.admitWrite();
             // If the node is over its own write rate limit, store the refusal in the gRPC context instead of throwing
             // it. The write is refused later, unless the write turns out to change little or nothing (see
             // DeferredRefusal).
-            context = limiter.nodeLimiter()
-                    .tryAcquire(caller)
+            context = limiter.admitWrite(caller)
                     .map(refusal -> Context.current().withValue(DeferredRefusal.KEY, refusal))
                     .orElse(context);
         } else if (limiter != null) {

@@ -4,9 +4,12 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.ConsumptionProbe;
 import io.rollcall.https.limits.TokenBuckets;
+import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.error.Refusal;
+import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.limits.Quotas;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -38,17 +41,29 @@ final class NamespaceRateLimiter {
         return quotas;
     }
 
-    /** @throws io.rollcall.server.error.RefusedException if the namespace has exceeded its write rate limit */
-    void admitWrite() {
+    /**
+     * Counts a write against the rates of its node and of the namespace. A node that has exceeded its own rate may use
+     * only the upper half of the namespace's bursts, so the other nodes keep the whole rate (I4). That includes the
+     * burst of reads, because the reply to a registration is a list.
+     *
+     * @return the refusal to defer if the node has exceeded its own rate (see {@code DeferredRefusal})
+     * @throws RefusedException if the namespace has no capacity for this write
+     */
+    Optional<RefusedException> admitWrite(Caller caller) {
+        Optional<RefusedException> nodeRefusal = nodeLimiter.tryAcquire(caller);
+        if (nodeRefusal.isPresent()
+                && (isHalfEmpty(writes, quotas.writeRate()) || isHalfEmpty(reads, quotas.readRate()))) {
+            throw nodeRefusal.get();
+        }
         admit(writes, "write", quotas.writeRate());
+        return nodeRefusal;
     }
 
-    /** Returns the per-node rate limiter, which applies in addition to the namespace's limits. */
-    NodeRateLimiter nodeLimiter() {
-        return nodeLimiter;
+    private static boolean isHalfEmpty(Bucket bucket, int perSecond) {
+        return bucket.getAvailableTokens() <= (long) perSecond * BURST_SECONDS / 2;
     }
 
-    /** @throws io.rollcall.server.error.RefusedException if the namespace has exceeded its read rate limit */
+    /** @throws RefusedException if the namespace has exceeded its read rate limit */
     void admitRead() {
         admit(reads, "read", quotas.readRate());
     }

@@ -2,6 +2,7 @@ package io.rollcall.server.limits.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.Any;
@@ -9,12 +10,15 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.rpc.RetryInfo;
 import io.grpc.protobuf.StatusProto;
 import io.rollcall.https.TestTicker;
+import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.TestSettings;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusalStatus;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.limits.Quotas;
+import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -23,6 +27,8 @@ import org.junit.jupiter.api.Test;
 class NamespaceRateLimiterTest {
     private static final int WRITE_RATE = 10;
     private static final int READ_RATE = 100;
+    private static final NamespaceName ALPHA = new NamespaceName("alpha");
+    private static final Caller OPERATOR = new Caller.OperatorCaller(ALPHA, "admin");
 
     private final TestTicker ticker = new TestTicker();
     private final NamespaceRateLimiter rates = new NamespaceRateLimiter(
@@ -33,10 +39,18 @@ class NamespaceRateLimiterTest {
             new Random(1));
 
     private int countAdmitted(int attempts) {
+        return countAdmitted(OPERATOR, attempts);
+    }
+
+    private static Caller node(int id) {
+        return new Caller.NodeCaller(ALPHA, new NodeId(id));
+    }
+
+    private int countAdmitted(Caller caller, int attempts) {
         int admitted = 0;
         for (int i = 0; i < attempts; i++) {
             try {
-                rates.admitWrite();
+                rates.admitWrite(caller);
                 admitted++;
             } catch (RefusedException e) {
                 assertThat(e.refusal()).isEqualTo(Refusal.RATE_EXCEEDED);
@@ -65,7 +79,7 @@ class NamespaceRateLimiterTest {
     @Test
     void aRefusal_includesTheLimitAndARetryDelay() throws InvalidProtocolBufferException {
         countAdmitted(WRITE_RATE * NamespaceRateLimiter.BURST_SECONDS);
-        RefusedException refused = catchThrowableOfType(RefusedException.class, rates::admitWrite);
+        RefusedException refused = catchThrowableOfType(RefusedException.class, () -> rates.admitWrite(OPERATOR));
         assertThat(refused).hasMessageContaining("write rate limit of 10 per second");
         RetryInfo retry = null;
         for (Any detail : StatusProto.fromThrowable(RefusalStatus.of(refused)).getDetailsList()) {
@@ -75,5 +89,27 @@ class NamespaceRateLimiterTest {
         com.google.protobuf.Duration delay = retry.getRetryDelay();
         assertThat(Duration.ofSeconds(delay.getSeconds(), delay.getNanos()))
                 .isBetween(Duration.ofMillis(90), Duration.ofMillis(1_200));
+    }
+
+    @Test
+    void i4_aNodeOverItsOwnRate_leavesTheNamespacesRateToTheOthers() {
+        countAdmitted(node(1), 1_000);
+        for (int second = 0; second < 100; second++) {
+            ticker.advance(Duration.ofSeconds(1));
+            countAdmitted(node(1), 1_000);
+            assertThat(countAdmitted(node(2 + second), WRITE_RATE - 1)).isEqualTo(WRITE_RATE - 1);
+        }
+    }
+
+    @Test
+    void i4_aNodeOverItsOwnRate_cannotUseUpTheReadRate_withTheListsInItsReplies() {
+        countAdmitted(node(1), 1_000);
+        ticker.advance(Duration.ofSeconds(NamespaceRateLimiter.BURST_SECONDS));
+        countAdmitted(node(1), NamespaceRateLimiter.BURST_SECONDS);
+        assertThat(rates.admitWrite(node(1))).as("the deferred refusal").isPresent();
+
+        rates.chargeReads(READ_RATE * NamespaceRateLimiter.BURST_SECONDS / 2);
+        assertThatThrownBy(() -> rates.admitWrite(node(1))).hasMessageStartingWith("this node exceeded");
+        assertThat(rates.admitWrite(node(2))).isEmpty();
     }
 }
