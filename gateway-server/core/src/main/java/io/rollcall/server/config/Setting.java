@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -238,12 +239,13 @@ public final class Setting<T> {
             "0B",
             "16GiB",
             "Maximum memory for the console's charts of the last hour. Each namespace needs about 30 KiB.");
-    public static final Setting<String> LOG_LEVEL = oneOf(
+    public static final Setting<String> LOG_LEVEL = new Setting<>(
             "log-level",
             ReloadMode.LIVE,
             "info",
-            List.of("error", "warn", "info", "debug", "trace"),
-            "Minimum severity of the messages to log.");
+            (text, directory) -> logLevel(text),
+            "Minimum severity of the messages to log. One of: error, warn, info, debug, trace.",
+            "TEXT");
     public static final Setting<String> LOG_FORMAT = oneOf(
             "log-format",
             ReloadMode.AT_START,
@@ -272,7 +274,8 @@ public final class Setting<T> {
                     "suspect-after",
                     ReloadMode.AT_START,
                     "",
-                    (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(Durations.parse(text)),
+                    (text, directory) ->
+                            text.isEmpty() ? Optional.empty() : Optional.of(Durations.parse(withSeconds(text))),
                     "Time without a heartbeat after which a node is marked as suspected. Must not exceed node-timeout."
                             + " Defaults to 2.5 times heartbeat-interval.",
                     "DURATION")
@@ -747,7 +750,13 @@ public final class Setting<T> {
     private static Setting<Duration> duration(
             String name, ReloadMode reloadMode, String defaultValue, String min, String max, String help) {
         return new Setting<>(
-                        name, reloadMode, defaultValue, (text, directory) -> duration(text, min, max), help, "DURATION")
+                        name,
+                        reloadMode,
+                        defaultValue,
+                        (text, directory) ->
+                                duration(defaultValue.matches("\\d+s") ? withSeconds(text) : text, min, max),
+                        help,
+                        "DURATION")
                 .withRange(min, max);
     }
 
@@ -871,6 +880,11 @@ public final class Setting<T> {
         return duration;
     }
 
+    /** Applies only to settings that are usually given in seconds, so that a retention of "90" is not taken as 90 s. */
+    private static String withSeconds(String text) {
+        return text.matches("[\\d.]+") ? text + "s" : text;
+    }
+
     private static Long size(String text, String min, String max) {
         long size = Sizes.parse(text);
         if (size < Sizes.parse(min) || size > Sizes.parse(max)) {
@@ -884,6 +898,16 @@ public final class Setting<T> {
             case "true" -> true;
             case "false" -> false;
             default -> throw new IllegalArgumentException("expected true or false");
+        };
+    }
+
+    /** Also accepts the names of Python's logging module, which legacy start scripts pass. */
+    private static String logLevel(String text) {
+        String level = text.toLowerCase(Locale.ROOT);
+        return switch (level) {
+            case "critical" -> "error";
+            case "warning" -> "warn";
+            default -> oneOf(level, List.of("error", "warn", "info", "debug", "trace"));
         };
     }
 

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigReaderTest {
     private static final String MINIMAL = """
@@ -46,6 +48,23 @@ class ConfigReaderTest {
         assertThat(Maps.difference(common, started.clusterWideSettings(changed)).entriesDiffering())
                 .as("after a reload")
                 .containsOnlyKeys("quota-nodes");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"INFO,info", "DEBUG,debug", "WARNING,warn", "CRITICAL,error"})
+    void logLevelsOfLegacyStartScripts_areAccepted(String legacy, String level) throws IOException {
+        assertThat(read(MINIMAL + "log-level: " + legacy).get(Setting.LOG_LEVEL))
+                .isEqualTo(level);
+    }
+
+    @Test
+    void aPlainNumber_meansSeconds_onlyWhereThatIsTheUsualUnit() throws IOException {
+        GatewayConfig config = read(MINIMAL + "node-timeout: 200\nheartbeat-interval: 2.5\nsuspect-after: 10");
+        assertThat(config.get(Setting.NODE_TIMEOUT)).isEqualTo(Duration.ofSeconds(200));
+        assertThat(config.get(Setting.HEARTBEAT_INTERVAL)).isEqualTo(Duration.ofMillis(2_500));
+        assertThat(config.get(Setting.SUSPECT_AFTER)).contains(Duration.ofSeconds(10));
+        assertThatThrownBy(() -> read(MINIMAL + "failed-retention: 90"))
+                .hasMessageContaining("expected a duration such as");
     }
 
     @Test
