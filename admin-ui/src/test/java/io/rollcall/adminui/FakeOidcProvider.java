@@ -77,6 +77,7 @@ public final class FakeOidcProvider implements AutoCloseable {
 
     volatile boolean supportsSignOut = true;
     volatile boolean failsDiscovery;
+    volatile UnaryOperator<String> editMetadata = UnaryOperator.identity();
 
     /** The paths of all requests received so far. */
     public final List<String> requests = new CopyOnWriteArrayList<>();
@@ -91,7 +92,7 @@ public final class FakeOidcProvider implements AutoCloseable {
         this.scheme = scheme;
         serve(
                 "/.well-known/openid-configuration",
-                exchange -> sendJson(exchange, failsDiscovery ? 503 : 200, metadata()));
+                exchange -> sendJson(exchange, failsDiscovery ? 503 : 200, editMetadata.apply(metadata())));
         serve("/keys", exchange -> sendJson(exchange, 200, new JWKSet(KEY).toString()));
         serve("/sign-in", this::signIn);
         serve("/token", this::token);

@@ -463,4 +463,17 @@ class OidcSignInTest {
         assertThat(response.body()).contains("The OIDC provider is not responding", "name=\"password\"");
         assertThat(fixture.signedIn().get("/").statusCode()).isEqualTo(200);
     }
+
+    @Test
+    void metadataThatIsTooLarge_orOfAnotherIssuer_isRefused() {
+        Browser browser = fixture.newBrowser();
+        provider.editMetadata = metadata -> metadata + " ".repeat(300 << 10);
+        assertThat(browser.get("/signin/oidc").statusCode()).isEqualTo(502);
+        provider.editMetadata = metadata -> metadata.replaceFirst("127.0.0.1", "other.example");
+        assertThat(browser.get("/signin/oidc").statusCode()).isEqualTo(502);
+        assertThat(log.list.toString()).contains("262144 exceeded", "names another issuer");
+
+        provider.editMetadata = metadata -> metadata;
+        assertThat(browser.get("/signin/oidc").statusCode()).isEqualTo(303);
+    }
 }

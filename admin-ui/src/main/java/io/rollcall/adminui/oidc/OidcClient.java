@@ -21,7 +21,6 @@ import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,7 +111,7 @@ public final class OidcClient {
             throw new OidcSignInException(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
             discovered = null; // The endpoint may have moved, so fetch the provider's metadata again.
-            throw withTrustHint(e);
+            throw e;
         }
     }
 
@@ -126,17 +125,9 @@ public final class OidcClient {
     private OidcProvider discover() throws IOException {
         OidcProvider provider = discovered;
         if (provider == null) {
-            try {
-                provider = new OidcProvider(settings);
-            } catch (IOException e) {
-                throw withTrustHint(e);
-            }
+            provider = new OidcProvider(settings);
             discovered = provider;
         }
         return provider;
-    }
-
-    private IOException withTrustHint(IOException failure) {
-        return failure instanceof SSLException tlsFailure ? settings.trust().explain(tlsFailure, "oidc-ca") : failure;
     }
 }

@@ -6,7 +6,8 @@ import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
 import com.nimbusds.jose.proc.BadJOSEException;
 import com.nimbusds.jose.proc.JWSVerificationKeySelector;
 import com.nimbusds.jose.proc.SecurityContext;
-import com.nimbusds.jose.util.DefaultResourceRetriever;
+import com.nimbusds.jose.util.Resource;
+import com.nimbusds.jose.util.ResourceRetriever;
 import com.nimbusds.jwt.JWT;
 import com.nimbusds.oauth2.sdk.AuthorizationCodeGrant;
 import com.nimbusds.oauth2.sdk.ErrorObject;
@@ -31,8 +32,10 @@ import com.nimbusds.openid.connect.sdk.claims.IDTokenClaimsSet;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
+import io.rollcall.https.BoundedHttpClient;
 import java.io.IOException;
 import java.net.URI;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -43,12 +46,11 @@ import java.util.Set;
  * request has a timeout of five seconds. Thread-safe.
  */
 final class OidcProvider {
-
-    private static final int TIMEOUT_MILLIS = 5_000;
-    private static final int MAX_JWKS_BYTES = 256 * 1024;
+    private static final Map<String, String> ACCEPT_ANY = Map.of("Accept", "*/*");
 
     private final OidcSettings settings;
     private final ClientID clientId;
+    private final BoundedHttpClient http;
     private final OIDCProviderMetadata metadata;
     private final IDTokenValidator validator;
 
@@ -60,23 +62,27 @@ final class OidcProvider {
         this.settings = settings;
         this.clientId = new ClientID(settings.clientId());
         Issuer issuer = new Issuer(settings.issuer());
-        try {
-            this.metadata = OIDCProviderMetadata.resolve(issuer, request -> configure(request, settings));
-        } catch (GeneralException e) {
-            throw new IOException("OIDC discovery for the provider " + issuer + " failed: " + e.getMessage(), e);
-        }
-        var retriever = new DefaultResourceRetriever(
-                TIMEOUT_MILLIS,
-                TIMEOUT_MILLIS,
-                MAX_JWKS_BYTES,
-                false,
-                settings.trust().socketFactory().orElse(null));
+        this.http = new BoundedHttpClient(settings.trust(), "oidc-ca");
+        this.metadata = discover(issuer);
+        ResourceRetriever retriever = address -> new Resource(http.get(address, ACCEPT_ANY), null);
         var keys = JWKSourceBuilder.create(metadata.getJWKSetURI().toURL(), retriever)
                 .refreshAheadCache(false) // Prefetching the signing keys would need a background thread.
                 .build();
         var selector = new JWSVerificationKeySelector<SecurityContext>(allowedAlgorithms(), keys);
         this.validator = new IDTokenValidator(issuer, clientId, selector, null);
         this.postsSecret = !allowsSecret(false) && allowsSecret(true);
+    }
+
+    private OIDCProviderMetadata discover(Issuer issuer) throws IOException {
+        try {
+            var found = OIDCProviderMetadata.parse(http.get(OIDCProviderMetadata.resolveURL(issuer), ACCEPT_ANY));
+            if (!issuer.equals(found.getIssuer())) { // OpenID Connect Discovery §4.3
+                throw new GeneralException("its metadata names another issuer, " + found.getIssuer());
+            }
+            return found;
+        } catch (GeneralException | IOException e) {
+            throw new IOException("OIDC discovery for the provider " + issuer + " failed: " + e.getMessage(), e);
+        }
     }
 
     OIDCProviderMetadata metadata() {
@@ -179,14 +185,12 @@ final class OidcProvider {
     }
 
     private HTTPResponse send(HTTPRequest request) throws IOException {
-        configure(request, settings);
-        return request.send();
-    }
-
-    private static void configure(HTTPRequest request, OidcSettings settings) {
-        settings.trust().socketFactory().ifPresent(request::setSSLSocketFactory);
-        request.setConnectTimeout(TIMEOUT_MILLIS);
-        request.setReadTimeout(TIMEOUT_MILLIS);
-        request.setFollowRedirects(false);
+        Map<String, String> headers = new HashMap<>(ACCEPT_ANY);
+        request.getHeaderMap().forEach((name, values) -> headers.put(name, String.join(", ", values)));
+        BoundedHttpClient.Response received = http.send(request.getURL(), headers, request.getBody());
+        HTTPResponse response = new HTTPResponse(received.status());
+        response.setHeader("Content-Type", received.contentType());
+        response.setBody(received.body());
+        return response;
     }
 }

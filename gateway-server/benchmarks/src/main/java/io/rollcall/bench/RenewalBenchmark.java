@@ -66,8 +66,8 @@ final class RenewalBenchmark {
         this.certs = certs;
         this.scratch = scratch;
         sockets = PemFile.serverTrust("the gateway's CA", certs.resolve("gateway/ca.pem"))
-                .socketFactory()
-                .orElseThrow();
+                .sslContext()
+                .getSocketFactory();
     }
 
     private interface NodeTask {

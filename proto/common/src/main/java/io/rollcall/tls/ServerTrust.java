@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -25,14 +24,12 @@ public final class ServerTrust {
 
     private final String source;
     private final List<X509Certificate> authorities;
-    private final Optional<SSLSocketFactory> socketFactory;
+    private final Optional<SSLContext> sslContext;
 
     private ServerTrust(String source, List<X509Certificate> authorities, Optional<SSLContext> sslContext) {
         this.source = source;
         this.authorities = authorities;
-        // Create the socket factory only once, because the JDK reuses an HTTPS connection only for requests that use
-        // the same factory instance.
-        this.socketFactory = sslContext.map(SSLContext::getSocketFactory);
+        this.sslContext = sslContext;
     }
 
     /**
@@ -74,11 +71,12 @@ public final class ServerTrust {
     }
 
     /**
-     * Returns the socket factory for connecting to the server, or empty if the JVM's default should be used. Every call
-     * returns the same factory instance.
+     * Returns the context for connecting to the server.
+     *
+     * @throws GeneralSecurityException if the JVM's default trust store is used and cannot be loaded
      */
-    public Optional<SSLSocketFactory> socketFactory() {
-        return socketFactory;
+    public SSLContext sslContext() throws GeneralSecurityException {
+        return sslContext.isPresent() ? sslContext.get() : SSLContext.getDefault();
     }
 
     /**

@@ -26,8 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,7 +49,7 @@ class RemoteJwksIT {
     private static final String UNAVAILABLE = "UNAVAILABLE KEYS_UNAVAILABLE";
     private static final String KEYS_ALARM = "rollcall_alarm{namespace=\"alpha\",type=\"token_keys\"} 1.0";
 
-    private final SSLSocketFactory defaultSockets = HttpsURLConnection.getDefaultSSLSocketFactory();
+    private SSLContext defaultTls;
 
     private TenantFiles files;
     private FakeJwksServer keyServer;
@@ -72,7 +71,8 @@ class RemoteJwksIT {
         // trust the key server's CA.
         Path ca = Files.writeString(
                 dir.resolve("jvm-ca.pem"), authority.credential().certificatePem());
-        HttpsURLConnection.setDefaultSSLSocketFactory(ConsoleHttp.trusting(ca).getSocketFactory());
+        defaultTls = SSLContext.getDefault();
+        SSLContext.setDefault(ConsoleHttp.trusting(ca));
         yaml = "jwks-refresh: 1s\n"
                 + files.original(files.yaml).replace("jwks: alpha/jwks.json", "jwks: " + keyServer.url());
         TenantFiles.write(files.yaml, yaml);
@@ -88,7 +88,7 @@ class RemoteJwksIT {
                 LongLivedClient client = otherTenant) {
             client.assertStillConnected();
         } finally {
-            HttpsURLConnection.setDefaultSSLSocketFactory(defaultSockets);
+            SSLContext.setDefault(defaultTls);
         }
     }
 

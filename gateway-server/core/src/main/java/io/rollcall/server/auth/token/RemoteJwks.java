@@ -1,18 +1,21 @@
 package io.rollcall.server.auth.token;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import com.nimbusds.jose.util.ResourceRetriever;
+import io.rollcall.https.BoundedHttpClient;
 import io.rollcall.server.auth.cert.CertificateInfo;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.watchdog.OutOfMemory;
+import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URL;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -53,6 +56,16 @@ public final class RemoteJwks implements KeySource {
         }
     }
 
+    /** Returns the text of a key set. Blocks for a bounded time, and fails if the thread is interrupted. */
+    @FunctionalInterface
+    public interface Downloader {
+        String download(URL address) throws IOException;
+
+        static Downloader trusting(ServerTrust trust) {
+            return address -> new BoundedHttpClient(trust, "jwks-ca").get(address, Map.of("Accept", "*/*"));
+        }
+    }
+
     private record Fetched(String content, TokenKeys keys, long atNanos) {}
 
     /**
@@ -87,7 +100,7 @@ public final class RemoteJwks implements KeySource {
      *     because it may jump.
      */
     public record Dependencies(
-            ResourceRetriever retriever, ScheduledExecutorService scheduler, Executor fetchers, Ticker ticker) {}
+            Downloader downloader, ScheduledExecutorService scheduler, Executor fetchers, Ticker ticker) {}
 
     private final NamespaceName namespace;
     private final Endpoint endpoint;
@@ -106,6 +119,8 @@ public final class RemoteJwks implements KeySource {
 
     private volatile @Nullable Fetched lastGood;
     private volatile @Nullable String lastError;
+    private boolean isStopped; // guarded by this
+    private @Nullable Thread downloading; // guarded by this
     private boolean isActive; // guarded by this
     private @Nullable ScheduledFuture<?> schedule; // guarded by this
 
@@ -142,9 +157,13 @@ public final class RemoteJwks implements KeySource {
         isActive = true;
     }
 
-    /** Stops fetching. The listener is not notified after this method returns. */
+    /** Stops fetching, and cancels a running download. The listener is not notified after this method returns. */
     public synchronized void stop() {
         isActive = false;
+        isStopped = true;
+        if (downloading != null) {
+            downloading.interrupt();
+        }
         if (schedule != null) {
             schedule.cancel(false);
         }
@@ -230,7 +249,7 @@ public final class RemoteJwks implements KeySource {
         long startNanos = dependencies.ticker.read();
         lastAttempt.set(startNanos);
         try {
-            String content = dependencies.retriever.retrieveResource(address).getContent();
+            String content = download();
             Fetched previous = lastGood;
             TokenKeys keys = previous != null && previous.content.equals(content)
                     ? previous.keys
@@ -249,6 +268,22 @@ public final class RemoteJwks implements KeySource {
             failed(String.valueOf(e.getMessage()));
         } catch (RuntimeException | Error e) {
             failedUnexpectedly(e); // Catch everything: an uncaught error would stop all future fetches.
+        }
+    }
+
+    private String download() throws IOException {
+        synchronized (this) {
+            if (isStopped) {
+                throw new InterruptedIOException("canceled");
+            }
+            downloading = Thread.currentThread();
+        }
+        try {
+            return dependencies.downloader.download(address);
+        } finally {
+            synchronized (this) {
+                downloading = null;
+            }
         }
     }
 

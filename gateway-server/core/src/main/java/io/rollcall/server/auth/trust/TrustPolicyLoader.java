@@ -3,7 +3,6 @@ package io.rollcall.server.auth.trust;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.auth.cert.PemFile;
 import io.rollcall.server.auth.cert.TrustMaterial;
-import io.rollcall.server.auth.token.JwksDownloader;
 import io.rollcall.server.auth.token.KeySetReader;
 import io.rollcall.server.auth.token.KeySource;
 import io.rollcall.server.auth.token.RemoteJwks;
@@ -47,7 +46,7 @@ public final class TrustPolicyLoader {
     /**
      * @param clock the clock against which the dates of certificates and CRLs are checked
      * @param listener notified when keys are fetched or ignored
-     * @param scheduler triggers JWKS fetches and their timeouts. The caller must shut down the scheduler.
+     * @param scheduler triggers JWKS fetches. The caller must shut down the scheduler.
      * @param fetchers runs the fetches, with a separate thread for each URL
      */
     public TrustPolicyLoader(
@@ -182,10 +181,7 @@ public final class TrustPolicyLoader {
 
     private RemoteJwks source(IdentityConfig config, NamespaceConfig namespace, ServerTrust trust) {
         RemoteJwks.Dependencies dependencies = new RemoteJwks.Dependencies(
-                new JwksDownloader(JwksDownloader.DEFAULT_TIMEOUT, scheduler, fetchers, trust),
-                scheduler,
-                fetchers,
-                Ticker.systemTicker());
+                RemoteJwks.Downloader.trusting(trust), scheduler, fetchers, Ticker.systemTicker());
         return new RemoteJwks(
                 namespace.name(),
                 endpoint(namespace, trust),

@@ -1,21 +1,19 @@
 package io.rollcall.server.enroll.kubernetes;
 
-import com.nimbusds.jose.util.ResourceRetriever;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
 import io.rollcall.records.KubernetesRule;
-import io.rollcall.server.auth.token.JwksDownloader;
+import io.rollcall.server.auth.token.RemoteJwks.Downloader;
 import io.rollcall.server.config.HttpsHosts;
 import io.rollcall.tls.ServerTrust;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The issuer of a rule's tokens, and the location from which its signing keys are fetched. */
-record ClusterKeySource(Supplier<String> issuer, URI address, ResourceRetriever retriever) {
+record ClusterKeySource(Supplier<String> issuer, URI address, Downloader downloader) {
     private static final int MAX_PORT = 65_535;
 
     /**
@@ -23,13 +21,12 @@ record ClusterKeySource(Supplier<String> issuer, URI address, ResourceRetriever 
      *
      * @throws IllegalArgumentException if the rule cannot work at this gateway; the message has the remedy
      */
-    static ClusterKeySource of(
-            KubernetesRule rule, LocalCluster local, Function<ServerTrust, JwksDownloader> downloaders) {
+    static ClusterKeySource of(KubernetesRule rule, LocalCluster local) {
         if (rule.issuer().isEmpty()) {
-            LocalCluster.ApiServer api = local.apiServer(downloaders);
+            LocalCluster.ApiServer api = local.apiServer();
             return new ClusterKeySource(api::issuer, api.keySet(), api);
         }
-        return new ClusterKeySource(rule::issuer, url(rule.jwks()), downloaders.apply(trust(rule.jwksCa())));
+        return new ClusterKeySource(rule::issuer, url(rule.jwks()), Downloader.trusting(trust(rule.jwksCa())));
     }
 
     private static URI url(String text) {

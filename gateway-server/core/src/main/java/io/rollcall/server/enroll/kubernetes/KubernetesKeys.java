@@ -2,7 +2,6 @@ package io.rollcall.server.enroll.kubernetes;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.records.KubernetesRule;
-import io.rollcall.server.auth.token.JwksDownloader;
 import io.rollcall.server.auth.token.RemoteJwks;
 import io.rollcall.server.auth.token.RemoteJwks.RefreshPolicy;
 import io.rollcall.server.auth.token.TokenClaims;
@@ -14,7 +13,6 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarm.Subject;
 import io.rollcall.server.ops.alarm.Alarms;
-import io.rollcall.tls.ServerTrust;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +63,7 @@ public final class KubernetesKeys {
 
     /** @throws IllegalArgumentException if the rule cannot work at this gateway; the message has the remedy */
     public void check(KubernetesRule rule) {
-        var unused = ClusterKeySource.of(rule, local, this::downloader);
+        var unused = ClusterKeySource.of(rule, local);
     }
 
     /** Starts and stops fetching keys, so that exactly these rules, by namespace, have keys. Opens no connection. */
@@ -86,12 +84,12 @@ public final class KubernetesKeys {
     private Entry start(String namespace, KubernetesRule rule, RefreshPolicy policy) {
         AlarmListener listener = new AlarmListener(alarms, alarm(namespace));
         try {
-            ClusterKeySource source = ClusterKeySource.of(rule, local, this::downloader);
+            ClusterKeySource source = ClusterKeySource.of(rule, local);
             RemoteJwks keys = new RemoteJwks(
                     new NamespaceName(namespace),
                     new RemoteJwks.Endpoint(source.address(), List.of(), KeySetConfig.DEFAULT_RSA_ALGORITHM),
                     policy,
-                    new RemoteJwks.Dependencies(source.retriever(), scheduler, fetchers, ticker),
+                    new RemoteJwks.Dependencies(source.downloader(), scheduler, fetchers, ticker),
                     listener);
             keys.activate();
             return new Entry(new Cluster(rule), policy, source.issuer(), keys.start());
@@ -100,10 +98,6 @@ public final class KubernetesKeys {
             listener.failed(String.valueOf(e.getMessage()));
             return new Entry(new Cluster(rule), policy, rule::issuer, null);
         }
-    }
-
-    private JwksDownloader downloader(ServerTrust trust) {
-        return new JwksDownloader(JwksDownloader.DEFAULT_TIMEOUT, scheduler, fetchers, trust);
     }
 
     private static Subject alarm(String namespace) {

@@ -2,11 +2,9 @@ package io.rollcall.server.enroll.kubernetes;
 
 import com.google.common.collect.Maps;
 import com.nimbusds.jose.util.JSONObjectUtils;
-import com.nimbusds.jose.util.Resource;
-import com.nimbusds.jose.util.ResourceRetriever;
+import io.rollcall.https.BoundedHttpClient;
 import io.rollcall.server.auth.cert.PemFile;
-import io.rollcall.server.auth.token.JwksDownloader;
-import io.rollcall.tls.ServerTrust;
+import io.rollcall.server.auth.token.RemoteJwks.Downloader;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URL;
@@ -15,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.ParseException;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -39,7 +36,7 @@ public record LocalCluster(Map<String, String> environment, Path serviceAccount)
     }
 
     /** @throws IllegalArgumentException if the gateway has no access to an API server; the message has the remedy */
-    ApiServer apiServer(Function<ServerTrust, JwksDownloader> downloaders) {
+    ApiServer apiServer() {
         String host = environment.getOrDefault(HOST, "");
         if (host.isEmpty()) {
             throw new IllegalArgumentException("the gateway does not run in Kubernetes (" + HOST + " is not set), so"
@@ -51,18 +48,16 @@ public record LocalCluster(Map<String, String> environment, Path serviceAccount)
                     + " and a JWKS URL");
         }
         String authority = (host.contains(":") ? "[" + host + "]" : host) + ":" + environment.getOrDefault(PORT, "443");
-        return new ApiServer(URI.create("https://" + authority), downloaders);
+        return new ApiServer(URI.create("https://" + authority));
     }
 
     /** Fetches the cluster's issuer together with its keys. Thread-safe. */
-    final class ApiServer implements ResourceRetriever {
+    final class ApiServer implements Downloader {
         private final URI base;
-        private final Function<ServerTrust, JwksDownloader> downloaders;
         private volatile String issuer = "";
 
-        private ApiServer(URI base, Function<ServerTrust, JwksDownloader> downloaders) {
+        private ApiServer(URI base) {
             this.base = base;
-            this.downloaders = downloaders;
         }
 
         /** The {@code jwks_uri} in the discovery document may name a host that must not receive the gateway's token. */
@@ -77,21 +72,21 @@ public record LocalCluster(Map<String, String> environment, Path serviceAccount)
 
         /** Fetches only {@link #keySet}. Reads the token and the CA each time, because the kubelet replaces them. */
         @Override
-        public Resource retrieveResource(URL ignored) throws IOException {
-            JwksDownloader downloader =
-                    downloaders.apply(PemFile.serverTrust("the API server's CA", serviceAccount.resolve("ca.crt")));
+        public String download(URL ignored) throws IOException {
+            BoundedHttpClient client = new BoundedHttpClient(
+                    PemFile.serverTrust("the API server's CA", serviceAccount.resolve("ca.crt")), "jwks-ca");
             // The two paths accept no other media type in common.
             Map<String, String> headers = Map.of("Authorization", "Bearer " + ownToken(), "Accept", "*/*");
             URL discovery = base.resolve("/.well-known/openid-configuration").toURL();
-            issuer = parseIssuer(downloader.retrieve(discovery, headers).getContent());
-            return downloader.retrieve(keySet().toURL(), headers);
+            issuer = parseIssuer(client.get(discovery, headers));
+            return client.get(keySet().toURL(), headers);
         }
     }
 
     private String ownToken() throws IOException {
         Path file = serviceAccount.resolve("token");
         String token = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
-        // The JDK's exception for an invalid header would quote the token.
+        // The exception for an invalid header could quote the token.
         if (!BEARER_TOKEN.matcher(token).matches()) {
             throw new IOException(file + " does not contain a token");
         }

@@ -2,9 +2,8 @@ package io.rollcall.server.auth.token;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
-import com.nimbusds.jose.util.Resource;
-import com.nimbusds.jose.util.ResourceRetriever;
 import io.rollcall.https.TestTicker;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -64,20 +64,20 @@ class RemoteJwksTest {
     /**
      * A fake server that counts requests. It returns an empty JWKS by default, and can return other content or fail.
      */
-    private static final class FlakyServer implements ResourceRetriever {
+    private static final class FlakyServer implements RemoteJwks.Downloader {
         volatile boolean down;
         volatile String content = "{\"keys\":[]}";
         volatile int requestCount;
         volatile Runnable onRequest = () -> {};
 
         @Override
-        public synchronized Resource retrieveResource(URL url) throws IOException {
+        public synchronized String download(URL url) throws IOException {
             requestCount++;
             onRequest.run();
             if (down) {
                 throw new IOException("down");
             }
-            return new Resource(content, "application/json");
+            return content;
         }
     }
 
@@ -180,7 +180,7 @@ class RemoteJwksTest {
 
     @Test
     void aStoppedSource_doesNotNotifyTheListener() throws Exception {
-        keys.stop();
+        server.onRequest = keys::stop;
         keys.fetchSoon();
         awaitIdle();
 
@@ -252,5 +252,23 @@ class RemoteJwksTest {
         awaitIdle();
 
         assertThat(server.requestCount).isEqualTo(2);
+    }
+
+    @Test
+    void i4_stopping_cancelsTheRunningDownload_andTheOneThatWaits() {
+        server.onRequest = () -> {
+            while (!Thread.currentThread().isInterrupted()) {
+                LockSupport.park();
+            }
+        };
+        keys.fetchSoon();
+        await().until(() -> server.requestCount == 1);
+        keys.fetchSoon();
+
+        keys.stop();
+
+        assertThat(background.submit(() -> {})).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(server.requestCount).isEqualTo(1);
+        assertThat(events).isEmpty();
     }
 }
