@@ -36,6 +36,9 @@ public record EnrollmentRequest(PublicKey key, String namespace, Proof proof) {
     private static final List<String> PROOFS = List.of("join_token", "kubernetes_token", "identity");
     private static final Pattern TOKEN_ID = Pattern.compile("[a-z0-9]{12}");
 
+    /** Four times the length of a header with only the required parameters. */
+    private static final int MAX_HEADER_LENGTH = 1_024;
+
     /** The reason why the key should get credentials. */
     public sealed interface Proof {}
 
@@ -58,7 +61,7 @@ public record EnrollmentRequest(PublicKey key, String namespace, Proof proof) {
      * @throws EnrollmentRefusedException if the request is malformed or too old; the message never quotes the request
      */
     public static EnrollmentRequest parse(String body, Instant now) throws EnrollmentRefusedException {
-        JWSObject signed = parseJws(body);
+        JWSObject signed = parseJws(body.strip());
         PublicKey key = verify(signed);
         Map<String, Object> claims = signed.getPayload().toJSONObject();
         if (claims == null) {
@@ -77,8 +80,12 @@ public record EnrollmentRequest(PublicKey key, String namespace, Proof proof) {
     }
 
     private static JWSObject parseJws(String body) throws EnrollmentRefusedException {
+        // Parsing the header also decodes and validates the key in it, at a cost that the sender chooses (I4).
+        if (body.indexOf('.') > MAX_HEADER_LENGTH) {
+            throw malformed("the encoded header is longer than " + MAX_HEADER_LENGTH + " characters");
+        }
         try {
-            return JWSObject.parse(body.strip());
+            return JWSObject.parse(body);
         } catch (ParseException | RuntimeException e) {
             // Nimbus also reports some invalid headers with unchecked exceptions.
             throw malformed("the body is not a compact JWS with a valid header");

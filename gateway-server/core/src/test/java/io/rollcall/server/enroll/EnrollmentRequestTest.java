@@ -9,8 +9,10 @@ import static io.rollcall.server.enroll.SignedRequests.sign;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.nimbusds.jose.util.Base64URL;
 import io.rollcall.issuer.Keys;
 import io.rollcall.records.IdentityName;
+import io.rollcall.server.auth.token.TokenVerifier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,6 +51,23 @@ class EnrollmentRequestTest {
             """)
     void anInvalidClaim_isNamed(String valid, String invalid, String problem) throws Exception {
         assertMalformed(sign(HEADER, PAYLOAD.replace(valid, invalid)), problem);
+    }
+
+    @Test
+    void i4_aLongHeader_isRefused_althoughItIsValid() throws Exception {
+        String withKid = HEADER.replaceFirst("\\{", "{\"kid\":\"%s\",");
+        assertThat(EnrollmentRequest.parse(sign(withKid.formatted("k".repeat(400)), PAYLOAD), NOW)
+                        .namespace())
+                .isEqualTo("alpha");
+        assertMalformed(sign(withKid.formatted("k".repeat(800)), PAYLOAD), "the encoded header is longer than 1024");
+    }
+
+    /** The key is incomplete, so an attempt to parse it would cause another error. */
+    @Test
+    void i4_aKeyInTheHeaderOfAPodsToken_isRefusedWithoutBeingParsed() {
+        String token = Base64URL.encode("{\"alg\":\"ES256\",\"jwk\":{}}") + ".e30.AA";
+        assertThatThrownBy(() -> TokenVerifier.signedClaims(token, () -> null))
+                .hasMessageContaining("jwk are not supported");
     }
 
     private static void assertMalformed(String request, String problem) {

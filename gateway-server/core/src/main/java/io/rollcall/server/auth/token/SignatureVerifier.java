@@ -13,8 +13,7 @@ import java.util.stream.Collectors;
 
 /**
  * Verifies a token's header and signature (RFC 7515 §4.1). The token must be signed by one of the namespace's keys,
- * using that key's algorithm. A header that supplies its own key or key URL is refused. This class is immutable and
- * thread-safe.
+ * using that key's algorithm. This class is immutable and thread-safe.
  */
 final class SignatureVerifier {
     private static final Set<String> TYPES = Set.of("jwt", "jose", "at+jwt"); // RFC 9068 §2.1 defines at+jwt
@@ -35,9 +34,6 @@ final class SignatureVerifier {
 
     /** @throws RefusedException TOKEN_MALFORMED if the header has an unsupported parameter or lacks a required one */
     void checkHeader(JWSHeader header) {
-        if (header.getJWKURL() != null || header.getX509CertURL() != null || header.getJWK() != null) {
-            throw TokenVerifier.malformed("the JWT header parameters jku, x5u and jwk are not supported; remove them");
-        }
         if (header.getCriticalParams() != null) {
             throw TokenVerifier.malformed("the JWT header parameter crit is not supported");
         }

@@ -1,7 +1,10 @@
 package io.rollcall.server.auth.token;
 
 import com.google.common.hash.Hashing;
+import com.nimbusds.jose.Header;
+import com.nimbusds.jose.JOSEObject;
 import com.nimbusds.jose.util.Base64URL;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.SignedJWT;
 import io.rollcall.server.auth.cert.CertificateLimits;
 import io.rollcall.server.auth.cert.Lifetime;
@@ -40,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 public final class TokenVerifier {
     static final Duration MAX_SKEW = CertificateLimits.MAX_CLOCK_SKEW;
     private static final int DIGEST_BYTES = 16;
+
+    /** The header parameters with which a token would choose its own key (RFC 8725 §3.10). */
+    private static final List<String> KEY_PARAMETERS = List.of("jku", "x5u", "jwk");
 
     private final Optional<String> issuer;
     private final String audience;
@@ -129,11 +135,17 @@ public final class TokenVerifier {
 
     private static SignedJWT parse(String jwt) {
         try {
-            return SignedJWT.parse(jwt);
+            // Look at the names first, because Nimbus decodes and validates a key in the header while it parses (I4).
+            Map<String, Object> header =
+                    JSONObjectUtils.parse(JOSEObject.split(jwt)[0].decodeToString(), Header.MAX_HEADER_STRING_LENGTH);
+            if (KEY_PARAMETERS.stream().allMatch(name -> header.get(name) == null)) {
+                return SignedJWT.parse(jwt);
+            }
         } catch (ParseException | RuntimeException e) {
             // Nimbus also reports some invalid headers with unchecked exceptions.
             throw malformed("not a signed JWT");
         }
+        throw malformed("the JWT header parameters jku, x5u and jwk are not supported; remove them");
     }
 
     private void checkBinding(@Nullable Map<?, ?> confirmation, TokenPresenter presenter) {
