@@ -70,6 +70,7 @@ import io.rollcall.adminui.viewer.Role;
 import io.rollcall.https.ClientLimits;
 import io.rollcall.https.HttpsConnector;
 import io.rollcall.https.HttpsServer;
+import io.rollcall.https.MisdirectedGrpcHandler;
 import io.rollcall.https.MonitoringEndpoint;
 import io.rollcall.https.PemIdentity;
 import io.rollcall.https.SecurityHeaders;
@@ -86,6 +87,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -263,7 +265,9 @@ public final class AdminConsole implements AutoCloseable {
                     new ConsoleCallers(sessions, tokens, endpoints),
                     ClientLimits.defaults(),
                     Ticker.systemTicker(),
-                    () -> backend.gateway().address());
+                    HttpVersion.HTTP_2);
+            config.jetty.modifyServer(jetty -> jetty.insertHandler(
+                    new MisdirectedGrpcHandler(() -> backend.gateway().address())));
 
             SecurityHeaders.register(config.routes);
             MalformedRequests.register(config.routes);

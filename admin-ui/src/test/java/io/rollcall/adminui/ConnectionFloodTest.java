@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.junit.jupiter.api.Test;
@@ -71,7 +72,7 @@ class ConnectionFloodTest {
                             request -> Caller.PROBE,
                             LIMITS,
                             ticker,
-                            () -> "");
+                            HttpVersion.HTTP_2);
                     config.routes.get("/", ctx -> ctx.result("ok"));
                 })
                 .start();

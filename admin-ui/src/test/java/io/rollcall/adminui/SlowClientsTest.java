@@ -4,6 +4,9 @@ import static io.rollcall.adminui.Waiting.await;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.javalin.Javalin;
 import io.rollcall.https.ClientLimits;
 import io.rollcall.https.HttpsConnector;
@@ -23,6 +26,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
@@ -30,6 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tests that no server thread blocks on a slow client. The tests use more slow clients than the server has threads, and
@@ -57,6 +63,7 @@ class SlowClientsTest {
 
     private final TestTicker ticker = new TestTicker();
     private final AtomicInteger handled = new AtomicInteger();
+    private final AtomicInteger completed = new AtomicInteger();
     private final List<Socket> sockets = new ArrayList<>();
     private Certificates certificates;
     private Javalin server;
@@ -73,10 +80,13 @@ class SlowClientsTest {
                             List.of(Network.parse("127.0.0.1")),
                             tls,
                             MAX_BODY,
-                            request -> Caller.ANONYMOUS,
+                            request -> {
+                                Request.addCompletionListener(request, failure -> completed.incrementAndGet());
+                                return Caller.ANONYMOUS;
+                            },
                             ClientLimits.defaults(),
                             ticker,
-                            () -> "");
+                            HttpVersion.HTTP_2);
                     config.jetty.threadPool = new QueuedThreadPool(THREADS, THREADS);
                     config.routes.post("/", ctx -> ctx.result(ctx.body()));
                     config.routes.get("/", ctx -> {
@@ -157,6 +167,23 @@ class SlowClientsTest {
             ticker.advance(ClientLimits.defaults().firstRequestTimeout());
             return socket.getInputStream().read() == -1;
         });
+    }
+
+    @Test
+    void aBodyThatTimesOut_logsNoStackTrace() throws IOException {
+        Logger jetty = (Logger) LoggerFactory.getLogger("org.eclipse.jetty");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        jetty.addAppender(log);
+        try {
+            beginPost();
+            ticker.advance(ClientLimits.defaults().bodyTimeout().plusSeconds(1));
+            await().until(() -> completed.get() == 1);
+
+            assertThat(log.list).noneMatch(event -> event.getThrowableProxy() != null);
+        } finally {
+            jetty.detachAppender(log);
+        }
     }
 
     private void assertAnotherClientIsServed() throws IOException {

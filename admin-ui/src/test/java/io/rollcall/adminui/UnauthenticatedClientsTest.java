@@ -10,6 +10,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -125,8 +126,8 @@ class UnauthenticatedClientsTest {
                 "GET / HTTP/1.1\r\nHost: @:@\r\nConnection: close\r\n\r\n",
                 "GET / HTTP/1.1\r\nHost: one\r\nHost: two\r\nConnection: close\r\n\r\n",
                 "GET / HTTP/1.1\r\n" + host + "no colon\r\n\r\n",
-                "GET / HTTP/1.1\r\n" + host + "A: " + "x".repeat(20_000) + "\r\n\r\n",
-                "GET /" + "x".repeat(20_000) + " HTTP/1.1\r\n" + host + "\r\n",
+                "GET / HTTP/1.1\r\n" + host + "A: " + "x".repeat(40_000) + "\r\n\r\n",
+                "GET /" + "x".repeat(40_000) + " HTTP/1.1\r\n" + host + "\r\n",
                 "OPTIONS * HTTP/1.1\r\n" + host + "Connection: close\r\n\r\n",
                 "CONNECT example.org:443 HTTP/1.1\r\n" + host + "Connection: close\r\n\r\n",
                 "POST /signin HTTP/1.1\r\n" + host + "Content-Length: x\r\n\r\n",
@@ -186,5 +187,49 @@ class UnauthenticatedClientsTest {
             assertThat(asset.body().length()).isBetween(1, MAX_PUBLIC_RESPONSE_BYTES);
         }
         assertThat(page.length()).isLessThan(MAX_PUBLIC_RESPONSE_BYTES);
+    }
+
+    @Test
+    void i4_theNumberOfFields_isBounded() throws IOException {
+        assertThat(statusWith("A: b\r\n".repeat(90) + "A: b")).isEqualTo(200);
+
+        assertThat(statusWith("A: b\r\n".repeat(100) + "A: b")).isEqualTo(431);
+    }
+
+    private static int statusWith(String headers) throws IOException {
+        return rawClient.request("GET", "/signin", headers).status();
+    }
+
+    @Test
+    void aLongUrl_isRedirectedToTheSignInPage() throws IOException {
+        assertThat(rawClient
+                        .request("GET", "/?" + "a=b&".repeat(4_000), "Accept: text/html")
+                        .headers())
+                .containsEntry("location", "/signin?next=%2F");
+    }
+
+    /** Browsers send whatever other applications have stored, even if it violates RFC 6265. */
+    @Test
+    void cookiesOfASharedDomain_doNotHideTheSession() throws IOException {
+        String session = "; __Host-rollcall=" + fixture.newSession();
+        Browser http2 = fixture.newBrowser();
+        String large = "a=" + "x".repeat(4_000);
+        for (String others : List.of(
+                String.join("; ", Collections.nCopies(6, large)),
+                "consent={\"ads\":false, \"v\":[1,2]}",
+                "name=two words",
+                "nameless",
+                "a[b]=c",
+                "$Version=1",
+                "open=\"quote")) {
+            assertThat(http2.get("/", "Cookie", others + session).statusCode())
+                    .as(others)
+                    .isEqualTo(200);
+            assertThat(rawClient
+                            .request("GET", "/", "Cookie: " + others + session)
+                            .status())
+                    .as(others)
+                    .isEqualTo(200);
+        }
     }
 }

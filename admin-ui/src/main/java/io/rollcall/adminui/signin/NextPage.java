@@ -36,6 +36,6 @@ final class NextPage {
 
     /** Returns the URL of {@code page} with a {@code next} query parameter, which names the page to open afterwards. */
     static String withNext(String page, String next) {
-        return page + "?next=" + URLEncoder.encode(next, StandardCharsets.UTF_8);
+        return page + "?next=" + URLEncoder.encode(sanitize(next), StandardCharsets.UTF_8);
     }
 }

@@ -373,8 +373,7 @@ public final class Gateway implements AutoCloseable {
                 threads.lists,
                 console.threads()::requestFailed,
                 ticker));
-        enrollPort = lifecycle.register(
-                new EnrollPort(config, enrollment, this::publicAddress, console.threads()::requestFailed));
+        enrollPort = lifecycle.register(new EnrollPort(config, enrollment, console.threads()::requestFailed));
 
         reloader = new Reloader(config, reports, reloadables(ownCertificates, certificateFiles, fileExpiry, reports));
     }

@@ -5,10 +5,14 @@ import io.rollcall.https.PendingRequest.Stage;
 import io.rollcall.https.limits.Caller;
 import io.rollcall.https.limits.LimitExceededException;
 import io.rollcall.https.limits.SharedPool.Permit;
+import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.EofException;
+import org.eclipse.jetty.io.QuietException;
 import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -25,7 +29,7 @@ import org.eclipse.jetty.util.Callback;
  *     {@link ConnectionLimiter} starts tracking the request, and closes the connection if the client later
  *     exceeds a timeout or a connection limit.
  *  2. The body is read asynchronously into memory.
- *  3. The request waits until its caller may use another thread.
+ *  3. The request waits until its caller may use another thread, and is dropped if its connection closes first.
  *  4. The handler runs without socket I/O, and writes its response to a buffer or supplies a {@link StreamedBody}.
  *  5. The response is sent asynchronously.
  * </pre>
@@ -64,7 +68,7 @@ final class BufferingHandler extends Handler.Wrapper {
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
-        Exchange exchange = new Exchange(callers.identify(request), request, response, callback);
+        Exchange exchange = new Exchange(callers.identify(request), request, response, quiet(callback));
         Request.addCompletionListener(
                 request, failure -> refusals.requestCompleted(exchange.caller(), response.getStatus()));
         Permit open;
@@ -80,14 +84,20 @@ final class BufferingHandler extends Handler.Wrapper {
         return true;
     }
 
+    /** Any client can break its connection, and Jetty logs a stack trace for such a failure unless it is an EOF. */
+    private static Callback quiet(Callback callback) {
+        return Callback.from(callback.getInvocationType(), callback::succeeded, failure -> {
+            boolean isBroken = failure instanceof IOException || failure instanceof TimeoutException;
+            callback.failed(isBroken && !(failure instanceof QuietException) ? new EofException(failure) : failure);
+        });
+    }
+
     /** Registers the request with its connection. If that is already closed, fails the request and returns empty. */
     private Optional<PendingRequest> track(Exchange exchange, Caller caller) {
         PendingRequest pending = new PendingRequest(caller, ticker.read());
         Optional<ClientConnection> client = connections.begin(connectionOf(exchange.request()), pending);
         if (client.isEmpty()) {
-            exchange.callback()
-                    .failed(new EofException(
-                            "the connection was closed because it timed out or exceeded a connection limit"));
+            exchange.drop();
             return Optional.empty();
         }
         Request.addCompletionListener(exchange.request(), failure -> connections.end(client.get(), pending));
@@ -146,14 +156,19 @@ final class BufferingHandler extends Handler.Wrapper {
 
         private void enqueue() {
             connections.enter(pending, Stage.QUEUED);
-            try {
-                requests.execute(exchange.caller(), this::dispatch);
-            } catch (LimitExceededException e) {
-                refuse(exchange, pending, e);
-            }
+            BooleanSupplier dequeue = requests.execute(exchange, this::dispatch);
+            pending.onAbandoned(() -> {
+                if (dequeue.getAsBoolean()) {
+                    exchange.drop();
+                }
+            });
         }
 
         private void dispatch() {
+            if (exchange.caller().equals(Caller.ANONYMOUS) && exchange.hasClientClosed()) {
+                exchange.drop();
+                return;
+            }
             connections.enter(pending, Stage.HANDLING);
             try {
                 requests.requireBufferSpace(exchange.caller());

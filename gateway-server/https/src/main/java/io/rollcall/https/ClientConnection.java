@@ -109,6 +109,11 @@ final class ClientConnection {
         return pending.stream().anyMatch(request -> request.isTimedOut(limits, now));
     }
 
+    /** Must be called after {@link #markClosed}, when the requests no longer change, and without the lock. */
+    void abandonRequests() {
+        pending.forEach(PendingRequest::abandon);
+    }
+
     /** Closes the socket without sending a response and without blocking. */
     void close() {
         connection.getEndPoint().close();

@@ -1,7 +1,10 @@
 package io.rollcall.https;
 
+import io.rollcall.https.limits.Caller;
 import io.rollcall.net.Network;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.UnknownHostException;
 
 /** Maps a client's address to the network to which per-client limits apply (see {@link Network#ofClient}). */
@@ -22,5 +25,17 @@ public final class ClientNetwork {
         } catch (UnknownHostException e) {
             return address;
         }
+    }
+
+    static String of(SocketAddress address) {
+        return address instanceof InetSocketAddress inet
+                ? of(inet.getAddress().getHostAddress())
+                : String.valueOf(address);
+    }
+
+    /** Returns the party that is charged for the work of a client without credentials. */
+    static Caller caller(SocketAddress address) {
+        String network = of(address);
+        return Caller.in(network, network);
     }
 }

@@ -5,8 +5,6 @@ import io.github.bucket4j.Bucket;
 import io.rollcall.https.limits.Caller;
 import io.rollcall.https.limits.SharedPool;
 import io.rollcall.https.limits.TokenBuckets;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -82,7 +80,7 @@ final class ConnectionLimiter implements Connection.Listener {
     @Override
     public void onOpened(Connection connection) {
         if (!(connection.getEndPoint() instanceof SslConnection.SslEndPoint)) {
-            String network = network(connection.getEndPoint().getRemoteSocketAddress());
+            String network = ClientNetwork.of(connection.getEndPoint().getRemoteSocketAddress());
             ClientConnection client = new ClientConnection(connection, network, ticker.read());
             synchronized (this) {
                 open.put(connection, client);
@@ -93,11 +91,16 @@ final class ConnectionLimiter implements Connection.Listener {
     }
 
     @Override
-    public synchronized void onClosed(Connection connection) {
-        ClientConnection client = open.get(connection);
-        if (client != null) {
+    public void onClosed(Connection connection) {
+        ClientConnection client;
+        synchronized (this) {
+            client = open.get(connection);
+            if (client == null) {
+                return;
+            }
             remove(client);
         }
+        client.abandonRequests();
     }
 
     /** Records that a request's headers have arrived. Returns empty if the connection has already been closed. */
@@ -176,6 +179,7 @@ final class ConnectionLimiter implements Connection.Listener {
      */
     private void close(ClientConnection client) {
         client.close();
+        client.abandonRequests();
         long closedSoFar;
         synchronized (this) {
             closedSoFar = ++closedCount;
@@ -188,11 +192,5 @@ final class ConnectionLimiter implements Connection.Listener {
                         + " ({} such connections closed since startup)",
                 client,
                 closedSoFar);
-    }
-
-    private static String network(SocketAddress address) {
-        return address instanceof InetSocketAddress inet
-                ? ClientNetwork.of(inet.getAddress().getHostAddress())
-                : String.valueOf(address);
     }
 }

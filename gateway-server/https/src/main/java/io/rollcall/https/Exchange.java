@@ -3,11 +3,16 @@ package io.rollcall.https;
 import io.rollcall.https.limits.Caller;
 import io.rollcall.https.limits.LimitExceededException;
 import io.rollcall.https.limits.SharedPool.Permit;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.io.EofException;
+import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 
 /** A request and the means to respond to it. Exactly one response must be sent, and sending never blocks. */
@@ -29,7 +34,7 @@ record Exchange(Caller caller, Request request, Response response, Callback call
     private void stream(StreamedBody body, RequestLimiter limiter) {
         try {
             Permit memory = limiter.download(caller, body.retainedBytes());
-            body.send(response, task -> limiter.execute(caller, task), Callback.from(memory::close, callback));
+            body.send(response, task -> limiter.execute(this, task), Callback.from(memory::close, callback));
         } catch (LimitExceededException e) {
             refuse(e);
         }
@@ -51,5 +56,24 @@ record Exchange(Caller caller, Request request, Response response, Callback call
     /** Responds with Jetty's error page for the status. */
     void sendError(int status) {
         Response.writeError(request, response, callback, status);
+    }
+
+    /** Ends the request without a response, because its connection has closed. */
+    void drop() {
+        callback.failed(new EofException("the connection has closed"));
+    }
+
+    /**
+     * Returns whether the client has closed an HTTP/1.1 connection. Jetty does not read from such a connection until
+     * the response is sent. A read into an empty buffer detects the end, and consumes nothing of a further request.
+     */
+    boolean hasClientClosed() {
+        ConnectionMetaData connection = request.getConnectionMetaData();
+        try {
+            return connection.getHttpVersion() != HttpVersion.HTTP_2
+                    && connection.getConnection().getEndPoint().fill(BufferUtil.EMPTY_BUFFER) < 0;
+        } catch (IOException reset) {
+            return true;
+        }
     }
 }

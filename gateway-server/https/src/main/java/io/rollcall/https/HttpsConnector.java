@@ -10,10 +10,9 @@ import java.util.List;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.eclipse.jetty.alpn.server.ALPNServerConnectionFactory;
+import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.http2.server.HTTP2ServerConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
-import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
@@ -144,6 +143,7 @@ public final class HttpsConnector {
      * Creates an HTTPS connector. The caller must add the connector to the server.
      *
      * @param balancers the addresses from which a PROXY protocol header is accepted
+     * @param maxVersion {@code HTTP_2} or {@code HTTP_1_1}
      */
     public static ServerConnector create(
             Server server,
@@ -152,13 +152,15 @@ public final class HttpsConnector {
             int port,
             List<Network> balancers,
             SslContextFactory.Server tls,
+            HttpVersion maxVersion,
             ConnectionLimiter connections) {
         HttpConfiguration http = new HttpConfiguration(defaults);
         http.setSendServerVersion(false);
+        HeaderLimits.applyTo(http);
         // Disable the SNI host check, because administrators may connect by IP address.
         http.addCustomizer(new SecureRequestCustomizer(false));
-        ALPNServerConnectionFactory alpn = new ALPNServerConnectionFactory();
-        alpn.setDefaultProtocol("http/1.1");
+        FairHandshakes alpn = new FairHandshakes(
+                maxVersion == HttpVersion.HTTP_2 ? "h2,http/1.1" : "http/1.1", server.getThreadPool());
         HTTP2ServerConnectionFactory http2 = new HTTP2ServerConnectionFactory(http);
         http2.setMaxConcurrentStreams(MAX_CONCURRENT_STREAMS);
         http2.setInitialStreamRecvWindow(RECEIVE_WINDOW_BYTES);
@@ -173,7 +175,7 @@ public final class HttpsConnector {
                 ssl,
                 alpn,
                 http2,
-                new HttpConnectionFactory(http));
+                HeaderLimits.http1(http));
         connector.setHost(host);
         connector.setPort(port);
         connector.setIdleTimeout(IDLE_TIMEOUT.toMillis());

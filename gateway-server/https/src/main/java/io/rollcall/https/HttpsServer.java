@@ -7,7 +7,7 @@ import io.rollcall.net.Network;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -21,16 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Configures Jetty to serve HTTPS, either for the console's Javalin pages or for a single non-blocking handler. Console
- * requests pass through these stages:
+ * Configures Jetty to serve HTTPS, either for Javalin's routes or for a single non-blocking handler. Requests for
+ * Javalin pass through these stages:
  *
  * <pre>
- *  connector (TLS, HTTP/2) ──► gRPC detection ──► request and response buffering ──► Javalin
+ *  connector (TLS, HTTP/2) ──► request and response buffering ──► Javalin
  * </pre>
  *
- * <p>If a gRPC client connects to the console by mistake, it receives an error that gives the gateway's gRPC address.
- * {@link ConnectionLimiter} enforces the timeouts and connection limits, and {@link RequestLimiter} enforces the limits
- * per user and per namespace.
+ * <p>{@link ConnectionLimiter} enforces the timeouts and connection limits, and {@link RequestLimiter} enforces the
+ * limits per user, namespace and network.
  */
 public final class HttpsServer {
     private static final Logger log = LoggerFactory.getLogger(HttpsServer.class);
@@ -51,8 +50,7 @@ public final class HttpsServer {
      * Configures a Javalin server to use HTTPS and enforce the client limits.
      *
      * @param maxBodyBytes the maximum size of a request body in bytes
-     * @param nodeAddress supplies the {@code host:port} of the gateway's gRPC port, which is reported to nodes that
-     *     connect to this HTTPS port by mistake
+     * @param maxVersion {@code HTTP_2} or {@code HTTP_1_1}
      */
     public static void configure(
             JavalinConfig config,
@@ -64,19 +62,20 @@ public final class HttpsServer {
             CallerIdentifier callers,
             ClientLimits limits,
             Ticker ticker,
-            Supplier<String> nodeAddress) {
+            HttpVersion maxVersion) {
         ConnectionLimiter connections = new ConnectionLimiter(limits, ticker);
         config.http.maxRequestSize = maxBodyBytes;
         config.jetty.threadPool = new QueuedThreadPool(MAX_THREADS, MIN_THREADS);
         config.jetty.modifyServer(server -> {
-            MisdirectedGrpcHandler grpcHandler = new MisdirectedGrpcHandler(nodeAddress);
             RequestLimiter requests = new RequestLimiter(server.getThreadPool());
-            grpcHandler.setHandler(new BufferingHandler(callers, requests, connections, maxBodyBytes, true, ticker));
-            prepare(server, grpcHandler, connections);
+            prepare(
+                    server,
+                    new BufferingHandler(callers, requests, connections, maxBodyBytes, true, ticker),
+                    connections);
         });
         config.jetty.modifyServletContextHandler(pages -> pages.setErrorHandler(new PlainTextErrorHandler()));
-        config.jetty.addConnector(
-                (server, http) -> HttpsConnector.create(server, http, host, port, balancers, tls, connections));
+        config.jetty.addConnector((server, http) ->
+                HttpsConnector.create(server, http, host, port, balancers, tls, maxVersion, connections));
     }
 
     /**
@@ -103,8 +102,8 @@ public final class HttpsServer {
         bufferingHandler.setHandler(handler);
 
         prepare(server, bufferingHandler, connections);
-        ServerConnector connector =
-                HttpsConnector.create(server, new HttpConfiguration(), host, port, balancers, tls, connections);
+        ServerConnector connector = HttpsConnector.create(
+                server, new HttpConfiguration(), host, port, balancers, tls, HttpVersion.HTTP_2, connections);
         connector.addBean(listener);
         server.addConnector(connector);
         return server;

@@ -14,21 +14,21 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Responds to gRPC clients that connect to the console port or the enrollment port by mistake. The response has the
- * gRPC status UNIMPLEMENTED and a message that gives the correct address for nodes. The response uses the Trailers-Only
- * form (see "Responses" in the gRPC over HTTP2 specification).
+ * Responds to gRPC clients that connect to the console port by mistake. The response has the gRPC status UNIMPLEMENTED
+ * and a message that gives the correct address for nodes. The response uses the Trailers-Only form (see "Responses" in
+ * the gRPC over HTTP2 specification).
  *
  * <p>Without this handler, the console would respond with HTTP 403, which gRPC clients misleadingly report as
  * PERMISSION_DENIED.
  */
-final class MisdirectedGrpcHandler extends Handler.Wrapper {
+public final class MisdirectedGrpcHandler extends Handler.Wrapper {
     private static final Pattern GRPC = Pattern.compile("application/grpc(?:[+;].*)?", Pattern.CASE_INSENSITIVE);
     private static final String UNIMPLEMENTED = "12";
 
     private final Supplier<String> nodeAddress;
 
     /** @param nodeAddress supplies the {@code host:port} of the gRPC port to which nodes should connect */
-    MisdirectedGrpcHandler(Supplier<String> nodeAddress) {
+    public MisdirectedGrpcHandler(Supplier<String> nodeAddress) {
         this.nodeAddress = nodeAddress;
     }
 

@@ -1,6 +1,7 @@
 package io.rollcall.https;
 
 import io.rollcall.https.limits.Caller;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Tracks which stage an HTTP request is in and when that stage began, so that slow clients can be timed out. Guarded by
@@ -8,6 +9,7 @@ import io.rollcall.https.limits.Caller;
  */
 final class PendingRequest {
     private final Caller caller;
+    private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
     private long stageStart;
     private Stage stage = Stage.READING;
 
@@ -29,6 +31,15 @@ final class PendingRequest {
 
     Caller caller() {
         return caller;
+    }
+
+    /** Runs the action when the connection closes, or now if it has already closed. Needs no lock. */
+    void onAbandoned(Runnable action) {
+        var unused = abandoned.thenRun(action);
+    }
+
+    void abandon() {
+        abandoned.complete(true);
     }
 
     void enter(Stage next, long now) {

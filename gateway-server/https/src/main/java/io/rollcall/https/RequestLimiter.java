@@ -6,6 +6,7 @@ import io.rollcall.https.limits.LimitExceededException;
 import io.rollcall.https.limits.SharedPool;
 import io.rollcall.https.limits.SharedPool.Permit;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /**
  * Limits the requests, threads and response memory of each user and each namespace (I4). The limits leave room for a
@@ -21,10 +22,11 @@ final class RequestLimiter {
     /** Exceeds the number of threads that can wait for password checks and for the OIDC provider. */
     private static final int ANONYMOUS_THREADS = 68;
 
+    private static final int THREADS_PER_NETWORK = ANONYMOUS_THREADS / 2;
+
     /** The maximum number of threads that run handlers. Administrators and metrics scrapers each have a reserve. */
     static final int MAX_THREADS = TENANT_THREADS + 2 * THREADS_PER_NAMESPACE + ANONYMOUS_THREADS;
 
-    private static final int MAX_ANONYMOUS_TASKS = 2_000;
     private static final long MIB = 1 << 20;
 
     private final SharedPool requests = new SharedPool("open requests", 150, 300, 1_500);
@@ -33,18 +35,14 @@ final class RequestLimiter {
     /** Separate from {@link #buffers}, so that a user's pages keep working during a large download. */
     private final SharedPool downloads = new SharedPool("downloads", 16 * MIB, 32 * MIB, 128 * MIB);
 
-    private final SharedPool anonymousTasks = undivided("requests without credentials", MAX_ANONYMOUS_TASKS);
     private final FairExecutor authenticatedThreads;
     private final FairExecutor anonymousThreads;
 
     RequestLimiter(Executor executor) {
         authenticatedThreads =
                 new FairExecutor(new SharedPool("threads", 3, THREADS_PER_NAMESPACE, TENANT_THREADS), executor);
-        anonymousThreads = new FairExecutor(undivided("threads", ANONYMOUS_THREADS), executor);
-    }
-
-    private static SharedPool undivided(String resource, int max) {
-        return new SharedPool(resource, Long.MAX_VALUE, Long.MAX_VALUE, max);
+        anonymousThreads = new FairExecutor(
+                new SharedPool("threads", THREADS_PER_NETWORK, THREADS_PER_NETWORK, ANONYMOUS_THREADS), executor);
     }
 
     /**
@@ -58,22 +56,28 @@ final class RequestLimiter {
     }
 
     /**
-     * Runs a task as soon as the caller may use another thread.
+     * Runs a task as soon as the caller may use another thread. Clients without credentials take turns by network. Each
+     * waiting task belongs to an open request, which bounds their number.
      *
-     * @throws LimitExceededException if the caller is anonymous and too many anonymous tasks are waiting
+     * @return removes the task from the queue, and returns false if the task has already started
      */
-    void execute(Caller caller, Runnable task) {
-        if (caller.isAuthenticated()) {
-            authenticatedThreads.execute(caller, task);
-        } else if (caller.equals(Caller.PROBE)) {
+    BooleanSupplier execute(Exchange exchange, Runnable task) {
+        Caller caller = exchange.caller();
+        if (caller.equals(Caller.PROBE)) {
             task.run();
-        } else {
-            Permit waiting = anonymousTasks.acquire(caller, 1);
-            anonymousThreads.execute(caller, () -> {
-                waiting.close();
-                task.run();
-            });
+            return () -> false;
         }
+        if (caller.isAuthenticated()) {
+            return enqueue(authenticatedThreads, caller, task);
+        }
+        Caller network =
+                ClientNetwork.caller(exchange.request().getConnectionMetaData().getRemoteSocketAddress());
+        return enqueue(anonymousThreads, network, task);
+    }
+
+    private static BooleanSupplier enqueue(FairExecutor threads, Caller caller, Runnable task) {
+        threads.execute(caller, task);
+        return () -> threads.cancel(caller, task);
     }
 
     /**

@@ -30,10 +30,10 @@ final class EnrollmentLimits {
 
     private static final int BURST_SECONDS = 5;
 
-    /** The rest of the port's threads stay free for renewals, which never wait for the store. */
-    private static final int MAX_WRITERS = 40;
+    /** Fewer than the threads that one network may use, so that renewals never wait for the store. */
+    private static final int MAX_WRITERS = 32;
 
-    private static final int MAX_WRITERS_PER_NAMESPACE = 20;
+    private static final int MAX_WRITERS_PER_NAMESPACE = 16;
     private static final int MAX_BUCKETS = 100_000;
 
     private final Function<NamespaceName, Quotas> quotas;

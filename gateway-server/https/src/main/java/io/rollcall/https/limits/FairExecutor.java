@@ -33,6 +33,18 @@ public final class FairExecutor {
         startTasks();
     }
 
+    /** Removes a task from the queue. Returns false if the task has already started. */
+    public synchronized boolean cancel(Caller caller, Runnable task) {
+        Deque<Runnable> tasks = waiting.get(caller);
+        if (tasks == null || !tasks.remove(task)) {
+            return false;
+        }
+        if (tasks.isEmpty()) {
+            waiting.remove(caller);
+        }
+        return true;
+    }
+
     private void startTasks() {
         for (Optional<Runnable> task = nextTask(); task.isPresent(); task = nextTask()) {
             executor.execute(task.get());

@@ -113,7 +113,7 @@ class ConsoleNonBrowserClientsIT {
                 .getSocketFactory();
         int linesBefore = gateway.log().size();
         for (String headers :
-                List.of("Host: a%zz", "Host: a:port", "Host: a\r\nHost: b", "Host: a\r\nX: " + "x".repeat(9_000))) {
+                List.of("Host: a%zz", "Host: a:port", "Host: a\r\nHost: b", "Host: a\r\nX: " + "x".repeat(40_000))) {
             try (Socket socket = sockets.createSocket(
                     "localhost", URI.create(gateway.consoleUrl()).getPort())) {
                 socket.setSoTimeout(Math.toIntExact(JvmSetup.TIMEOUT.toMillis()));
@@ -131,7 +131,7 @@ class ConsoleNonBrowserClientsIT {
     /** Verifies that malformed requests do not get Jetty's default error page, which lacks the security headers. */
     @Test
     void requestsRejectedByJetty_getTheUsualSecurityHeaders() throws Exception {
-        for (String path : List.of("/%zz", "/a/..;/b", "/" + "x".repeat(9_000))) {
+        for (String path : List.of("/%zz", "/a/..;/b", "/" + "x".repeat(40_000))) {
             try (RawHttp2 connection = RawHttp2.toConsole(gateway).begin()) {
                 connection
                         .frame(

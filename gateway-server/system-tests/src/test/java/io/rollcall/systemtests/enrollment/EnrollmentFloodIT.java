@@ -1,6 +1,7 @@
 package io.rollcall.systemtests.enrollment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
@@ -10,6 +11,7 @@ import com.google.common.util.concurrent.Futures;
 import io.rollcall.join.JoinToken;
 import io.rollcall.net.HostPort;
 import io.rollcall.records.JoinTokenOptions;
+import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
@@ -22,11 +24,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -46,6 +50,8 @@ class EnrollmentFloodIT {
     private static final int THREADS = 32;
     private static final int MAX_REQUESTS_PER_THREAD = 5_000;
     private static final Duration DURATION = Duration.ofSeconds(20);
+    private static final String BUSY_ADDRESS = "127.0.0.2";
+    private static final int CLIENT_TIMEOUT_MILLIS = 5_000;
 
     @TempDir
     private Path dir;
@@ -104,6 +110,76 @@ class EnrollmentFloodIT {
         }
     }
 
+    @Test
+    void i4_beside150BusyConnectionsFromOneAddress_allRenewalsFromAnotherSucceed() throws Exception {
+        GatewayBuilder builder = GatewayBuilder.in(dir);
+        EnrollmentClient node;
+        try (EnrollingGateway admin = EnrollingGateway.start(builder)) {
+            String namespace = admin.newNamespace();
+            node = new EnrollmentClient(namespace);
+            assertThat(node.enroll(admin.gateway(), admin.token(namespace, 1)).identity())
+                    .isEqualTo("node/1");
+        }
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try (GatewayProcess gateway = builder.startProcess()) {
+            SSLContext tls = ConsoleHttp.trusting(gateway.certs().dir().resolve("gateway/ca.pem"));
+            int port = HostPort.parse(gateway.enrollAddress(), 1).port();
+            String stranger = new EnrollmentClient("unknown").sign("identity", "node/1", Instant.now());
+            byte[] hello = clientHello();
+            Instant end = Instant.now().plusSeconds(120);
+            Multiset<String> results = ConcurrentHashMultiset.create();
+            for (int i = 0; i < 150; i++) {
+                Callable<String> connection = i % 3 == 0
+                        ? () -> post(tls, BUSY_ADDRESS, port, stranger, 100)
+                        : () -> abandonHandshake(port, hello);
+                threads.submit(() -> {
+                    while (!threads.isShutdown() && Instant.now().isBefore(end)) {
+                        try {
+                            results.add(connection.call());
+                        } catch (IOException evicted) {
+                            results.add("closed");
+                        }
+                    }
+                    return results;
+                });
+            }
+            await().until(() -> results.count("abandoned") > 3_000);
+
+            List<Long> millis = new ArrayList<>();
+            for (int i = 0; i < 9; i++) {
+                Thread.sleep(1_000);
+                Stopwatch elapsed = Stopwatch.createStarted();
+                assertThat(post(tls, "127.0.0.1", port, node.sign("identity", "node/1", Instant.now()), 1))
+                        .isEqualTo("HTTP/1.1 200 OK");
+                millis.add(elapsed.elapsed().toMillis());
+            }
+            System.out.println("Flood: " + results + "; renewals in ms: " + millis);
+            assertThat(gateway.log()).noneMatch(line -> line.contains("ERROR") || line.contains("\tat "));
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    /** Sends a request {@code count} times on a new connection, and returns the status line of the first response. */
+    private static String post(SSLContext tls, String from, int port, String body, int count) throws IOException {
+        try (Socket socket = tls.getSocketFactory().createSocket("localhost", port, InetAddress.getByName(from), 0)) {
+            socket.setSoTimeout(CLIENT_TIMEOUT_MILLIS);
+            String request = "POST /v1/enroll HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length() + "\r\n";
+            String requests =
+                    (request + "\r\n" + body).repeat(count - 1) + request + "Connection: close\r\n\r\n" + body;
+            socket.getOutputStream().write(requests.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).split("\r\n", 2)[0];
+        }
+    }
+
+    private static String abandonHandshake(int port, byte[] hello) throws IOException, InterruptedException {
+        try (Socket socket = new Socket("localhost", port, InetAddress.getByName(BUSY_ADDRESS), 0)) {
+            socket.getOutputStream().write(hello);
+            Thread.sleep(100);
+            return "abandoned";
+        }
+    }
+
     /** Returns one of four kinds of requests. They are signed in advance where possible, to spare the test's CPU. */
     private static Callable<String> request(int thread, RunningGateway gateway, JoinToken attacker, String victim) {
         JoinToken.Secret secret = attacker.secret().orElseThrow();
@@ -121,8 +197,7 @@ class EnrollmentFloodIT {
         return reply.status() == 200 ? "issued" : reply.error();
     }
 
-    /** Repeats one ClientHello, which costs the gateway a key exchange and a signature, and the sender nothing. */
-    private static Callable<String> handshakes(RunningGateway gateway) {
+    private static byte[] clientHello() {
         ByteBuffer hello = ByteBuffer.allocate(32 << 10);
         try {
             SSLEngine engine = SSLContext.getDefault().createSSLEngine();
@@ -131,12 +206,18 @@ class EnrollmentFloodIT {
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException(e);
         }
+        return Arrays.copyOf(hello.array(), hello.position());
+    }
+
+    /** Repeats one ClientHello, which costs the gateway a key exchange and a signature, and the sender nothing. */
+    private static Callable<String> handshakes(RunningGateway gateway) {
+        byte[] hello = clientHello();
         int port = HostPort.parse(gateway.enrollAddress(), 1).port();
         return () -> {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 socket.setSoLinger(true, 0);
                 socket.setSoTimeout(Math.toIntExact(JvmSetup.TIMEOUT.toMillis()));
-                socket.getOutputStream().write(hello.array(), 0, hello.position());
+                socket.getOutputStream().write(hello);
                 return socket.getInputStream().read() >= 0 ? "handshake" : "closed";
             }
         };

@@ -34,6 +34,7 @@ import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.WatchNodesRequest;
 import io.rollcall.v1.WatchNodesResponse;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -400,6 +401,9 @@ class JoinTokenIT {
             HttpResponse<String> response = EnrollmentClient.request(gateway, path, HttpRequest.Builder::GET);
             assertThat(response.statusCode()).as(path).isIn(404, 405);
             assertThat(response.body()).contains("this is the enrollment port");
+            assertThat(response.version())
+                    .as("although the client offers HTTP/2")
+                    .isEqualTo(HttpClient.Version.HTTP_1_1);
         }
         assertThat(newKey().post(gateway, "{}").error()).isEqualTo("malformed_request");
         assertThat(newKey().post(gateway, "a".repeat(17_000)).status()).isEqualTo(413);

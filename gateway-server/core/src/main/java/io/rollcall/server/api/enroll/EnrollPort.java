@@ -16,14 +16,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Opens {@code enroll-port} if the gateway has a master key. All clients of this port are unauthenticated, so they have
- * the same connection limits as visitors of the console's sign-in page. The constructor opens the port.
+ * the same connection limits as visitors of the console's sign-in page. The port serves only HTTP/1.1, so that a
+ * connection has one request at a time. The constructor opens the port.
  */
 public final class EnrollPort implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EnrollPort.class);
@@ -35,13 +36,10 @@ public final class EnrollPort implements AutoCloseable {
     private record Listening(Javalin server, SslContextFactory.Server tls) {}
 
     /**
-     * @param nodeAddress supplies the address that a gRPC client should have used
      * @param onError receives each {@link Error} that a request fails with, and may exit the process
      * @throws IOException if the address cannot be bound, or the server certificate cannot be used
      */
-    public EnrollPort(
-            GatewayConfig config, Enrollment enrollment, Supplier<String> nodeAddress, Consumer<Error> onError)
-            throws IOException {
+    public EnrollPort(GatewayConfig config, Enrollment enrollment, Consumer<Error> onError) throws IOException {
         host = config.get(Setting.HOST);
         if (enrollment.issuing().isEmpty()) {
             listening = Optional.empty();
@@ -68,7 +66,7 @@ public final class EnrollPort implements AutoCloseable {
                     request -> Caller.ANONYMOUS,
                     ClientLimits.defaults(),
                     Ticker.systemTicker(),
-                    nodeAddress);
+                    HttpVersion.HTTP_1_1);
             new EnrollmentRoutes(enrollment.issuing().orElseThrow()).register(javalin.routes);
         });
         listening = Optional.of(new Listening(server, tls));
