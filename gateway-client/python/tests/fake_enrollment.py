@@ -45,6 +45,7 @@ class FakeEnrollment:
         self.served_ca = self.ca
         self.clock_offset = 0
         self.lifetime = 3600
+        self.uris = ["spiffe://example.org/ns/alpha/node/1"]
         self.fields = {}
         """The fields that replace those of a successful reply."""
         self.respond = None
@@ -77,9 +78,9 @@ class FakeEnrollment:
         name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "node")])
         key = ec.EllipticCurvePublicNumbers(x, y, ec.SECP256R1()).public_key()
         validity = [datetime.fromtimestamp(seconds, timezone.utc) for seconds in (now, now + self.lifetime)]
-        uri = x509.UniformResourceIdentifier("spiffe://example.org/ns/alpha/node/1")
+        uris = map(x509.UniformResourceIdentifier, self.uris)
         builder = x509.CertificateBuilder(name, name, key, x509.random_serial_number(), *validity)
-        builder = builder.add_extension(x509.SubjectAlternativeName([uri]), False)
+        builder = builder.add_extension(x509.SubjectAlternativeName(uris), False)
         certificate = builder.sign(ec.generate_private_key(ec.SECP256R1()), hashes.SHA256())
         claims = {"iat": now, "exp": now + self.lifetime, "serial": certificate.serial_number}
         return {

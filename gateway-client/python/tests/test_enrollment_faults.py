@@ -3,6 +3,7 @@
 import contextlib
 import os
 import socket
+import ssl
 import tempfile
 import time
 import traceback
@@ -187,6 +188,17 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
         self.assertEqual("current/token.jwt", os.readlink(self.directory / "token.jwt"))
         enroll(self.server.token, self.directory, timeout=TIMEOUT).read()
 
-    def test_enrolling_without_cryptography_names_the_extra(self):
-        with mock.patch("rollcall._node_key.IS_AVAILABLE", False):
-            self.assert_fails("rollcall-client[enroll]", error=CredentialsError)
+    def test_e3_a_server_with_a_truncated_ca_never_receives_the_secret(self):
+        ca = self.server.ca
+        der = ssl.PEM_cert_to_DER_cert(ca)
+        for self.server.served_ca in (ca[:200], *(ssl.DER_cert_to_PEM_cert(der[:size]) for size in (1, 200, -1))):
+            self.assert_fails("its response contains a malformed certificate")
+        self.assertEqual({"/v1/ca"}, set(self.server.paths))
+        self.server.served_ca = f"A comment\n{ca}".replace("\n", "\r\n")
+        enroll(self.server.token, self.directory, timeout=TIMEOUT)
+
+    def test_the_identity_that_is_checked_is_the_one_that_the_client_would_use(self):
+        self.server.uris.insert(0, "spiffe://example.org/ns/alpha/node/2")
+        self.assert_fails("sent malformed credentials")
+        del self.server.uris[0]
+        enroll(self.server.token, self.directory, timeout=TIMEOUT)

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from harness import needs, untrusted_files
 from rollcall import Credentials, CredentialsError, GatewayClient, GatewayError
+from rollcall._certificate import certificates
 from rollcall._connections import preference_order
 from rollcall._credentials import Token
 from rollcall._hosts import address, canonical
@@ -80,6 +81,30 @@ class CredentialsTest(unittest.TestCase):
         with self.client() as client:
             self.assertEqual(("alpha", 1), (client.namespace, client.node_id))
         self.assertNotIn("PRIVATE KEY", repr(Credentials.from_directory(self.directory).read()))
+
+    def test_tls_receives_only_the_certificates_that_were_checked(self):
+        credentials = Credentials.from_directory(self.directory)
+        before = credentials.read()
+        other = (self.files.certs / "beta" / "ca.pem").read_text().replace("CERTIFICATE", "X509 CERTIFICATE")
+        for path in (credentials.certificate, credentials.ca_certificates):
+            path.write_text(path.read_text() + other)
+        self.assertEqual(before, credentials.read())
+
+    @needs("openssl", "openssl")
+    def test_e3_the_client_and_openssl_read_the_same_key_and_issuer(self):
+        def openssl(*arguments, text=None):
+            return subprocess.run(
+                ["openssl", *arguments], input=text, capture_output=True, text=True, check=True
+            ).stdout
+
+        config = self.directory / "req.cnf"
+        config.write_text("[req]\nstring_mask=pkix\n")  # This mask encodes the name as a BMPString.
+        request = ("req", "-x509", "-config", config, "-utf8", "-subj", "/CN=Zürich", "-nodes", "-keyout", "-")
+        for kind in (["rsa:2048"], ["ed25519"], ["ec", "-pkeyopt", "ec_paramgen_curve:P-384"]):
+            (certificate,) = certificates(openssl(*request, "-newkey", *kind))
+            self.assertEqual("Zürich", certificate.issuer)
+            key = openssl("x509", "-noout", "-pubkey", text=certificate.pem)
+            self.assertEqual(base64.b64decode(key.split("-----")[2]), certificate.public_key_info)
 
     def test_development_directory_falls_back_to_the_shared_ca(self):
         with GatewayClient("localhost:1", self.files.node(2, "beta")) as client:

@@ -2,8 +2,6 @@
 
 import json
 import os
-import subprocess
-import sys
 import threading
 import time
 import unittest
@@ -215,17 +213,6 @@ class RenewalTest(FakeEnrollmentCase):
             self.assertEqual(1, len(self.server.claims))
         renew_now(self.directory)
         client.stats()
-
-    def test_a_directory_can_be_used_without_cryptography(self):
-        self.enroll()
-        make_due(self.directory)
-        program = "import sys; sys.modules['cryptography'] = None; import rollcall\n"
-        program += "with rollcall.GatewayClient(credentials=rollcall.enroll(*sys.argv[1:]), timeout=90) as client:\n"
-        program += "    client.stats()"
-        command = [sys.executable, "-c", program, self.server.token, self.directory]
-        result = subprocess.run(command, stderr=subprocess.PIPE, text=True, check=False)
-        self.assertEqual(0, result.returncode, result.stderr)
-        self.assertIn(f"Another program must renew {self.directory}", result.stderr)
 
     def test_a_directory_with_another_identity_is_not_renewed(self):
         self.enroll_expired()

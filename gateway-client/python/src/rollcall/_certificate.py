@@ -1,22 +1,16 @@
-"""A minimal X.509 parser for the fields that the client checks: identity, validity period and public key."""
+"""Reads the fields of a certificate that the client checks: identity, validity period and public key."""
 
+import re
 import ssl
 from dataclasses import dataclass
 from datetime import datetime, timezone
-from typing import Iterator, List, Tuple
+from typing import List, Tuple
 
-_COMMON_NAME = bytes.fromhex("550403")  # The DER encoding of OID 2.5.4.3.
-_SUBJECT_ALTERNATIVE_NAME = bytes.fromhex("551d11")  # The DER encoding of OID 2.5.29.17.
-_VERSION = 0xA0
-_EXTENSIONS = 0xA3
-_OBJECT_IDENTIFIER = 0x06
-_OCTET_STRING = 0x04
-_SEQUENCE = 0x30
-_UTC_TIME = 0x17
-_URI = 0x86
+from cryptography import x509
+from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 _BEGIN = "-----BEGIN CERTIFICATE-----"
-_END = "-----END CERTIFICATE-----"
+_BLOCK = re.compile(rf"{_BEGIN}[A-Za-z0-9+/=\s]*-----END CERTIFICATE-----", re.ASCII)
 
 
 @dataclass(frozen=True)
@@ -29,83 +23,45 @@ class Certificate:
     issuer: str
     """The common name of the issuing CA, or an empty string if the CA has none."""
     public_key_info: bytes
-    der: bytes
+    pem: str
+    """The certificate, encoded again as strict DER, which has only one reading.
+
+    Pass this text to a TLS library instead of the input, so that it uses exactly the certificate that was checked (E3).
+    """
+
+
+def pem_blocks(text: str) -> List[str]:
+    """Returns the text's CERTIFICATE blocks, in order and unparsed. Raises ValueError if a block is incomplete."""
+    blocks = _BLOCK.findall(text)
+    if len(blocks) != text.count(_BEGIN):
+        raise ValueError("a PEM block is incomplete")
+    return [ssl.DER_cert_to_PEM_cert(ssl.PEM_cert_to_DER_cert(block)) for block in blocks]
 
 
 def certificates(pem: str) -> List[Certificate]:
     """Parses PEM text and returns its certificates, in order. Raises ValueError if any certificate is malformed."""
-    parsed = []
-    offset = pem.find(_BEGIN)
-    while offset >= 0:
-        end = pem.find(_END, offset)
-        if end < 0:
-            raise ValueError("the END CERTIFICATE line is missing")
-        parsed.append(parse(ssl.PEM_cert_to_DER_cert(pem[offset : end + len(_END)])))
-        offset = pem.find(_BEGIN, end)
-    return parsed
+    return [parse(ssl.PEM_cert_to_DER_cert(block)) for block in pem_blocks(pem)]
 
 
 def parse(der: bytes) -> Certificate:
     """Parses a DER-encoded certificate. Raises ValueError if it is malformed."""
     try:
-        ((_, certificate),) = _elements(der)
-        (_, signed), *_ = _elements(certificate)
-        fields = [element for element in _elements(signed) if element[0] != _VERSION]
-        # `fields` starts with serialNumber, signature, issuer, validity, subject and subjectPublicKeyInfo
-        # (RFC 5280 §4.1).
-        not_before, not_after = (_time(tag, value) for tag, value in _elements(fields[3][1]))
-        uris = [uri for tag, value in fields[6:] if tag == _EXTENSIONS for uri in _uris(value)]
-        public_key_info = _sequence(fields[5][1])
-        issuer = _common_name(fields[2][1])
-    except (IndexError, ValueError) as e:
+        parsed = x509.load_der_x509_certificate(der)
+        names = [each.value for each in parsed.extensions if isinstance(each.value, x509.SubjectAlternativeName)]
+        issuers = parsed.issuer.get_attributes_for_oid(x509.NameOID.COMMON_NAME)
+        return Certificate(
+            _time(parsed, "not_valid_before"),
+            _time(parsed, "not_valid_after"),
+            tuple(names[0].get_values_for_type(x509.UniformResourceIdentifier)) if names else (),
+            str(issuers[0].value) if issuers else "",
+            parsed.public_key().public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo),
+            parsed.public_bytes(Encoding.PEM).decode(),
+        )
+    except Exception as e:  # The exceptions of cryptography have no common base class, and differ between versions.
         raise ValueError("the data is not an X.509 certificate") from e
-    return Certificate(not_before, not_after, tuple(uris), issuer, public_key_info, der)
 
 
-def _sequence(content: bytes) -> bytes:
-    """Returns the DER encoding of a SEQUENCE with the given content."""
-    if len(content) < 0x80:
-        return bytes([_SEQUENCE, len(content)]) + content
-    length = len(content).to_bytes((len(content).bit_length() + 7) // 8, "big")
-    return bytes([_SEQUENCE, 0x80 | len(length)]) + length + content
-
-
-def _common_name(name: bytes) -> str:
-    for _, relative in _elements(name):
-        for _, attribute in _elements(relative):
-            (_, kind), (_, value) = _elements(attribute)
-            if kind == _COMMON_NAME:
-                return value.decode("utf-8", "replace")
-    return ""
-
-
-def _uris(extensions: bytes) -> Iterator[str]:
-    ((_, sequence),) = _elements(extensions)
-    for _, extension in _elements(sequence):
-        parts = list(_elements(extension))
-        if parts[0] == (_OBJECT_IDENTIFIER, _SUBJECT_ALTERNATIVE_NAME) and parts[-1][0] == _OCTET_STRING:
-            ((_, names),) = _elements(parts[-1][1])
-            for tag, name in _elements(names):
-                if tag == _URI:
-                    yield name.decode("ascii")
-
-
-def _time(tag: int, value: bytes) -> datetime:
-    text = value.decode("ascii")
-    if tag == _UTC_TIME:
-        text = ("19" if text[:2] >= "50" else "20") + text
-    return datetime.strptime(text, "%Y%m%d%H%M%SZ").replace(tzinfo=timezone.utc)
-
-
-def _elements(der: bytes) -> Iterator[Tuple[int, bytes]]:
-    """Yields the tag and content of each element in a sequence of DER elements."""
-    offset = 0
-    while offset < len(der):
-        tag, length, start = der[offset], der[offset + 1], offset + 2
-        if length & 0x80:
-            count = length & 0x7F
-            length, start = int.from_bytes(der[start : start + count], "big"), start + count
-        if start + length > len(der):
-            raise ValueError("truncated DER element")
-        yield tag, der[start : start + length]
-        offset = start + length
+def _time(certificate: x509.Certificate, name: str) -> datetime:
+    """cryptography 42 added the attributes that end in ``_utc``, and deprecated the others."""
+    value: datetime = getattr(certificate, f"{name}_utc", None) or getattr(certificate, name)
+    return value.replace(tzinfo=timezone.utc)

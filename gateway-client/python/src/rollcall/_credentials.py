@@ -10,10 +10,10 @@ import threading
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
-from typing import Any, Dict, List, Optional, Tuple, Union
+from typing import Any, Callable, Dict, List, Optional, Tuple, TypeVar, Union
 
 from . import _arguments
-from ._certificate import Certificate, certificates
+from ._certificate import Certificate, certificates, pem_blocks
 from ._errors import CredentialsError
 
 _SPIFFE = re.compile(
@@ -29,6 +29,8 @@ _MAX_TOKEN_LENGTH = 4096
 _CLOCK_SKEW = timedelta(seconds=30)
 _MAX_WARNING_PERIOD = timedelta(days=1)
 ENROLLMENT_STATE = "enrollment.json"
+
+T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -119,11 +121,11 @@ class Credentials:
 
     def read(self, may_be_expired: bool = False) -> TlsMaterial:
         """Reads and validates the certificate, key and CA files. Raises CredentialsError if one cannot be used."""
-        certificate, key, ca_certificates = map(read_file, (self.certificate, self.key, self.ca_certificates))
-        leaf = _certificates(self.certificate, certificate)[0]
+        chain, key = read_certificates(self.certificate), read_file(self.key)
+        leaf, certificate = chain[0], "".join(each.pem for each in chain).encode()
         if not may_be_expired:
             _require_valid_now(self.certificate, leaf)
-        _certificates(self.ca_certificates, ca_certificates)
+        ca_certificates = read_ca_certificates(self.ca_certificates).encode()
         try:
             # Load the certificate and key into a throwaway SSLContext, which is the standard library's only way to
             # check that the two match. load_cert_chain() accepts only paths, so it reads the files a second time.
@@ -133,7 +135,7 @@ class Credentials:
                 f"{self.key} does not match {self.certificate} (expected: the certificate's key, as unencrypted PEM)"
             ) from e
         validity = Validity(self.certificate, leaf.not_before, leaf.not_after)
-        return TlsMaterial(_identity(self.certificate, leaf), certificate, key, ca_certificates, validity)
+        return TlsMaterial(identity_of(self.certificate, leaf), certificate, key, ca_certificates, validity)
 
     def stamp(self) -> Tuple[Tuple[int, int, int, int], ...]:
         """Returns a value that changes when the certificate, key or CA file is replaced or modified."""
@@ -207,13 +209,26 @@ def current_issue(directory: Path) -> Optional[Path]:
 
 
 def read_ca_certificates(path: Path) -> str:
-    """Returns the file's certificates as PEM text. Raises CredentialsError."""
-    return "".join(ssl.DER_cert_to_PEM_cert(ca.der) for ca in _certificates(path, read_file(path)))
+    """Returns the PEM text that every connection trusts. Raises CredentialsError.
 
-
-def _certificates(path: Path, pem: bytes) -> List[Certificate]:
+    Only OpenSSL parses the certificates, because a system's bundle has old roots that cryptography objects to.
+    """
+    pem = "".join(_read_pem(path, pem_blocks))
     try:
-        parsed = certificates(pem.decode("ascii", "replace"))
+        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_verify_locations(cadata=pem)
+    except ssl.SSLError as e:
+        raise CredentialsError(f"{path} contains a malformed certificate") from e
+    return pem
+
+
+def read_certificates(path: Path) -> List[Certificate]:
+    """Returns at least one certificate. Raises CredentialsError."""
+    return _read_pem(path, certificates)
+
+
+def _read_pem(path: Path, parse: Callable[[str], List[T]]) -> List[T]:
+    try:
+        parsed = parse(read_file(path).decode("ascii", "replace"))
     except ValueError as e:
         raise CredentialsError(f"{path} contains a malformed certificate: {e}") from e
     if not parsed:
@@ -252,7 +267,7 @@ def _claims(jwt: str) -> Dict[str, Any]:
     return claims if isinstance(claims, dict) else {}
 
 
-def _identity(path: Path, certificate: Certificate) -> Identity:
+def identity_of(path: Path, certificate: Certificate) -> Identity:
     for uri in certificate.uris:
         match = _SPIFFE.fullmatch(uri)
         if match:

@@ -11,7 +11,7 @@ from typing import Any, Dict, List, Optional, Tuple, Union
 
 from . import _arguments, _node_key
 from ._backoff import retry_delay
-from ._credentials import Credentials, read_ca_certificates, read_file
+from ._credentials import Credentials, read_ca_certificates, read_certificates, read_file
 from ._enrolled_directory import EnrolledDirectory, EnrollmentState
 from ._enrollment_port import EnrollmentPort, pinned_ca
 from ._errors import CredentialsError, GatewayError, combine_failures
@@ -37,9 +37,8 @@ def enroll(
     A pod passes the namespace's join token for Kubernetes, and the path of its service account token.
 
     Transient failures are retried for up to ``timeout`` seconds. Raises GatewayError if the gateway refuses the token,
-    is unreachable or does not match the token's pin. Raises CredentialsError if the token is damaged, the directory
-    cannot be used, or the package ``cryptography`` is missing. A failure leaves only ``key.pem`` in the directory, and
-    the call can be repeated.
+    is unreachable or does not match the token's pin. Raises CredentialsError if the token is damaged or the directory
+    cannot be used. A failure leaves only ``key.pem`` in the directory, and the call can be repeated.
     """
     directory, timeout = _arguments.path("directory", directory), _arguments.seconds("timeout", timeout)
     if kubernetes_token_file is not None:
@@ -60,15 +59,13 @@ def enroll(
     state = EnrollmentState.read(issued)
     _require_same_namespace(issued, state, token)
     is_token_moved = pod_token and state.kubernetes_token_file not in (None, pod_token)
-    if is_token_moved and files.is_writable() and _node_key.IS_AVAILABLE:
+    if is_token_moved and files.is_writable():
         # The pod now mounts its token elsewhere. A renewal stores the new path.
         renew(files, replace(state, kubernetes_token_file=pod_token), MAX_REQUEST_TIMEOUT, threading.Event())
     return Credentials.from_directory(files.path)
 
 
 def _enroll(directory: EnrolledDirectory, token: JoinToken, pod_token: Optional[str], timeout: float) -> None:
-    if not _node_key.IS_AVAILABLE:
-        raise CredentialsError(f"cannot enroll, because {_node_key.NOT_AVAILABLE}")
     directory.prepare(_node_key.generate_key)
     state = EnrollmentState(token.namespace, "", (), token.addresses, 0, token.id, pod_token)
     give_up_at = time.monotonic() + timeout
@@ -95,7 +92,7 @@ def _require_same_namespace(issued: Path, state: EnrollmentState, token: JoinTok
         )
     if state.join_token_id == token.id:
         return
-    if pinned_ca(read_ca_certificates(issued / "ca.pem"), token.pin) is None:
+    if pinned_ca(read_certificates(issued / "ca.pem"), token.pin) is None:
         raise CredentialsError(
             f"{issued.parent} is enrolled at a gateway whose CA does not match the join token's pin; use another"
             " directory"

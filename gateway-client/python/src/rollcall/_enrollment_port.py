@@ -6,9 +6,9 @@ import json
 import re
 import socket
 import ssl
-from typing import Optional
+from typing import List, Optional
 
-from ._certificate import certificates
+from ._certificate import Certificate, certificates
 from ._diagnosis import certificate_time_fault, is_name_mismatch, is_plaintext
 from ._errors import GatewayError
 from ._hosts import address
@@ -21,11 +21,11 @@ _PARTIAL_CHAIN = 0x80000  # ssl.VERIFY_X509_PARTIAL_CHAIN, which Python 3.9 lack
 _CODES = {400: "INVALID_ARGUMENT", 403: "PERMISSION_DENIED", 409: "PERMISSION_DENIED", 429: "RESOURCE_EXHAUSTED"}
 
 
-def pinned_ca(pem: str, pin: str) -> Optional[str]:
-    """Returns the certificate whose public key matches the pin, or None. Raises ValueError if the text is malformed."""
-    for certificate in certificates(pem):
+def pinned_ca(candidates: List[Certificate], pin: str) -> Optional[str]:
+    """Returns the certificate whose public key matches the pin as PEM text, or None."""
+    for certificate in candidates:
         if base64url(hashlib.sha256(certificate.public_key_info).digest()) == pin:
-            return ssl.DER_cert_to_PEM_cert(certificate.der)
+            return certificate.pem
     return None
 
 
@@ -43,11 +43,12 @@ class EnrollmentPort:
         context.verify_mode = ssl.CERT_NONE  # This request carries no secret, and the pin verifies the response.
         pem = self._request(context, "/v1/ca", None, "").decode("ascii", "replace")
         try:
-            if not certificates(pem):
-                raise self._wrong_port("its response contains no CA certificate")
-            ca = pinned_ca(pem, pin)
+            candidates = certificates(pem)
         except ValueError:
             raise self._wrong_port("its response contains a malformed certificate") from None
+        if not candidates:
+            raise self._wrong_port("its response contains no CA certificate")
+        ca = pinned_ca(candidates, pin)
         if ca is None:
             raise self._permanent(
                 "has a CA that does not match the join token's pin, so no secret was sent; either the token is for"

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any, Mapping
 
 from ._certificate import Certificate, certificates
-from ._credentials import parse_jwt
+from ._credentials import identity_of, parse_jwt
 from ._enrolled_directory import EnrollmentState
 from ._errors import CredentialsError, GatewayError
 from ._hosts import address_list
@@ -31,7 +31,7 @@ class Issued:
             reply: Any = json.loads(content)
             leaf = certificates(reply["certificate"])[0]
             path = f"/ns/{previous.namespace}/{reply['identity']}"
-            if leaf.public_key_info != public_key_info or not any(uri.endswith(path) for uri in leaf.uris):
+            if leaf.public_key_info != public_key_info or not identity_of(Path("cert.pem"), leaf).uri.endswith(path):
                 raise ValueError("the certificate is for another key or identity")
             if not (certificates(reply["gateway_ca"]) and certificates(reply["bundle"])):
                 raise ValueError("a CA certificate is missing")

@@ -1,22 +1,15 @@
-"""The node's P-256 key, which signs enrollment requests. Only this module needs the package ``cryptography``."""
+"""The node's P-256 key, which signs enrollment requests."""
 
 import base64
 import json
 from pathlib import Path
 from typing import Any, Mapping
 
+from cryptography.exceptions import UnsupportedAlgorithm
+from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives.asymmetric import ec, utils
+
 from ._errors import CredentialsError
-
-try:
-    from cryptography.exceptions import UnsupportedAlgorithm
-    from cryptography.hazmat.primitives import hashes, serialization
-    from cryptography.hazmat.primitives.asymmetric import ec, utils
-
-    IS_AVAILABLE = True
-except ImportError:
-    IS_AVAILABLE = False
-
-NOT_AVAILABLE = "the Python package 'cryptography' is not installed (it is part of the extra rollcall-client[enroll])"
 
 
 def generate_key() -> bytes:

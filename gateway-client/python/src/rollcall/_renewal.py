@@ -8,7 +8,6 @@ import time
 from pathlib import Path
 from typing import Optional
 
-from . import _node_key
 from ._backoff import Failure
 from ._connections import Connections
 from ._enrolled_directory import EnrolledDirectory, EnrollmentState
@@ -35,8 +34,6 @@ class Renewal:
         self._attempts = 0
         self._failure: Optional[Failure] = None
         self._closed = threading.Event()
-        if not _node_key.IS_AVAILABLE and directory.is_writable():
-            _log.warning("Another program must renew %s, because %s", directory.path, _node_key.NOT_AVAILABLE)
         self._follow_directory()
         self._thread = threading.Thread(target=self._run, name="rollcall-renewal", daemon=True)
         self._thread.start()
@@ -100,11 +97,12 @@ class Renewal:
 
     def _renew(self) -> None:
         validity = self._connections.certificate_validity
-        if not (self._directory.is_writable() and _node_key.IS_AVAILABLE):
+        if not self._directory.is_writable():
             if not validity.has_expired():
                 return
-            cause = _node_key.NOT_AVAILABLE if self._directory.is_writable() else "the directory is read-only"
-            raise GatewayError(f"{cause}; check that 'rollcall enroll --keep' is running", "UNAVAILABLE")
+            raise GatewayError(
+                "the directory is read-only; check that 'rollcall enroll --keep' is running", "UNAVAILABLE"
+            )
         # An address that hangs must leave time for the others.
         share = (validity.expires_at.timestamp() - time.time()) / 4
         timeout = MAX_REQUEST_TIMEOUT if share <= 0 else min(MAX_REQUEST_TIMEOUT, max(_MIN_REQUEST_TIMEOUT, share))
