@@ -5,6 +5,7 @@ import os
 import socket
 import ssl
 import tempfile
+import threading
 import time
 import traceback
 import unittest
@@ -79,10 +80,9 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
             self.assert_fails("is not valid for the name gateway.example.org", token)
         self.assertEqual(["/v1/ca"], self.server.paths)
 
-    def test_e3_redirects_and_proxies_are_not_used(self):
+    def test_e3_redirects_are_not_followed(self):
         self.server.respond = lambda handler: handler.reply(307, "", "Location: /elsewhere")
-        with mock.patch.dict(os.environ, https_proxy="http://localhost:1", no_proxy=""):
-            self.assert_fails("is not an enrollment port: it responded with HTTP status 307")
+        self.assert_fails("is not an enrollment port: it responded with HTTP status 307")
         self.assertEqual(["/v1/ca", "/v1/enroll"], self.server.paths)
 
     def test_a_damaged_token_is_refused_without_quoting_it(self):
@@ -113,6 +113,19 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
         self.server.respond = lambda handler: respond(handler, b" ", 0.01)
         with mock.patch("rollcall._enrollment.MAX_REQUEST_TIMEOUT", 0.2):
             self.assertTrue(self.assert_fails("did not respond in time", timeout=0).is_transient)
+
+    def test_a_name_lookup_that_hangs_is_abandoned(self):
+        released, finished = threading.Event(), threading.Event()
+        self.addCleanup(released.set)
+
+        def hang(*_, **__):
+            released.wait(TIMEOUT)
+            finished.set()
+            raise socket.gaierror()
+
+        with mock.patch("socket.getaddrinfo", hang), mock.patch("rollcall._enrollment.MAX_REQUEST_TIMEOUT", 0.05):
+            self.assert_fails("did not respond in time", timeout=0)
+        self.assertFalse(finished.is_set())
 
     def test_malformed_credentials_are_not_stored(self):
         for fields in (

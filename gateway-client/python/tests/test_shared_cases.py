@@ -336,7 +336,7 @@ class SharedCasesTest(unittest.TestCase):
             ports = [self.gateway_in(state).port for state in re.split(" [+~] ", target)]
             resolved[ports[0]] = [f"127.0.0.1:{port}" for port in ports] if "+" in target else []
             if "~" in target:
-                balanced[f"localhost:{ports[0]}"] = itertools.cycle(f"localhost:{port}" for port in ports)
+                balanced[f"dns:///localhost:{ports[0]}"] = itertools.cycle(f"localhost:{port}" for port in ports)
 
         def dial(address, *options, secure_channel=grpc.secure_channel):
             return secure_channel(next(balanced[address]) if address in balanced else address, *options)

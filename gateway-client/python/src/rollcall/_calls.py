@@ -13,7 +13,7 @@ from ._connections import Connection, Connections
 from ._diagnosis import diagnose
 from ._errors import GatewayError, combine_failures
 from ._freshness import GatewayState, ReadPosition
-from ._hosts import Endpoint, address
+from ._hosts import Endpoint
 from ._model import Revision
 from ._renewal import Renewal
 from .v1 import gateway_pb2 as pb
@@ -239,9 +239,7 @@ class Calls:
         self.connections.fail_over_from(connection, is_dead, try_each_address=True)
 
     def _with_diagnosis(self, connection: Connection, failure: GatewayError) -> GatewayError:
-        host, port = address(connection.endpoint.address)
-        name = self.connections.server_name or address(connection.endpoint.target)[0]
-        fault = diagnose(host, port, self.connections.credentials, name)
+        fault = diagnose(connection.endpoint, self.connections.credentials, self.connections.server_name)
         if fault is None:
             return failure
         return GatewayError(fault.text, failure.code, None, failure.retry_after, fault.is_transient)

@@ -6,12 +6,14 @@ import os
 import random
 import threading
 from typing import Callable, Dict, List, Optional, Set, Tuple
+from urllib.parse import quote
 
 import grpc
 
 from ._credentials import Credentials, Identity, TlsMaterial, Token, Validity
 from ._errors import CredentialsError, GatewayError
 from ._hosts import Endpoint, HostAddresses, address
+from ._proxy import channel_options, proxy_for
 
 _log = logging.getLogger("rollcall")
 
@@ -131,7 +133,7 @@ class Connections:
         self._material = files.read(may_be_expired=self._is_enrolled)
         self._targets = preference_order(targets, self._material.identity.uri)
         self._lock = threading.Lock()
-        self._hosts = {target: HostAddresses(target, *address(target)) for target in targets}
+        self._hosts = {target: HostAddresses(target, proxy_for(target) is not None) for target in targets}
         self._open: Dict[Endpoint, Connection] = {}
         self._preferred = 0
         # The IP addresses of the preferred host name that have not failed yet. The last one is in use, because gRPC has
@@ -263,11 +265,11 @@ class Connections:
 
     def _new_channel(self, endpoint: Endpoint) -> grpc.Channel:
         material: TlsMaterial = self._material
-        options: List[Tuple[str, object]] = list(_OPTIONS)
+        options: List[Tuple[str, object]] = [*_OPTIONS, *channel_options(proxy_for(endpoint.target))]
         if self._server_name or endpoint.is_resolved:
             options.append(("grpc.ssl_target_name_override", self._server_name or address(endpoint.target)[0]))
         return grpc.secure_channel(
-            endpoint.address,
+            f"dns:///{quote(endpoint.address, ':[]')}",  # gRPC would mistake a host such as "xds" for a scheme.
             grpc.ssl_channel_credentials(material.ca_certificates, material.key, material.certificate),
             options,
         )

@@ -8,14 +8,18 @@ a client does not learn that its certificate was refused until its first read re
 import contextlib
 import socket
 import ssl
+import threading
 from dataclasses import dataclass
-from typing import Optional
+from typing import Iterator, Optional
 
 from ._certificate import parse
-from ._credentials import Credentials, reject_encrypted_key
+from ._credentials import Credentials, read_ca_certificates, reject_encrypted_key
+from ._errors import CredentialsError
+from ._hosts import Endpoint, address
+from ._https import Deadline, ProxyError, connect
+from ._proxy import proxy_for
 
-_CONNECT_TIMEOUT = 3.0
-_READ_TIMEOUT = 2.0
+_TIMEOUT = 5.0
 
 # OpenSSL's X509_V_ERR_* codes.
 _NOT_YET_VALID, _EXPIRED, _HOST_MISMATCH, _ADDRESS_MISMATCH = 9, 10, 62, 64
@@ -29,41 +33,50 @@ class Fault:
     is_transient: bool
 
 
-def diagnose(host: str, port: int, credentials: Credentials, server_name: Optional[str]) -> Optional[Fault]:
-    """Makes a test connection and returns why it failed, or None if TLS works. Blocks for at most a few seconds."""
-    target = f"{f'[{host}]' if ':' in host else host}:{port}"
+def diagnose(endpoint: Endpoint, credentials: Credentials, server_name: Optional[str]) -> Optional[Fault]:
+    """Makes a test connection and returns why it failed, or None if TLS works. Blocks for at most five seconds."""
+    target, name = endpoint.address, server_name or address(endpoint.target)[0]
+    deadline = Deadline(_TIMEOUT, threading.Event())
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.set_alpn_protocols(["h2"])
     try:
-        with socket.create_connection((host, port), _CONNECT_TIMEOUT) as connection:
-            return _check_tls(connection, target, server_name or host, credentials)
+        context.load_verify_locations(cadata=read_ca_certificates(credentials.ca_certificates))
+        context.load_cert_chain(credentials.certificate, credentials.key, reject_encrypted_key)
+    except (CredentialsError, OSError, ValueError) as e:
+        return Fault(f"gateway {target} is unreachable, and the credential files have become unusable: {e}", True)
+    try:
+        with _handshake(endpoint, context, name, deadline) as tls:
+            if deadline.run(lambda: tls.recv(1)):
+                return None  # TLS works, because the gateway has sent the first byte of an HTTP/2 frame.
+            return Fault(f"gateway {target} closed the connection after the TLS handshake", True)
+    except ssl.SSLCertVerificationError as e:
+        return _verification_fault(e, endpoint, name, credentials, deadline)
+    except ssl.SSLError as e:
+        return _alert_fault(e, target, credentials)
+    except ProxyError as e:
+        return Fault(f"gateway {target}: {e}", e.is_transient)
+    except socket.timeout:
+        return Fault(f"gateway {target} did not respond in time", True)
     except socket.gaierror:
-        return Fault(f"gateway {target}: the host name {host} cannot be resolved", True)
+        return Fault(f"gateway {target}: the host name {address(target)[0]} cannot be resolved", True)
     except ConnectionRefusedError:
         return Fault(f"gateway {target}: connection refused", True)
     except OSError as e:
         return Fault(f"gateway {target} is unreachable: {e}", True)
 
 
-def _check_tls(connection: socket.socket, target: str, name: str, credentials: Credentials) -> Optional[Fault]:
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.load_verify_locations(credentials.ca_certificates)
-    context.load_cert_chain(credentials.certificate, credentials.key, reject_encrypted_key)
-    context.set_alpn_protocols(["h2"])
-    connection.settimeout(_CONNECT_TIMEOUT)
-    try:
-        with context.wrap_socket(connection, server_hostname=name) as tls:
-            tls.settimeout(_READ_TIMEOUT)
-            if tls.recv(1):
-                return None  # TLS works, because the gateway has sent the first byte of an HTTP/2 frame.
-            return Fault(f"gateway {target} closed the connection after the TLS handshake", True)
-    except ssl.SSLCertVerificationError as e:
-        return _verification_fault(e, target, name, credentials)
-    except ssl.SSLError as e:
-        return _alert_fault(e, target, credentials)
-    except socket.timeout:
-        return Fault(f"gateway {target} accepts connections, but does not respond", True)
+@contextlib.contextmanager
+def _handshake(endpoint: Endpoint, context: ssl.SSLContext, name: str, deadline: Deadline) -> Iterator[ssl.SSLSocket]:
+    with connect(endpoint.address, proxy_for(endpoint.target), deadline) as connection:
+        with context.wrap_socket(connection, server_hostname=name, do_handshake_on_connect=False) as tls:
+            deadline.run(tls.do_handshake)
+            yield tls
 
 
-def _verification_fault(e: ssl.SSLCertVerificationError, target: str, name: str, credentials: Credentials) -> Fault:
+def _verification_fault(
+    e: ssl.SSLCertVerificationError, endpoint: Endpoint, name: str, credentials: Credentials, deadline: Deadline
+) -> Fault:
+    target = endpoint.address
     if is_name_mismatch(e):
         return Fault(
             f"gateway {target} presented a certificate that is not valid for the name {name}"
@@ -72,8 +85,7 @@ def _verification_fault(e: ssl.SSLCertVerificationError, target: str, name: str,
         )
     if problem := certificate_time_fault(e):
         return Fault(f"gateway {target} {problem}", False)
-    host, _, port = target.rpartition(":")
-    issuer = _fetch_issuer(host.strip("[]"), int(port))
+    issuer = _fetch_issuer(endpoint, name, deadline)
     return Fault(
         f"gateway {target} is not trusted: it presented a certificate issued by CA '{issuer}';"
         f" {credentials.ca_certificates} does not contain that CA",
@@ -99,16 +111,15 @@ def is_plaintext(e: ssl.SSLError) -> bool:
     return "WRONG_VERSION_NUMBER" in reason or "RECORD_LAYER_FAILURE" in reason or "HTTP_REQUEST" in reason
 
 
-def _fetch_issuer(host: str, port: int) -> str:
+def _fetch_issuer(endpoint: Endpoint, name: str, deadline: Deadline) -> str:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
     # Skipping verification is safe, because this connection only reads the issuer's name and sends no data.
     context.verify_mode = ssl.CERT_NONE
     with contextlib.suppress(OSError, ValueError):
-        with socket.create_connection((host, port), _CONNECT_TIMEOUT) as connection:
-            with context.wrap_socket(connection) as tls:
-                presented = tls.getpeercert(binary_form=True)
-                return parse(presented).issuer if presented else "unknown"
+        with _handshake(endpoint, context, name, deadline) as tls:
+            presented = tls.getpeercert(binary_form=True)
+            return parse(presented).issuer if presented else "unknown"
     return "unknown"
 
 

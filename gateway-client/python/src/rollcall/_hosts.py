@@ -69,8 +69,9 @@ def resolve(host: str, port: int) -> List[str]:
 class HostAddresses:
     """The IP addresses of one target. Lookups run in the background, because they have no deadline. Thread-safe."""
 
-    def __init__(self, target: str, host: str, port: int) -> None:
-        self._target, self._host, self._port = target, host, port
+    def __init__(self, target: str, is_proxied: bool) -> None:
+        self._target, self._is_proxied = target, is_proxied
+        self._host, self._port = address(target)
         self._addresses: List[str] = []
         self._first_lookup = threading.Event()
         self._lock = threading.Lock()
@@ -90,7 +91,8 @@ class HostAddresses:
                 self._first_lookup.set()
 
     def _look_up(self) -> None:
-        self._addresses = resolve(self._host, self._port)
+        if not self._is_proxied:  # A proxy resolves the name itself, and may permit only that name.
+            self._addresses = resolve(self._host, self._port)
         self._first_lookup.set()
 
     def await_first_lookup(self, timeout: float) -> None:

@@ -1,7 +1,7 @@
-"""Makes an HTTPS request that is bounded in time and size, and that another thread can cancel.
+"""Opens connections and makes HTTPS requests that are bounded in time and size, and that another thread can cancel.
 
-urllib is unsuitable, because it would send a join token's secret through a proxy or after a redirect. The timeout of
-http.client applies to each read, so a slow server could prolong a request indefinitely. Only its parser is used.
+urllib is unsuitable, because it follows redirects, and its proxy rules differ from gRPC's. The timeout of http.client
+applies to each read, so a slow server could prolong a request indefinitely. Only its parser is used.
 """
 
 import contextlib
@@ -14,14 +14,24 @@ import socket
 import ssl
 import threading
 import time
-from typing import Any, Callable, Optional, Tuple, TypeVar, cast
+from concurrent import futures
+from typing import Any, Callable, List, Optional, Tuple, TypeVar, cast
 
 from ._hosts import address
+from ._proxy import Proxy, proxy_for
 
 _MAX_RESPONSE_BYTES = 1 << 18
 _CANCELLATION_POLL_INTERVAL = 0.1
 
 T = TypeVar("T")
+
+
+class ProxyError(OSError):
+    """The proxy is unreachable, or has not opened the tunnel."""
+
+    def __init__(self, message: str, is_transient: bool = True) -> None:
+        super().__init__(message)
+        self.is_transient = is_transient
 
 
 class Deadline:
@@ -36,9 +46,9 @@ class Deadline:
         return Deadline((self._expires_at - time.monotonic()) / count, self._canceled)
 
     def run(self, operation: Callable[[], T]) -> T:
-        """Repeats a socket operation for as long as it times out. Raises socket.timeout when the deadline expires."""
+        """Repeats an operation for as long as it times out. Raises socket.timeout when the deadline expires."""
         while time.monotonic() < self._expires_at and not self._canceled.is_set():
-            with contextlib.suppress(socket.timeout):
+            with contextlib.suppress(socket.timeout, futures.TimeoutError):
                 return operation()
         raise socket.timeout("timed out")
 
@@ -48,18 +58,15 @@ def request(
 ) -> Tuple[int, bytes]:
     """Sends a GET, or a POST if there is a body. Returns the response's status and body.
 
-    Raises OSError, which includes ssl.SSLError, or http.client.HTTPException.
+    Raises OSError, which includes ssl.SSLError and ProxyError, or http.client.HTTPException.
     """
     head = f"{'GET' if body is None else 'POST'} {path} HTTP/1.1\r\nHost: {target}\r\nConnection: close\r\n"
     if body is not None:
         head += f"Content-Type: application/jose\r\nContent-Length: {len(body)}\r\n"
-    unsent = f"{head}\r\n".encode("ascii") + (body or b"")
-    host, port = address(target)
-    with _connect(host, port, deadline) as connection:
-        with context.wrap_socket(connection, server_hostname=host, do_handshake_on_connect=False) as tls:
+    with connect(target, proxy_for(target), deadline) as connection:
+        with context.wrap_socket(connection, server_hostname=address(target)[0], do_handshake_on_connect=False) as tls:
             deadline.run(tls.do_handshake)
-            while unsent:
-                unsent = unsent[deadline.run(lambda: tls.send(unsent)) :]
+            _send(tls, f"{head}\r\n".encode("ascii") + (body or b""), deadline)
             with http.client.HTTPResponse(cast(socket.socket, _BoundedReader(tls, deadline))) as response:
                 response.begin()
                 content = response.read(_MAX_RESPONSE_BYTES)
@@ -68,12 +75,68 @@ def request(
                 return response.status, content
 
 
-def _connect(host: str, port: int, deadline: Deadline) -> socket.socket:
-    """Connects to the first of the host's IP addresses that responds within its share of the deadline."""
+def connect(target: str, proxy: Optional[Proxy], deadline: Deadline) -> socket.socket:
+    """Returns a connection to ``host:port``, whose operations need :meth:`Deadline.run`. Raises OSError.
+
+    With a proxy, the connection is a tunnel (RFC 9110 §9.3.6), so TLS still ends at the gateway (E3).
+    """
+    if proxy is None:
+        return _connect(target, deadline)
+    head = f"CONNECT {target} HTTP/1.1\r\nHost: {target}\r\n"
+    if proxy.authorization:
+        head += f"Proxy-Authorization: {proxy.authorization}\r\n"
+    with contextlib.ExitStack() as on_failure:
+        try:
+            connection = on_failure.enter_context(_connect(proxy.address, deadline))
+            _send(connection, f"{head}\r\n".encode(), deadline)
+            with http.client.HTTPResponse(cast(socket.socket, _BoundedReader(connection, deadline))) as response:
+                response.begin()
+        except OSError as e:
+            raise ProxyError(f"the connection to {proxy} failed: {e.strerror or e}") from e
+        except http.client.HTTPException:  # The exception would quote the response.
+            raise ProxyError(f"{proxy} did not respond with HTTP") from None
+        if response.status // 100 != 2:
+            raise _refusal(proxy, response.status)
+        on_failure.pop_all()
+    return connection
+
+
+def _refusal(proxy: Proxy, status: int) -> ProxyError:
+    problem = f"{proxy} responded with HTTP status {status}"
+    if status in (401, 407):
+        return ProxyError(f"{problem}; check the user and password in that variable", is_transient=False)
+    if status in (403, 405):
+        return ProxyError(f"{problem}; allow this port at the proxy, or add the host to no_proxy", is_transient=False)
+    return ProxyError(problem)
+
+
+def _send(connection: socket.socket, unsent: bytes, deadline: Deadline) -> None:
+    while unsent:
+        unsent = unsent[deadline.run(lambda: connection.send(unsent)) :]
+
+
+def look_up(target: str, deadline: Deadline) -> List[Any]:
+    """Calls getaddrinfo on a daemon thread, because it has no timeout and cannot be canceled. Raises OSError."""
+    result: "futures.Future[List[Any]]" = futures.Future()
+
+    def run() -> None:
+        try:
+            result.set_result(list(socket.getaddrinfo(*address(target), type=socket.SOCK_STREAM)))
+        except UnicodeError:
+            result.set_exception(socket.gaierror("the host name is malformed"))
+        except OSError as e:
+            result.set_exception(e)
+
     try:
-        entries = list(socket.getaddrinfo(host, port, type=socket.SOCK_STREAM))
-    except UnicodeError as e:
-        raise socket.gaierror("the host name is malformed") from e
+        threading.Thread(target=run, name="getaddrinfo", daemon=True).start()
+    except RuntimeError as e:  # For example, the interpreter is exiting.
+        raise OSError(str(e)) from e
+    return deadline.run(lambda: result.result(_CANCELLATION_POLL_INTERVAL))
+
+
+def _connect(target: str, deadline: Deadline) -> socket.socket:
+    """Connects to the first of the host's IP addresses that responds within its share of the deadline."""
+    entries = look_up(target, deadline)
     while True:
         share = deadline.share(len(entries))
         family, *_, ip = entries.pop(0)
@@ -110,8 +173,8 @@ def _connect_to_ip(family: int, ip: Any, deadline: Deadline) -> socket.socket:
 class _BoundedReader(io.RawIOBase):
     """Replaces the socket of an HTTPResponse, and enforces the deadline and the size limit."""
 
-    def __init__(self, tls: ssl.SSLSocket, deadline: Deadline) -> None:
-        self._tls = tls
+    def __init__(self, connection: socket.socket, deadline: Deadline) -> None:
+        self._connection = connection
         self._deadline = deadline
         self._received = 0
 
@@ -122,7 +185,7 @@ class _BoundedReader(io.RawIOBase):
         return True
 
     def readinto(self, buffer: Any) -> int:
-        count = self._deadline.run(lambda: self._tls.recv_into(buffer))
+        count = self._deadline.run(lambda: self._connection.recv_into(buffer))
         self._received += count
         if self._received > _MAX_RESPONSE_BYTES:
             raise http.client.HTTPException(f"the response is larger than {_MAX_RESPONSE_BYTES} bytes")
