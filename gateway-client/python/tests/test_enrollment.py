@@ -45,6 +45,7 @@ class EnrollmentTest(GatewayCase):
         self.assertEqual(reason, raised.exception.reason, raised.exception)
         self.assertIn(fragment, str(raised.exception))
         self.assertEqual(["key.pem"], os.listdir(self.directory("refused")))
+        return raised.exception
 
     def test_a_node_enrolls_registers_and_restarts_with_its_old_token(self):
         token = self.token(identity="node/0")
@@ -68,7 +69,8 @@ class EnrollmentTest(GatewayCase):
         self.assert_fails(valid[:-43] + SECRET, "join_token_unknown", "join token")
         with mock.patch("rollcall._enrollment.time", wraps=time) as clock:
             clock.time = lambda: time.time() + 600
-            self.assert_fails(valid, "clock_skew", "clock")
+            with mock.patch("rollcall._enrollment.retry_delay", return_value=TIMEOUT):
+                self.assertTrue(self.assert_fails(valid, "clock_skew", "clock").is_transient)
         for port, evidence in ((self.gateway.port, "node port"), (self.gateway.console_port, "HTTP status")):
             self.assert_fails(with_addresses(valid, f"localhost:{port}"), None, evidence)
         eventually(lambda: time.time() > expired_by, "the token has expired")

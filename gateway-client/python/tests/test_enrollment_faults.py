@@ -144,7 +144,9 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
     def test_credentials_that_are_invalid_on_this_clock_report_the_skew(self):
         self.server.lifetime = 30
         for self.server.clock_offset, message in ((280, "behind the gateway's"), (-100, "ahead of the gateway's")):
-            self.assertEqual("clock_skew", self.assert_fails(message).reason)
+            with mock.patch("rollcall._enrollment.retry_delay", return_value=TIMEOUT):
+                error = self.assert_fails(message)
+            self.assertEqual(("clock_skew", True), (error.reason, error.is_transient))
             self.assert_only_key_remains()
 
     def test_transient_failures_are_retried_at_each_address_with_the_same_key(self):

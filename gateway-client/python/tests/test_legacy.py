@@ -206,6 +206,13 @@ class LegacyClientTest(LegacyCase):
             self.assertIsNone(client.register_node(2, "10.0.0.1", 5000, []), "the id differs from the certificate's")
             self.assertTrue(client.register_node(1, "10.0.0.1", 5000, []))
 
+    def test_a_request_inside_a_callback_does_not_run_that_callback_again(self):
+        client = self.legacy(1, port=1, max_retry_attempts=1)
+        client.on_connection_lost = mock.Mock(side_effect=lambda _: client.health_check())
+        for count in (1, 2):
+            self.assertIsNone(client.get_nodes())
+            self.assertEqual(count, client.on_connection_lost.call_count)
+
     def test_the_command_line(self):
         command = [sys.executable, "-m", "rollcall.legacy", "--gateway-host", "localhost", "--log-level", "INFO"]
         command += ["--gateway-port", str(self.shared().port), "--node-id", "1", "--ip", "127.0.0.1", "--port", "5000"]

@@ -133,11 +133,6 @@ class CredentialsTest(unittest.TestCase):
         (self.directory / "token.jwt").write_text(before[1][7:40])
         self.assertEqual(before, token.header())
 
-    def test_expired_token_is_refused(self):
-        claims = base64.urlsafe_b64encode(b'{"exp": 1577923200}').decode().rstrip("=")
-        (self.directory / "token.jwt").write_text(f"e30.{claims}.e30")
-        self.assert_refused("token.jwt expired at 2020-01-02 00:00:00 UTC", "replace it with a new one")
-
     def test_oversized_token_is_refused(self):
         (self.directory / "token.jwt").write_text(f"e30.{'e30' * 1400}.e30")
         self.assert_refused("token.jwt has a token of 4208 characters", "at most 4096")
@@ -167,9 +162,13 @@ class CredentialsTest(unittest.TestCase):
         self.assert_refused("key.pem does not match")
 
     @needs("openssl", "openssl")
-    def test_expired_certificate_is_refused_before_connecting(self):
+    def test_an_expired_certificate_does_not_replace_a_working_one(self):
+        client = self.client()
+        self.addCleanup(client.close)
         self.write_certificate("spiffe://rollcall.dev/ns/alpha/node/1", "20200102000000Z")
-        self.assert_refused("cert.pem expired at 2020-01-02 00:00:00 UTC", "replace it with a new one")
+        with self.assertLogs("rollcall", "WARNING") as logs:
+            client._connections.reload()
+        self.assertRegex(logs.output[0], "keeping the previous.*cert.pem expired at 2020-01-02 00:00:00 UTC")
 
     @needs("openssl", "openssl")
     def test_a_certificate_without_a_spiffe_id_is_refused(self):

@@ -155,6 +155,18 @@ class RenewalTest(FakeEnrollmentCase):
         self.server.respond = None
         eventually(lambda: os.readlink(self.directory / "current") != before, "the renewal")
 
+    def test_a_member_waits_for_its_clock_and_reports_the_skew_once(self):
+        self.enroll_expired()
+        skew = '{"error": "clock_skew", "message": "the time is %d"}'
+        self.server.respond = lambda handler: handler.reply(400, skew % len(self.server.claims))
+        with self.assertLogs("rollcall", "WARNING") as logs, mock.patch("rollcall._backoff.INITIAL_BACKOFF", 0.03):
+            member = self.client().join("10.0.0.1", 5000)
+            eventually(lambda: member._loop._failures >= 3, "three attempts to register")
+        self.assertEqual(2, len(logs.output), "the renewal and the session each warn once")
+        self.assertRaisesRegex(TimeoutError, "clock_skew", member.wait_for_start, 0)
+        self.server.respond = None
+        eventually(lambda: member.state.value == "registered", "the registration")
+
     def test_a_refusal_by_the_gateway_causes_a_renewal(self):
         self.enroll()
         self.gateway.refuse("UNAUTHENTICATED")

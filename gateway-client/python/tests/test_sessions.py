@@ -44,6 +44,16 @@ class RecordingListener(SessionListener):
 
 
 class SessionTest(GatewayCase):
+    def test_the_registered_callback_can_update_the_node(self):
+        gateway, listener = self.shared(), mock.create_autospec(SessionListener, instance=True)
+        client = self.client(1, gateway.target)
+        session = client.register("10.0.0.1", 5000, listener=listener)
+        listener.registered.side_effect = lambda _: session.update(metadata={"updated": "yes"})
+        self.operator(gateway).reset_bootstrap("a test", force=True)
+        session.heartbeat()
+        self.assertEqual([{"updated": "yes"}], [node.metadata for node in client.nodes()])
+        self.assertEqual(2, listener.registered.call_count)
+
     def test_full_session_lifecycle(self):
         gateway = self.shared()
         with self.client(1, gateway.target) as first, self.client(2, gateway.target) as second:

@@ -128,9 +128,9 @@ class Connections:
         files = credentials.resolved()
         self._is_enrolled = files != credentials  # Expired credentials of an enrolled node are renewed before a call.
         self._token = Token(files.token)
-        if not self._is_enrolled:
-            self._token.header()
-        self._material = files.read(may_be_expired=self._is_enrolled)
+        self._token.header()
+        # The gateway decides whether the credentials have expired, because this machine's clock may be wrong.
+        self._material = files.read(may_be_expired=True)
         self._targets = preference_order(targets, self._material.identity.uri)
         self._lock = threading.Lock()
         self._hosts = {target: HostAddresses(target, proxy_for(target) is not None) for target in targets}

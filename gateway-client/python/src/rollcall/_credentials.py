@@ -25,8 +25,6 @@ _MAX_FILE_BYTES = 1 << 20
 # The gateway accepts tokens up to this length. The client checks the length itself, because a much longer token makes
 # the gateway close the connection without an error message.
 _MAX_TOKEN_LENGTH = 4096
-# The client keeps sending a token for this long after it expires, because the gateway tolerates that much clock skew.
-_CLOCK_SKEW = timedelta(seconds=30)
 _MAX_WARNING_PERIOD = timedelta(days=1)
 ENROLLMENT_STATE = "enrollment.json"
 
@@ -161,14 +159,9 @@ class Token:
         return self._path
 
     def header(self) -> Tuple[str, str]:
-        """Returns the authorization header. Raises CredentialsError if the token is missing or has expired."""
+        """Returns the authorization header. Raises CredentialsError if the token is missing or malformed."""
         with self._lock:
             self._reload_if_changed()
-            expires_at = self._validity.expires_at if self._validity else None
-            if expires_at is not None and datetime.now(timezone.utc) - expires_at > _CLOCK_SKEW:
-                raise CredentialsError(
-                    f"{self._path} expired at {expires_at:%Y-%m-%d %H:%M:%S} UTC; replace it with a new one"
-                )
             return "authorization", "Bearer " + self._text
 
     def validity(self) -> Optional[Validity]:

@@ -84,7 +84,7 @@ def _verification_fault(
             False,
         )
     if problem := certificate_time_fault(e):
-        return Fault(f"gateway {target} {problem}", False)
+        return Fault(f"gateway {target} {problem}", True)  # This machine may not have set its clock yet.
     issuer = _fetch_issuer(endpoint, name, deadline)
     return Fault(
         f"gateway {target} is not trusted: it presented a certificate issued by CA '{issuer}';"

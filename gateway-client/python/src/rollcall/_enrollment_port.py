@@ -10,7 +10,7 @@ from typing import List, Optional
 
 from ._certificate import Certificate, certificates
 from ._diagnosis import certificate_time_fault, is_name_mismatch, is_plaintext
-from ._errors import GatewayError
+from ._errors import CLOCK_SKEW, GatewayError, clock_error
 from ._hosts import address
 from ._https import Deadline, ProxyError, request
 from ._join_token import DEFAULT_ENROLL_PORT
@@ -94,7 +94,10 @@ class EnrollmentPort:
             reason, message = error["error"], error["message"]
             if re.fullmatch(r"[a-z_]{1,64}", reason) and isinstance(message, str):
                 message = (message.replace(secret, "…") if secret else message)[:_MAX_MESSAGE_LENGTH]
-                return GatewayError(f"gateway {self._target}: {message} ({reason})", code, reason, None, is_transient)
+                message = f"gateway {self._target}: {message} ({reason})"
+                if reason == CLOCK_SKEW:
+                    return clock_error(message)
+                return GatewayError(message, code, reason, None, is_transient)
         except (ValueError, KeyError, TypeError, RecursionError):
             pass  # The error comes from the HTTP server's limits, a load balancer or another service.
         if is_transient:
@@ -107,9 +110,10 @@ class EnrollmentPort:
                 f"presented a certificate that is not valid for the name {address(self._target)[0]}; add the name to"
                 " the gateway's certificate, or correct its enroll-addresses"
             )
+        if problem := certificate_time_fault(e):
+            return clock_error(f"gateway {self._target} {problem}")
         return self._permanent(
-            certificate_time_fault(e)
-            or f"presented a certificate that was not issued by {ca_description}, so the request was not sent"
+            f"presented a certificate that was not issued by {ca_description}, so the request was not sent"
         )
 
     def _unreachable(self, e: OSError) -> GatewayError:

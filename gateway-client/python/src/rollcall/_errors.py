@@ -8,6 +8,7 @@ from google.protobuf.message import DecodeError
 
 from .v1 import refusal_pb2
 
+CLOCK_SKEW = "clock_skew"
 _TRANSIENT = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED", "ABORTED"}
 # An error with one of these status codes is permanent, unless it is marked as transient. A permanent error persists
 # until someone corrects the credentials, the address or the gateway's configuration. For example, UNAVAILABLE is
@@ -92,6 +93,16 @@ class EpochEndedError(Exception):
             else "discard what the node has created for that epoch, and start again"
         )
         return f"node {self.node_id} belongs to the cluster of epoch {self.epoch}, which has ended; {remedy}"
+
+
+def clock_error(message: str) -> GatewayError:
+    """A wrong clock is transient, because a machine often sets its clock only after its services have started."""
+    return GatewayError(message, "UNAVAILABLE", CLOCK_SKEW)
+
+
+def cause_of(error: Optional[Exception]) -> str:
+    """Returns the same text for each repetition of a failure. The message of a clock error changes with the time."""
+    return CLOCK_SKEW if isinstance(error, GatewayError) and error.reason == CLOCK_SKEW else str(error)
 
 
 def combine_failures(failures: List[GatewayError]) -> GatewayError:

@@ -9,7 +9,7 @@ from typing import Any, Mapping
 from ._certificate import Certificate, certificates
 from ._credentials import identity_of, parse_jwt
 from ._enrolled_directory import EnrollmentState
-from ._errors import CredentialsError, GatewayError
+from ._errors import CredentialsError, GatewayError, clock_error
 from ._hosts import address_list
 
 # If this machine's clock is ahead, the credentials expire early here. The renewal must still come before that.
@@ -73,5 +73,4 @@ def _require_valid(leaf: Certificate, target: str, now: float) -> None:
         problem += " ahead of the gateway's"
     else:
         return
-    message = f"gateway {target} issued credentials that {problem}; synchronize the clocks"
-    raise GatewayError(message, "INVALID_ARGUMENT", "clock_skew")
+    raise clock_error(f"gateway {target} issued credentials that {problem}; synchronize the clocks")

@@ -9,7 +9,7 @@ import time
 from dataclasses import dataclass
 from typing import Callable, Optional, Tuple, TypeVar, Union
 
-from ._errors import GatewayError
+from ._errors import CredentialsError, GatewayError
 from ._rounds import (
     FINISHED,
     RUNNING,
@@ -135,6 +135,14 @@ class Rendezvous:
         self._watcher.join()
 
     def _follow(self) -> None:
+        while True:
+            try:
+                return self._inspect_changes()
+            except (GatewayError, CredentialsError):
+                # The gateway has accepted the registration, so the watch may recover. _repeat reports the cause.
+                time.sleep(_POLL_INTERVAL)
+
+    def _inspect_changes(self) -> None:
         # A finished agent deregisters immediately, so every change must be inspected, not only the latest view.
         for change in self._watch:
             state = AgentState.of(change.node) if change.node and change.node.status == "active" else None

@@ -12,7 +12,7 @@ from ._backoff import Failure
 from ._connections import Connections
 from ._enrolled_directory import EnrolledDirectory, EnrollmentState
 from ._enrollment import MAX_REQUEST_TIMEOUT, renew
-from ._errors import CredentialsError, GatewayError
+from ._errors import CredentialsError, GatewayError, cause_of
 from ._renewal_schedule import RenewalSchedule
 
 _log = logging.getLogger("rollcall")
@@ -118,7 +118,7 @@ class Renewal:
 
     def _on_failure(self, error: Exception) -> None:
         is_expected = isinstance(error, (GatewayError, CredentialsError))
-        if str(error) != str(self._failure) and not self._closed.is_set():
+        if cause_of(error) != cause_of(self._failure) and not self._closed.is_set():
             message = "Cannot renew the credentials in %s; retrying: %s"
             _log.warning(message, self._directory.path, error, exc_info=not is_expected)
         with self._changed:

@@ -12,6 +12,7 @@ from . import _arguments
 from ._backoff import Failure
 from ._connections import Connections
 from ._credentials import Validity
+from ._errors import cause_of
 from ._model import Registration
 
 _log = logging.getLogger("rollcall")
@@ -43,7 +44,10 @@ class SessionListener:
     """
 
     def registered(self, registration: Registration) -> None:
-        """Called after each registration. The epoch, the session id and ``is_bootstrap`` may have changed."""
+        """Called after each registration. The epoch, the session id and ``is_bootstrap`` may have changed.
+
+        An update is reported only if it has registered the node again, so this method may call ``update``.
+        """
 
     def connection_lost(self, cause: Failure) -> None:
         """Called when a call to the gateway fails. The session keeps retrying.
@@ -121,8 +125,8 @@ class SessionNotifier:
         self.outage = cause
         if self.disconnected_since is None:
             self.disconnected_since = datetime.now(timezone.utc)
-        if str(cause) not in self._reported_errors:
-            self._reported_errors.add(str(cause))
+        if cause_of(cause) not in self._reported_errors:
+            self._reported_errors.add(cause_of(cause))
             _log.warning("A call from node %s to the gateway failed; retrying: %s", self._node_id, cause)
             self._notify(lambda: self._listener.connection_lost(cause))
 

@@ -174,6 +174,10 @@ class SessionLoop:
             if updated.revision.epoch > self.registration.revision.epoch and not updated.is_bootstrap:
                 # A new epoch has begun. Send a heartbeat now; its response will make the session register again.
                 self._schedule(0.0)
+            elif self._state is SessionState.REGISTERED and _continues(self.registration, updated):
+                self.latest = updated
+                self._on_response()
+                self._schedule_heartbeat()
             else:
                 self._on_registered(updated)
         return updated
@@ -457,6 +461,12 @@ class SessionLoop:
     def _jittered(interval: float) -> float:
         """Adds up to 10% of jitter, so that nodes that started together do not send heartbeats in lockstep."""
         return interval * random.uniform(0.9, 1.1)
+
+
+def _continues(previous: Registration, updated: Registration) -> bool:
+    """Returns whether an update has changed only the node's details."""
+    has_new_grant = updated.is_bootstrap and not previous.is_bootstrap
+    return updated.revision.epoch == previous.revision.epoch and not (updated.is_new or has_new_grant)
 
 
 def _refuses_description(error: BaseException) -> bool:

@@ -108,7 +108,8 @@ class ClusterWatch:
     Read :attr:`view`, call :meth:`wait_for`, or iterate over the changes. Iteration starts with a snapshot, blocks
     until the next change, and stops when the watch is closed. Each change is delivered once, so a second loop continues
     where the first one stopped. A new snapshot replaces the missed changes if more than 1,000 are waiting for the
-    iteration, or if the gateway no longer retains them after an outage.
+    iteration, or if the gateway no longer retains them after an outage. Like :meth:`wait_for`, iteration raises a
+    permanent failure that precedes the first snapshot.
     """
 
     def __init__(
@@ -212,6 +213,8 @@ class ClusterWatch:
                     self._backlog = deque([Change("snapshot", self._view)])
                 if self._backlog:
                     return self._backlog.popleft()
+                if self._view is None and (refusal := self._refusal) is not None:
+                    raise refusal
             yield math.inf
         return None
 

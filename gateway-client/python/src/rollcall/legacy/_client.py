@@ -19,6 +19,7 @@ _log = logging.getLogger("rollcall.legacy")
 _CREDENTIALS = "ROLLCALL_CREDENTIALS"
 _INTERVAL_BEFORE_REGISTRATION = 30.0
 _MAX_BACKOFF = 10.0
+_this_thread = threading.local()
 
 T = TypeVar("T")
 FAILURES = (GatewayError, CredentialsError, ValueError, TypeError, RuntimeError)
@@ -299,12 +300,19 @@ class _LegacyListener(SessionListener):
 
 
 def _notify(callback: Optional[Callable[[T], None]], argument: T) -> None:
-    """Runs the callback if it is set. Its exceptions are logged, so that they are not mistaken for a failed request."""
-    if callback is not None:
+    """Runs the callback if it is set. Its exceptions are logged, so that they are not mistaken for a failed request.
+
+    A request that the callback makes does not run the same callback again, which could recurse without end.
+    """
+    running = getattr(_this_thread, "callbacks", ())
+    if callback is not None and callback not in running:
+        _this_thread.callbacks = (*running, callback)
         try:
             callback(argument)
         except Exception:  # pylint: disable=broad-except
             _log.exception("A callback raised an exception, which the client ignores")
+        finally:
+            _this_thread.callbacks = running
 
 
 def _node(node: Node) -> Dict[str, Any]:
