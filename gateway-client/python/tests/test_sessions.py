@@ -3,6 +3,7 @@
 import base64
 import json
 import os
+import random
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -53,6 +54,34 @@ class SessionTest(GatewayCase):
         session.heartbeat()
         self.assertEqual([{"updated": "yes"}], [node.metadata for node in client.nodes()])
         self.assertEqual(2, listener.registered.call_count)
+
+    def test_a_session_does_not_draw_from_the_global_random_generator(self):
+        client = self.client(1, self.shared().target)
+        before = random.getstate()
+        client.register("10.0.0.1", 5000).heartbeat()
+        self.assertTrue(before == random.getstate())
+
+    @mock.patch("rollcall._session_loop._CLEANUP_TIMEOUT", TIMEOUT)
+    def test_a_registration_that_is_interrupted_or_loses_its_reply_is_removed(self):
+        client = self.client(1, self.shared().target)
+        for failure in (KeyboardInterrupt(), GatewayError("no reply", "DEADLINE_EXCEEDED")):
+            with mock.patch("rollcall._model.Registration.of", side_effect=failure):
+                self.assertRaises(type(failure), client.register, "10.0.0.1", 5000, timeout=0)
+            self.assertEqual([], client.nodes())
+        self.assertTrue(self.client(2, self.shared().target).register("10.0.0.2", 5000).is_bootstrap)
+
+    def test_nothing_remains_if_the_thread_of_a_session_cannot_start(self):
+        def start(thread, real=threading.Thread.start):
+            if thread.name.startswith("rollcall-session"):
+                raise RuntimeError("can't start new thread")
+            real(thread)
+
+        client = self.client(1, self.shared().target)
+        for method in (client.register, client.join):
+            with self.subTest(method.__name__), mock.patch.object(threading.Thread, "start", start):
+                self.assertRaisesRegex(RuntimeError, "new thread", method, "10.0.0.1", 5000)
+                self.assertNotIn("rollcall-watch", [thread.name for thread in threading.enumerate()])
+                self.assertEqual([], client.nodes())
 
     def test_full_session_lifecycle(self):
         gateway = self.shared()

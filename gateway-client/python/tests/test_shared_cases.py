@@ -361,7 +361,7 @@ class SharedCasesTest(unittest.TestCase):
     def test_r2_client_with_only_stale_targets_searches_rarely_and_finds_a_recovery(self, duration, minimum, maximum):
         first, second = self.gateway_in("1@60"), self.gateway_in("1@58")
         self.resources.enter_context(mock.patch("rollcall._hosts.resolve", return_value=[]))
-        self.resources.enter_context(mock.patch("random.uniform", return_value=1))
+        self.resources.enter_context(mock.patch("rollcall._backoff.jitter.uniform", return_value=1))
         client, clock = self.client(first.target, second.target), mock.Mock(return_value=0)
         client._reads._schedule = SearchSchedule(clock)
         for clock.return_value in range(int(duration)):

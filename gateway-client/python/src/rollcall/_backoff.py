@@ -7,6 +7,10 @@ from ._errors import CredentialsError, GatewayError
 
 Failure = Union[GatewayError, CredentialsError]
 
+# The global generator belongs to the application. Drawing from it would make a seeded program irreproducible, and nodes
+# with the same seed would retry in lockstep.
+jitter = random.SystemRandom()
+
 INITIAL_BACKOFF = 0.25
 # The longest delay after a failure that needs intervention. It is short because the fix may happen at the gateway,
 # where the client cannot observe it.
@@ -30,4 +34,4 @@ def retry_delay(failure: Failure, failures: int, max_backoff: float, lease: floa
     else:
         delay = min(max_backoff, INITIAL_BACKOFF * 2 ** min(failures, 20))
     requested = failure.retry_after if isinstance(failure, GatewayError) else None
-    return max(delay * random.uniform(0.5, 1.0), requested or 0.0)
+    return max(delay * jitter.uniform(0.5, 1.0), requested or 0.0)

@@ -3,13 +3,13 @@
 import hashlib
 import logging
 import os
-import random
 import threading
 from typing import Callable, Dict, List, Optional, Set, Tuple
 from urllib.parse import quote
 
 import grpc
 
+from ._backoff import jitter
 from ._credentials import Credentials, Identity, TlsMaterial, Token, Validity
 from ._errors import CredentialsError, GatewayError
 from ._hosts import Endpoint, HostAddresses, address
@@ -336,7 +336,7 @@ class Connections:
 
     def _schedule_failback(self) -> None:
         if self._failback_timer is None and self._preferred != 0 and not self._is_closed:
-            delay = FAILBACK_DELAY_SECONDS * random.uniform(0.8, 1.2)
+            delay = FAILBACK_DELAY_SECONDS * jitter.uniform(0.8, 1.2)
             self._failback_timer = threading.Timer(delay, self._try_failback)
             self._failback_timer.daemon = True
             self._failback_timer.name = "rollcall-failback"

@@ -2,7 +2,6 @@
 
 import logging
 import os
-import random
 import threading
 import time
 from dataclasses import replace
@@ -10,7 +9,7 @@ from pathlib import Path
 from typing import Any, Dict, List, Optional, Tuple, Union
 
 from . import _arguments, _node_key
-from ._backoff import retry_delay
+from ._backoff import jitter, retry_delay
 from ._credentials import Credentials, read_ca_certificates, read_certificates, read_file
 from ._enrolled_directory import EnrolledDirectory, EnrollmentState
 from ._enrollment_port import EnrollmentPort, pinned_ca
@@ -123,7 +122,7 @@ def _obtain(
     key = _node_key.NodeKey(directory.key, read_file(directory.key))
     proof, secret = _proof(state, token)
     failures: List[GatewayError] = []
-    for target in random.sample(state.enroll_addresses, len(state.enroll_addresses)):
+    for target in jitter.sample(state.enroll_addresses, len(state.enroll_addresses)):
         port = EnrollmentPort(target, Deadline(request_timeout, canceled))
         try:
             if token is None:

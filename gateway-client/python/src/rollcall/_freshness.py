@@ -1,9 +1,9 @@
 """Tracks how recent the state is that a client has seen (R1), and that a gateway serves (R2)."""
 
-import random
 import threading
 from typing import Any, Callable, NamedTuple, Optional
 
+from ._backoff import jitter
 from ._model import Revision, age_of
 from .v1 import gateway_pb2 as pb
 
@@ -113,5 +113,5 @@ class SearchSchedule:
             self._is_searching = False
             self._last_search_at = self._clock()
             self._interval = min(2 * self._interval, _MAX_SEARCH_INTERVAL) if self.searches else _MIN_SEARCH_INTERVAL
-            self._jitter = random.uniform(0.8, 1.2)
+            self._jitter = jitter.uniform(0.8, 1.2)
             self.searches += 1

@@ -2,13 +2,12 @@
 
 import copy
 import logging
-import random
 import threading
 import time
 from pathlib import Path
 from typing import Optional
 
-from ._backoff import Failure
+from ._backoff import Failure, jitter
 from ._connections import Connections
 from ._enrolled_directory import EnrolledDirectory, EnrollmentState
 from ._enrollment import MAX_REQUEST_TIMEOUT, renew
@@ -80,7 +79,7 @@ class Renewal:
                 self._on_failure(e)
             with self._changed:
                 # With the jitter, one of the processes that share a directory usually renews before the others look.
-                self._changed.wait_for(lambda: self._is_woken, _POLL_INTERVAL * random.uniform(0.5, 1.0))
+                self._changed.wait_for(lambda: self._is_woken, _POLL_INTERVAL * jitter.uniform(0.5, 1.0))
                 self._is_woken = False
 
     def _follow_directory(self) -> None:

@@ -1,8 +1,8 @@
 """Decides when to renew credentials, and when to retry a failed renewal."""
 
-import random
 from typing import Callable
 
+from ._backoff import jitter
 from ._credentials import Validity
 
 _MAX_RETRY_DELAY = 55.0  # Together with the poll interval, this stays below the minute that the protocol allows.
@@ -45,7 +45,7 @@ class RenewalSchedule:
             delay = min(delay, max(_MIN_RETRY_DELAY, remaining / _MIN_RETRIES_BEFORE_EXPIRY))
         self._failures += 1
         self._no_hurry_until = self._monotonic() + (_MIN_RETRY_DELAY if is_transient else _MIN_REFUSAL_INTERVAL)
-        self._schedule(delay * random.uniform(0.5, 1.0))
+        self._schedule(delay * jitter.uniform(0.5, 1.0))
 
     def hurry(self) -> bool:
         """Makes the renewal due and returns True, unless an attempt has failed too recently."""

@@ -1,13 +1,12 @@
 """The state machine that keeps one node registered."""
 
 import logging
-import random
 import secrets
 import threading
 import time
 from typing import Callable, Dict, Mapping, Optional, Sequence, Tuple
 
-from ._backoff import INITIAL_BACKOFF, Failure, needs_intervention, retry_delay
+from ._backoff import INITIAL_BACKOFF, Failure, jitter, needs_intervention, retry_delay
 from ._calls import HEARTBEAT, REGISTER_NODE, REMOVE_NODE, Calls
 from ._description import NodeDescription
 from ._errors import CredentialsError, GatewayError
@@ -20,6 +19,7 @@ _log = logging.getLogger("rollcall")
 
 _MAX_REGISTER_BACKOFF = 5.0
 _MIN_CALL_TIMEOUT = 1.0
+_CLEANUP_TIMEOUT = 2.0
 _MIN_HEARTBEAT_INTERVAL = 0.02
 # The interval in seconds at which the credential files are checked for changes during a long backoff.
 _FILE_POLL_INTERVAL = 1.0
@@ -104,12 +104,15 @@ class SessionLoop:
         self._calls.add_observer(self._on_revision)
         try:
             self._register_first(timeout, canceled)
-        except BaseException:
-            self._calls.remove_observer(self._on_revision)
-            # If the listener exited or was interrupted, the node is registered, but no thread will renew its lease.
+            self._thread.start()
+        except BaseException as e:
             self.close(remove=self.latest is not None)
+            if self._thread.ident is None:
+                self._calls.remove_observer(self._on_revision)
+            if self.latest is None and _may_have_been_applied(e):
+                # Otherwise, the node could hold the bootstrap grant until its lease expires.
+                self._leave(self.incarnation, min(self._calls.timeout, _CLEANUP_TIMEOUT))
             raise
-        self._thread.start()
 
     def _register_first(self, timeout: float, canceled: threading.Event) -> None:
         give_up_at = time.monotonic() + timeout
@@ -220,7 +223,7 @@ class SessionLoop:
             self._calls.call(REMOVE_NODE, pb.RemoveNodeRequest(node_id=self.node_id, incarnation=incarnation), timeout)
         except (GatewayError, CredentialsError, ValueError) as e:
             _log.info(
-                "Node %s could not deregister, so it stays registered until its lease expires: %s", self.node_id, e
+                "Node %s could not deregister, so it may stay registered until its lease expires: %s", self.node_id, e
             )
 
     def _run(self) -> None:
@@ -403,7 +406,7 @@ class SessionLoop:
         """Schedules an early heartbeat, which opens a new stream. Runs on the stream's reader thread."""
         if self._state is SessionState.REGISTERED:
             self._honor_retry_delay(cause)
-            self._schedule(min(INITIAL_BACKOFF * random.uniform(0.2, 1.0), self.heartbeat_interval))
+            self._schedule(min(INITIAL_BACKOFF * jitter.uniform(0.2, 1.0), self.heartbeat_interval))
 
     def _on_failure(self, cause: Failure, stamp: object) -> None:
         """Reports a failure and schedules a retry.
@@ -460,7 +463,14 @@ class SessionLoop:
     @staticmethod
     def _jittered(interval: float) -> float:
         """Adds up to 10% of jitter, so that nodes that started together do not send heartbeats in lockstep."""
-        return interval * random.uniform(0.9, 1.1)
+        return interval * jitter.uniform(0.9, 1.1)
+
+
+def _may_have_been_applied(error: BaseException) -> bool:
+    """Returns whether a call was interrupted or may have lost its reply, instead of being refused."""
+    if isinstance(error, GatewayError):
+        return error.is_transient and error.code in ("UNAVAILABLE", "DEADLINE_EXCEEDED")
+    return not isinstance(error, CredentialsError)
 
 
 def _continues(previous: Registration, updated: Registration) -> bool:

@@ -128,7 +128,7 @@ class GatewayClient:
         Such a node never bootstraps the cluster, is never its leader, and does not count as a member (B8).
 
         Transient failures are retried for up to ``timeout`` seconds, after which the last failure is raised. All other
-        failures are raised immediately.
+        failures are raised immediately. If the node may have been registered nevertheless, it is removed first.
         """
         description = NodeDescription.of((host, port), capabilities, metadata, leader_eligible)
         return self._register(description, member_of_epoch, listener, timeout, threading.Event())
@@ -198,13 +198,15 @@ class GatewayClient:
         self, resource: Union[SessionLoop, ClusterMember, ClusterWatch], start: Callable[[], None] = lambda: None
     ) -> None:
         """Makes :meth:`close` close the resource, and calls ``start`` unless the client has been closed already."""
-        with self._lock:
-            if not self._is_closed:
+        try:
+            with self._lock:
+                if self._is_closed:
+                    raise ValueError("the client is closed")
                 self._open.append(resource)
                 start()
-                return
-        resource.close()
-        raise ValueError("the client is closed")
+        except BaseException:
+            resource.close()
+            raise
 
     def watch(self) -> ClusterWatch:
         """Starts to watch the namespace in the background, and returns immediately; see :class:`ClusterWatch`."""
