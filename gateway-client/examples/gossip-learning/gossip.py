@@ -8,8 +8,10 @@ import logging
 import socket
 import socketserver
 import threading
+import time
 
 TIMEOUT = 2.0
+MAX_DOCUMENT_BYTES = 16 << 20
 
 
 def _gossip_address(raft_address):
@@ -30,13 +32,24 @@ def serve(raft_address, document):
     threading.Thread(target=Server(_gossip_address(raft_address), Handler).serve_forever, daemon=True).start()
 
 
+def _download(raft_address):
+    """A socket's timeout applies to each read, so a slow peer could otherwise delay a round indefinitely."""
+    deadline, content = time.monotonic() + TIMEOUT, b""
+    with socket.create_connection(_gossip_address(raft_address), TIMEOUT) as peer:
+        while (remaining := deadline - time.monotonic()) > 0 and len(content) <= MAX_DOCUMENT_BYTES:
+            peer.settimeout(remaining)
+            if not (chunk := peer.recv(1 << 16)):
+                return content
+            content += chunk
+    raise OSError("the response is too slow or too large")
+
+
 def fetch(raft_addresses):
     """Returns the documents of those peers that respond."""
     documents = []
     for address in raft_addresses:
         try:
-            with socket.create_connection(_gossip_address(address), TIMEOUT) as peer, peer.makefile() as stream:
-                documents.append(json.load(stream))
+            documents.append(json.loads(_download(address)))
         except (OSError, ValueError) as e:
             logging.info("Skipping the peer %s: %s", address, e)
     return documents

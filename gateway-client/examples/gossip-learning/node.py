@@ -97,7 +97,7 @@ def main():
     parser.add_argument("--gateway", required=True, help="the gateway's address, as HOST:PORT")
     parser.add_argument("--credentials", required=True, help="the directory with this node's credentials")
     parser.add_argument("--state", required=True, type=Path, help="the directory for this node's Raft log and model")
-    parser.add_argument("--host", default="127.0.0.1", help="the IPv4 address at which peers reach this node")
+    parser.add_argument("--host", help="this node's IPv4 address (default: that of the route to the gateway)")
     parser.add_argument("--port", required=True, type=int, help="the port for Raft; gossip uses the next port")
     parser.add_argument("--parts", default=5, type=int, help="the number of parts into which the data is divided")
     parser.add_argument("--round-interval", default=1.0, type=float, help="the minimum duration of a round in seconds")
@@ -107,11 +107,12 @@ def main():
         signal.signal(number, stop)
     try:
         with GatewayClient(options.gateway, options.credentials) as client:
+            options.host = options.host or client.local_address()
             run(client, options)
     except EpochEndedError as e:
         sys.exit(f"{e}\nTo start again as a new node, delete {options.state}.")
     except (CredentialsError, GatewayError, OSError, SyncObjException) as e:
-        sys.exit(f"The node at {options.host}:{options.port} has failed: {e}")
+        sys.exit(f"The node on port {options.port} has failed: {e}")
 
 
 if __name__ == "__main__":

@@ -16,7 +16,7 @@ NODE_IDS = range(1, 6)
 def start_node(node_id, options, output):
     command = [sys.executable, str(Path(__file__).with_name("node.py")), f"--gateway={options.gateway}"]
     command += [f"--credentials={options.credentials}/node-{node_id}", f"--state={options.state}/node-{node_id}"]
-    command += [f"--port={options.port + 2 * (node_id - 1)}", f"--parts={len(NODE_IDS)}"]
+    command += [f"--port={options.port + 2 * (node_id - 1)}", f"--parts={len(NODE_IDS)}", "--host=127.0.0.1"]
     # A separate session keeps Ctrl-C from reaching the node, which would otherwise be interrupted twice.
     return subprocess.Popen(command, stdout=output, start_new_session=True)
 
@@ -43,13 +43,13 @@ def main():
     parser.add_argument("--state", default="gossip-state", help="the nodes' storage directory (default: %(default)s)")
     parser.add_argument("--port", default=7100, type=int, help="the first of ten ports (default: %(default)s)")
     options = parser.parse_args()
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 
     parts = [learning.training_data(part, len(NODE_IDS)) for part in range(len(NODE_IDS))]
     alone = max(learning.accuracy_without_gossip([part]) for part in parts)
     print(f"Training on the pooled data reaches {learning.accuracy_without_gossip(parts):.1f}%.")
     print(f"A node that trains only on its own part reaches at most {alone:.1f}%.")
 
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
     reader, writer = os.pipe()
     nodes = [start_node(node_id, options, writer) for node_id in NODE_IDS]
     os.close(writer)

@@ -1,9 +1,12 @@
 """Repeatedly calls the given xDS targets, such as xds:///raft, and prints the result whenever it changes."""
 
+import signal
 import sys
 import time
 
 import grpc
+
+signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 
 # This example calls the standard gRPC health service. An empty request checks the health of the whole server.
 # To call your own services, use generated stubs instead.

@@ -11,12 +11,14 @@ import socket
 import subprocess
 import sys
 import tempfile
+import threading
+import time
 import unittest
 from importlib.util import find_spec
 from pathlib import Path
 from unittest import mock
 
-from harness import ROOT, GatewayCase, eventually, long_form
+from harness import ROOT, TIMEOUT, GatewayCase, eventually, long_form
 
 EXAMPLE = ROOT / "gateway-client" / "examples" / "gossip-learning"
 NODE_IDS = range(4)
@@ -114,6 +116,23 @@ class GossipLearningTest(GatewayCase):
             return [node.model for node in nodes]
 
         self.assertTrue(models([0, 1]) == models([1, 0]))
+
+    def test_a_peer_that_never_finishes_its_response_is_skipped(self):
+        def respond():
+            with server.accept()[0] as peer, contextlib.suppress(OSError):
+                for _ in range(int(TIMEOUT / 0.01)):
+                    peer.sendall(b" ")
+                    time.sleep(0.01)
+                peer.sendall(b"{}")
+
+        names = {}
+        exec((EXAMPLE / "gossip.py").read_text(), names)
+        names["TIMEOUT"] = 0.1
+        with socket.create_server(("127.0.0.1", self.first_port + 1)) as server:
+            responder = threading.Thread(target=respond)
+            responder.start()
+            self.assertEqual([], names["fetch"]([f"127.0.0.1:{self.first_port}"]))
+            responder.join()
 
     def test_all_nodes_learn_the_pooled_data_despite_failures_and_restarts(self):
         learning = runpy.run_path(str(EXAMPLE / "learning.py"))

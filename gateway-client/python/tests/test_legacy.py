@@ -2,12 +2,13 @@
 
 import os
 import signal
+import socket
 import subprocess
 import sys
 import time
 from unittest import mock
 
-from harness import TIMEOUT, GatewayCase, eventually, interruptible, within
+from harness import ROOT, TIMEOUT, GatewayCase, eventually, interruptible, within
 from rollcall.legacy import GatewayDiscoveryInterface, GRPCGatewayClient, GRPCGatewayDiscoveryMixin
 
 NODE = {"node_id", "ip_address", "port", "capabilities", "status", "last_seen", "join_timestamp", "metadata"}
@@ -212,6 +213,28 @@ class LegacyClientTest(LegacyCase):
         for count in (1, 2):
             self.assertIsNone(client.get_nodes())
             self.assertEqual(count, client.on_connection_lost.call_count)
+
+    def test_the_command_line_advertises_the_address_of_its_route(self):
+        arguments = ["", f"--gateway-port={self.shared().port}", "--node-id=1", f"--credentials={self.node(1)}"]
+        program = f"import runpy, sys, rollcall; sys.argv = {arguments}\n"
+        program += "rollcall.GatewayClient.local_address = lambda _: '10.0.0.9'\n"
+        program += "runpy.run_module('rollcall.legacy', run_name='__main__')"
+        with subprocess.Popen([sys.executable, "-c", program], stdout=subprocess.PIPE) as process:
+            process.stdout.readline()
+            process.terminate()
+            self.assertEqual(0, process.wait(TIMEOUT))
+        self.assertEqual("10.0.0.9", self.legacy(2).get_nodes()[0]["ip_address"])
+
+    def test_commands_that_are_still_connecting_exit_with_0_after_sigterm(self):
+        for *command, address in (
+            ("-m", "rollcall.legacy", "--node-id=1", f"--credentials={self.node(1)}", "--gateway-port=%d"),
+            (ROOT / "gateway-client" / "examples" / "xds" / "call.py", "localhost:%d"),
+        ):
+            with self.subTest(command), socket.create_server(("127.0.0.1", 0)) as server:
+                with subprocess.Popen([sys.executable, *command, address % server.getsockname()[1]]) as process:
+                    with server, server.accept()[0]:
+                        process.terminate()
+                    self.assertEqual(0, process.wait(TIMEOUT))
 
     def test_the_command_line(self):
         command = [sys.executable, "-m", "rollcall.legacy", "--gateway-host", "localhost", "--log-level", "INFO"]

@@ -3,10 +3,12 @@
 import base64
 import os
 import shutil
+import socket
 import subprocess
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
 from harness import needs, untrusted_files
 from rollcall import Credentials, CredentialsError, GatewayClient, GatewayError
@@ -14,6 +16,7 @@ from rollcall._certificate import certificates
 from rollcall._connections import preference_order
 from rollcall._credentials import Token
 from rollcall._hosts import address, canonical
+from rollcall._rendezvous import await_local_address
 
 
 class AddressTest(unittest.TestCase):
@@ -105,6 +108,18 @@ class CredentialsTest(unittest.TestCase):
             self.assertEqual("Zürich", certificate.issuer)
             key = openssl("x509", "-noout", "-pubkey", text=certificate.pem)
             self.assertEqual(base64.b64decode(key.split("-----")[2]), certificate.public_key_info)
+
+    def test_the_local_address_follows_the_route_to_the_gateway_or_its_proxy(self):
+        with GatewayClient("[::1]:1", self.directory) as client:
+            self.assertEqual("::1", client.local_address())
+            with mock.patch.dict(os.environ, grpc_proxy="http://localhost:1", no_grpc_proxy=""):
+                self.assertEqual("127.0.0.1", client.local_address())
+
+    def test_a_torchrun_agent_waits_until_the_name_of_the_gateway_resolves(self):
+        results = [socket.gaierror(), socket.gaierror(), socket.getaddrinfo("127.0.0.1", 1)]
+        with self.client() as client, mock.patch("socket.getaddrinfo", side_effect=results), mock.patch("time.sleep"):
+            self.assertRaisesRegex(GatewayError, "no route .*localhost:1", await_local_address, client, 0)
+            self.assertEqual("127.0.0.1", await_local_address(client, 600))
 
     def test_development_directory_falls_back_to_the_shared_ca(self):
         with GatewayClient("localhost:1", self.files.node(2, "beta")) as client:

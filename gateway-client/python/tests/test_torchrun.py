@@ -39,7 +39,7 @@ class TorchrunTest(GatewayCase):
 
     def torchrun(self, name, target, settings, program=(TORCHRUN,), **environment):
         command = [
-            *(*program, "--nnodes", "2:3", "--max-restarts", "3", "--local-addr", "127.0.0.1"),
+            *(*program, "--nnodes", "2:3", "--max-restarts", "3"),
             *("--rdzv-backend", "rollcall", "--rdzv-endpoint", target, "--rdzv-conf", settings),
             *("--log-dir", self.directory / "logs", WORKER, self.directory, name),
         ]
@@ -79,6 +79,7 @@ class TorchrunTest(GatewayCase):
         relay, operator = self.relay(gateway), self.operator(gateway)
         agents = {"a": self.agent("a", 0, relay.target), "b": self.agent("b", 1, relay.target)}
         self.await_training("ab")
+        self.assertEqual(["127.0.0.1"] * 2, [node.host for node in operator.nodes()])
         agents["c"] = self.torchrun("c", relay.target, f"last_call_timeout=1,credentials={self.node(2)}")
         lost = next(name for name, step in self.await_training("abc").items() if step["rank"] == 0)
 

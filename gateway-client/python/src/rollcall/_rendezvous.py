@@ -56,6 +56,20 @@ class _Pending:
     missing: str
 
 
+def await_local_address(client: GatewayClient, timeout: float) -> str:
+    """Retries for ``timeout`` seconds, because an agent may start before the gateway's name can be resolved."""
+    deadline, delay = time.monotonic() + timeout, _RETRY_DELAY
+    while True:
+        try:
+            return client.local_address()
+        except GatewayError as e:
+            if time.monotonic() + delay >= deadline:
+                raise
+            _log.warning("Node %s is waiting for the gateway (%s)", client.node_id, e)
+        time.sleep(delay)
+        delay = min(2 * delay, _FIRST_LOG_DELAY)
+
+
 def _register(client: GatewayClient, address: Tuple[str, int], timeout: float) -> NodeSession:
     """Warns if the gateway is unreachable, because the client logs its retries at a level that torchrun hides."""
     register = functools.partial(client.register, *address, ["torchrun"])

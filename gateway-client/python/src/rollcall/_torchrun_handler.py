@@ -5,7 +5,6 @@ import contextlib
 import functools
 import logging
 import os
-import socket
 import sys
 import threading
 from concurrent import futures
@@ -24,7 +23,7 @@ from torch.distributed.elastic.rendezvous import (
 )
 
 from ._errors import CredentialsError, GatewayError
-from ._rendezvous import ClosedError, Job, Rendezvous
+from ._rendezvous import ClosedError, Job, Rendezvous, await_local_address
 from ._rounds import Round
 from .client import GatewayClient
 
@@ -41,9 +40,9 @@ class RollcallHandler(RendezvousHandler):
 
     def __init__(self, parameters: RendezvousParameters) -> None:
         self._job = _job_of(parameters)
-        self._host = parameters.local_addr or socket.getfqdn()
         with _torch_errors(), contextlib.ExitStack() as on_failure:
             self._client = on_failure.enter_context(_client_of(parameters))
+            self._host = parameters.local_addr or await_local_address(self._client, self._job.join_timeout)
             self._server = TCPStore(self._host, 0, is_master=True, wait_for_workers=False, timeout=_STORE_TIMEOUT)
             self._rendezvous = Rendezvous(self._client, (self._host, self._server.port), self._job)
             on_failure.pop_all()

@@ -204,6 +204,9 @@ class GatewayClient(_Closing):
     def node_id(self) -> Optional[int]:
         return self._client.node_id
 
+    async def local_address(self) -> str:
+        return await asyncio.to_thread(self._client.local_address)
+
     async def register(
         self,
         host: str,

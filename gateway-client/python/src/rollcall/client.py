@@ -25,6 +25,7 @@ from ._member import ClusterMember
 from ._model import Health, Leadership, NodeList, Revision, Stats
 from ._reads import Reads
 from ._renewal import Renewal
+from ._route import local_address
 from ._session import NodeSession
 from ._session_events import SessionListener, checked_listener
 from ._session_loop import SessionLoop
@@ -90,6 +91,7 @@ class GatewayClient:
         addresses = list(dict.fromkeys(canonical(_arguments.text("target", target)) for target in requested))
         if not addresses:
             raise ValueError("no target address was given (expected: at least one host:port, or an enrolled directory)")
+        self._targets = addresses
         self._connections = Connections(addresses, credentials, server_name)
         self._renewal = None if enrolled is None else Renewal(enrolled, self._connections)
         self._calls = Calls(self._connections, timeout, self._renewal)
@@ -107,6 +109,14 @@ class GatewayClient:
     def node_id(self) -> Optional[int]:
         """The node id in the client's certificate, or None for an operator or a reader."""
         return self._connections.identity.node_id
+
+    def local_address(self) -> str:
+        """Returns this machine's IP address on the route to the gateway, or to its proxy. Prefers IPv4.
+
+        Other nodes can usually reach this address, unless the gateway runs on this machine or behind NAT. The gateway
+        is not contacted. Raises a transient GatewayError if its name cannot be resolved, or if there is no route.
+        """
+        return local_address(self._targets, self._calls.timeout)
 
     def register(
         self,

@@ -1,10 +1,10 @@
-"""The legacy client's command line. Registers a node, prints the cluster's state, and runs until Ctrl-C."""
+"""The legacy client's command line. Registers a node, prints the cluster's state, and runs until it is stopped."""
 
 import argparse
 import logging
 import signal
 import sys
-import threading
+import time
 
 from ._client import FAILURES, GRPCGatewayClient
 
@@ -14,20 +14,27 @@ def main() -> int:
     parser.add_argument("--gateway-host", default="localhost")
     parser.add_argument("--gateway-port", type=int, default=8090)
     parser.add_argument("--node-id", type=int, required=True, help="the node id, which must match the certificate")
-    parser.add_argument("--ip", default="127.0.0.1", help="the address at which other nodes can reach this node")
+    parser.add_argument("--ip", help="this node's address (default: the local address of the route to the gateway)")
     parser.add_argument("--port", type=int, default=5000)
     parser.add_argument("--log-level", default="INFO", choices=["DEBUG", "INFO", "WARNING", "ERROR"])
     parser.add_argument("--credentials", help="the credentials directory (default: $ROLLCALL_CREDENTIALS)")
     options = parser.parse_args()
     logging.basicConfig(level=options.log_level)
 
-    stopped = threading.Event()
     for signal_number in (signal.SIGINT, signal.SIGTERM):
-        signal.signal(signal_number, lambda *_: stopped.set())
+        signal.signal(signal_number, lambda *_: sys.exit())
     client = GRPCGatewayClient(options.gateway_host, options.gateway_port, credentials=options.credentials)
     try:
+        return _run(client, options)
+    finally:
+        client.shutdown()
+
+
+def _run(client: GRPCGatewayClient, options: argparse.Namespace) -> int:
+    try:
+        ip = options.ip or client._get_client().local_address()
         is_bootstrap, cluster_info = client.discover_cluster(
-            options.node_id, options.ip, options.port, ["raft", "gossip", "test"]
+            options.node_id, ip, options.port, ["raft", "gossip", "test"]
         )
     except FAILURES as e:
         print(f"node {options.node_id} could not register: {e}", file=sys.stderr)
@@ -37,9 +44,8 @@ def main() -> int:
     print("members:", *(f"{node['node_id']} at {node['ip_address']}:{node['port']}" for node in nodes))
     print("leader:", leader and leader["node_id"])
     print("statistics:", client.get_stats(), flush=True)
-    stopped.wait()
-    client.shutdown()
-    return 0
+    while True:
+        time.sleep(1)
 
 
 if __name__ == "__main__":
