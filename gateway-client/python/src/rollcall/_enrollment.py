@@ -131,7 +131,7 @@ def _obtain(
             else:
                 ca, ca_description = port.fetch_ca(token.pin), "the CA that matches the join token's pin"
             claims = {"aud": "rollcall-enrollment", "namespace": state.namespace, "iat": int(time.time()), **proof}
-            reply = port.post(key.sign(claims), ca, ca_description, secret)
+            reply = port.post(key.sign(claims, typ="rollcall-enroll+jwt", jwk=key.jwk), ca, ca_description, secret)
             issued = Issued.parse(reply, target, key.public_key_info, state)
         except GatewayError as e:
             if e.reason is not None and not e.is_transient:

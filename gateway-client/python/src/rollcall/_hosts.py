@@ -46,7 +46,10 @@ def address(text: str, default_port: int = _NODE_PORT) -> Tuple[str, int]:
 
 def canonical(text: str, default_port: int = _NODE_PORT) -> str:
     """Normalizes an address to ``host:port``, with an IPv6 address in brackets. Raises ValueError if malformed."""
-    host, port = address(text, default_port)
+    return join_address(*address(text, default_port))
+
+
+def join_address(host: str, port: int) -> str:
     return f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
 
 
@@ -63,7 +66,7 @@ def resolve(host: str, port: int) -> List[str]:
         ips = [str(entry[4][0]) for entry in socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)]
     except (OSError, UnicodeError):
         return []  # gRPC resolves the name too, and the call reports any failure.
-    return [f"[{ip}]:{port}" if ":" in ip else f"{ip}:{port}" for ip in dict.fromkeys(ips)]
+    return [join_address(ip, port) for ip in dict.fromkeys(ips)]
 
 
 class HostAddresses:

@@ -29,22 +29,26 @@ class NodeKey:
             key = None
         if not isinstance(key, ec.EllipticCurvePrivateKey) or not isinstance(key.curve, ec.SECP256R1):
             raise CredentialsError(f"{path} cannot be used for enrollment (expected: a P-256 key, as unencrypted PEM)")
-        self._key = key
+        self.private_key = key
 
     @property
     def public_key_info(self) -> bytes:
         """The DER-encoded SubjectPublicKeyInfo."""
-        return self._key.public_key().public_bytes(
+        return self.private_key.public_key().public_bytes(
             serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo
         )
 
-    def sign(self, claims: Mapping[str, Any]) -> bytes:
-        """Returns the body of an enrollment request: a compact JWS (RFC 7515) whose header has the public key."""
-        point = self._key.public_key().public_numbers()
-        jwk = {"kty": "EC", "crv": "P-256", "x": _encode_integers(point.x), "y": _encode_integers(point.y)}
-        header = {"alg": "ES256", "typ": "rollcall-enroll+jwt", "jwk": jwk}
+    @property
+    def jwk(self) -> Mapping[str, str]:
+        """The public key as a JSON Web Key (RFC 7518 §6.2)."""
+        point = self.private_key.public_key().public_numbers()
+        return {"kty": "EC", "crv": "P-256", "x": _encode_integers(point.x), "y": _encode_integers(point.y)}
+
+    def sign(self, claims: Mapping[str, Any], **header: object) -> bytes:
+        """Returns a compact JWS (RFC 7515)."""
+        header["alg"] = "ES256"
         signed = ".".join(base64url(json.dumps(part).encode()) for part in (header, claims))
-        signature = self._key.sign(signed.encode(), ec.ECDSA(hashes.SHA256()))
+        signature = self.private_key.sign(signed.encode(), ec.ECDSA(hashes.SHA256()))
         return f"{signed}.{_encode_integers(*utils.decode_dss_signature(signature))}".encode()
 
 

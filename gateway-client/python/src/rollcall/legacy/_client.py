@@ -9,10 +9,12 @@ from typing import Any, Callable, Dict, List, Optional, Tuple, TypeVar
 
 from .. import _arguments
 from .._errors import CredentialsError, GatewayError
+from .._hosts import join_address
 from .._model import Node, Registration
 from .._session import NodeSession
 from .._session_events import SessionListener
 from ..client import GatewayClient
+from ..testing import _credentials_at
 from ..v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall.legacy")
@@ -79,17 +81,22 @@ class GRPCGatewayClient:
         if self._session is not None:
             self._session.heartbeat_interval = seconds
 
-    def _get_client(self) -> GatewayClient:
+    @property
+    def _target(self) -> str:
+        return join_address(self.gateway_host, self.gateway_port)
+
+    def _get_client(self, node_id: Optional[int] = None) -> GatewayClient:
+        """``node_id`` selects the credentials of a new client, if this process runs the gateway."""
+        node_id = self.node_id if node_id is None else node_id
         with self._lock:
             if self._client is None:
-                directory = self._credentials or os.environ.get(_CREDENTIALS)
+                directory = self._credentials or _credentials_at(self._target, node_id) or os.environ.get(_CREDENTIALS)
                 if not directory:
                     raise CredentialsError(
                         f"no credentials were given; pass credentials=DIR or set {_CREDENTIALS} to a directory with"
                         " cert.pem, key.pem, ca.pem and token.jwt"
                     )
-                host = f"[{self.gateway_host}]" if ":" in self.gateway_host else self.gateway_host
-                self._client = GatewayClient(f"{host}:{self.gateway_port}", directory, timeout=self.timeout)
+                self._client = GatewayClient(self._target, directory, timeout=self.timeout)
             return self._client
 
     def _with_retries(self, operation: str, call: Callable[[], T]) -> T:
@@ -180,7 +187,10 @@ class GRPCGatewayClient:
     def _register_or_update(
         self, node_id: int, address: Tuple[str, int], capabilities: List[str], metadata: Dict[str, str]
     ) -> Registration:
-        client = self._get_client()
+        client = self._get_client(node_id)
+        if client.node_id != node_id and not self._credentials and _credentials_at(self._target, node_id):
+            self.shutdown()  # A client cannot change its identity, so a new one replaces it.
+            client = self._get_client(node_id)
         if client.node_id != node_id:
             raise ValueError(f"node_id: {node_id} (expected: {client.node_id}, the node id in the certificate)")
         if self._session is not None and not self._session.state.is_terminal:
