@@ -4,13 +4,19 @@ import glob
 import os
 import subprocess
 import sys
+import time
 import unittest
 
 from harness import TIMEOUT, GatewayCase, long_form
 
 LIBRARIES = glob.glob("/usr/lib/*/faketime/libfaketime.so.1")
 NODE = """
-import logging, sys, rollcall
+import logging, os, select, sys, time, types, grpc._channel, rollcall
+
+# libfaketime breaks time.sleep, and does not affect the clock with which Debian's grpcio checks deadlines.
+time.sleep = lambda seconds: select.select([], [], [], seconds)
+grpc._channel.time = types.SimpleNamespace(time=lambda: float(os.environ["BOOT_TIME"]) + time.monotonic())
+
 logging.basicConfig(level="INFO", stream=sys.stdout)
 target, directory, *token = sys.argv[1:]
 with rollcall.GatewayClient(target, rollcall.enroll(*token, directory) if token else directory) as client:
@@ -26,6 +32,7 @@ class WrongClockTest(GatewayCase):
         corrected.write_text("+0")
         environment = {
             **os.environ,
+            "BOOT_TIME": str(time.time() - time.monotonic()),
             "LD_PRELOAD": LIBRARIES[0],
             "FAKETIME_TIMESTAMP_FILE": str(clock),
             "FAKETIME_CACHE_DURATION": "1",

@@ -1,5 +1,6 @@
 """Finds the address that a node advertises by default."""
 
+import ipaddress
 import socket
 import threading
 from typing import Sequence
@@ -11,7 +12,7 @@ from ._proxy import proxy_for
 
 def local_address(targets: Sequence[str], timeout: float) -> str:
     """See :meth:`rollcall.GatewayClient.local_address`."""
-    failures = []
+    sources, failures = [], []
     for target in targets:
         proxy = proxy_for(target)
         next_hop = proxy.address if proxy else target
@@ -20,11 +21,13 @@ def local_address(targets: Sequence[str], timeout: float) -> str:
         except OSError as e:
             failures.append(f"{next_hop}: {e}")
             continue
-        for family, *_, ip in sorted(entries, key=lambda entry: entry[0] != socket.AF_INET):
+        for family, *_, ip in entries:
             try:
                 with socket.socket(family, socket.SOCK_DGRAM) as probe:
                     probe.connect(ip)  # Connecting a UDP socket selects a route, and sends nothing.
-                    return str(probe.getsockname()[0])
+                    sources.append(ipaddress.ip_address(probe.getsockname()[0]))
             except OSError as e:
                 failures.append(f"{next_hop}: {e}")
+    if sources:
+        return str(min(sources, key=lambda source: (source.is_link_local, source.is_loopback, source.version)))
     raise GatewayError(f"this machine has no route to the gateway ({'; '.join(failures)})", "UNAVAILABLE")

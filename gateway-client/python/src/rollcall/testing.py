@@ -95,7 +95,7 @@ class Gateway:
             for target in (join_address(name, self.port) for name in self._names):
                 _running[target] = self
                 _proxy.direct_targets.add(target)
-                cleanup.callback(_running.pop, target, None)
+                cleanup.callback(functools.partial(_running.pop, target, None))
                 cleanup.callback(_proxy.direct_targets.discard, target)
             cleanup.callback(atexit.unregister, _at_exit(self.stop))
             self._cleanup = cleanup.pop_all()
