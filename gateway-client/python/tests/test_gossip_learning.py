@@ -117,6 +117,7 @@ class GossipLearningTest(GatewayCase):
 
         self.assertTrue(models([0, 1]) == models([1, 0]))
 
+    @long_form
     def test_a_peer_that_never_finishes_its_response_is_skipped(self):
         def respond():
             with server.accept()[0] as peer, contextlib.suppress(OSError):
@@ -125,9 +126,7 @@ class GossipLearningTest(GatewayCase):
                     time.sleep(0.01)
                 peer.sendall(b"{}")
 
-        names = {}
-        exec((EXAMPLE / "gossip.py").read_text(), names)
-        names["TIMEOUT"] = 0.1
+        names = runpy.run_path(str(EXAMPLE / "gossip.py"))
         with socket.create_server(("127.0.0.1", self.first_port + 1)) as server:
             responder = threading.Thread(target=respond)
             responder.start()

@@ -16,7 +16,7 @@ from ._certificate import parse
 from ._credentials import Credentials, read_ca_certificates, reject_encrypted_key
 from ._errors import CredentialsError
 from ._hosts import Endpoint, address
-from ._https import Deadline, ProxyError, connect
+from ._https import Deadline, connect
 from ._proxy import proxy_for
 
 _TIMEOUT = 5.0
@@ -53,8 +53,6 @@ def diagnose(endpoint: Endpoint, credentials: Credentials, server_name: Optional
         return _verification_fault(e, endpoint, name, credentials, deadline)
     except ssl.SSLError as e:
         return _alert_fault(e, target, credentials)
-    except ProxyError as e:
-        return Fault(f"gateway {target}: {e}", e.is_transient)
     except socket.timeout:
         return Fault(f"gateway {target} did not respond in time", True)
     except socket.gaierror:

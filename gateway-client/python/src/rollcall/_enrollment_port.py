@@ -12,7 +12,7 @@ from ._certificate import Certificate, certificates
 from ._diagnosis import certificate_time_fault, is_name_mismatch, is_plaintext
 from ._errors import CLOCK_SKEW, GatewayError, clock_error
 from ._hosts import address
-from ._https import Deadline, ProxyError, request
+from ._https import Deadline, request
 from ._join_token import DEFAULT_ENROLL_PORT
 from ._node_key import base64url
 
@@ -117,8 +117,6 @@ class EnrollmentPort:
         )
 
     def _unreachable(self, e: OSError) -> GatewayError:
-        if isinstance(e, ProxyError):
-            return GatewayError(f"gateway {self._target}: {e}", "UNAVAILABLE", is_transient=e.is_transient)
         if isinstance(e, ssl.SSLError) and is_plaintext(e):
             return self._wrong_port("it does not speak TLS")
         if isinstance(e, ssl.SSLError) and re.search("CERTIFICATE_REQUIRED|BAD_CERTIFICATE", e.reason or ""):

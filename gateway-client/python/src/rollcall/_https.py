@@ -26,14 +26,6 @@ _CANCELLATION_POLL_INTERVAL = 0.1
 T = TypeVar("T")
 
 
-class ProxyError(OSError):
-    """The proxy is unreachable, or has not opened the tunnel."""
-
-    def __init__(self, message: str, is_transient: bool = True) -> None:
-        super().__init__(message)
-        self.is_transient = is_transient
-
-
 class Deadline:
     """A limit on blocking operations, which expires after a timeout or when the event ``canceled`` is set."""
 
@@ -58,7 +50,7 @@ def request(
 ) -> Tuple[int, bytes]:
     """Sends a GET, or a POST if there is a body. Returns the response's status and body.
 
-    Raises OSError, which includes ssl.SSLError and ProxyError, or http.client.HTTPException.
+    Raises OSError, which includes ssl.SSLError, or http.client.HTTPException.
     """
     head = f"{'GET' if body is None else 'POST'} {path} HTTP/1.1\r\nHost: {target}\r\nConnection: close\r\n"
     if body is not None:
@@ -92,22 +84,22 @@ def connect(target: str, proxy: Optional[Proxy], deadline: Deadline) -> socket.s
             with http.client.HTTPResponse(cast(socket.socket, _BoundedReader(connection, deadline))) as response:
                 response.begin()
         except OSError as e:
-            raise ProxyError(f"the connection to {proxy} failed: {e.strerror or e}") from e
+            raise OSError(f"the connection to {proxy} failed: {e.strerror or e}") from e
         except http.client.HTTPException:  # The exception would quote the response.
-            raise ProxyError(f"{proxy} did not respond with HTTP") from None
+            raise OSError(f"{proxy} did not respond with HTTP") from None
         if response.status // 100 != 2:
             raise _refusal(proxy, response.status)
         on_failure.pop_all()
     return connection
 
 
-def _refusal(proxy: Proxy, status: int) -> ProxyError:
+def _refusal(proxy: Proxy, status: int) -> OSError:
     problem = f"{proxy} responded with HTTP status {status}"
     if status in (401, 407):
-        return ProxyError(f"{problem}; check the user and password in that variable", is_transient=False)
+        return OSError(f"{problem}; check the user and password in that variable")
     if status in (403, 405):
-        return ProxyError(f"{problem}; allow this port at the proxy, or add the host to no_proxy", is_transient=False)
-    return ProxyError(problem)
+        return OSError(f"{problem}; allow this port at the proxy, or add the host to no_proxy")
+    return OSError(problem)
 
 
 def _send(connection: socket.socket, unsent: bytes, deadline: Deadline) -> None:
