@@ -11,6 +11,12 @@ import java.util.Optional;
  * @param after the bootstrap state after the registration
  */
 record BootstrapDecision(Outcome outcome, Bootstrap after) {
+    /**
+     * The highest epoch to which a claim can move a namespace. This leaves room for further epochs that are exact in
+     * JSON. Their members must be able to register, so the limit does not apply to the current epoch.
+     */
+    private static final long MAX_ADOPTED_EPOCH = 1L << 52;
+
     enum Outcome {
         /** The node joins the current cluster, or waits for it. */
         JOIN,
@@ -68,6 +74,10 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
 
     /** Refuses a member of any cluster other than the confirmed one, and a member of an epoch that has ended (B7). */
     static void checkEpoch(long memberOfEpoch, Bootstrap current) {
+        long max = Math.max(MAX_ADOPTED_EPOCH, current.epoch());
+        if (memberOfEpoch > max) {
+            throw Refusal.BAD_FIELD.because("member_of_epoch: " + memberOfEpoch + " (expected: 0 to " + max + ")");
+        }
         requireNotEnded(memberOfEpoch, current);
         if (current.confirmed() && memberOfEpoch > current.epoch()) {
             throw Refusal.EPOCH_UNKNOWN.because("member_of_epoch: " + memberOfEpoch

@@ -85,6 +85,22 @@ class ClusterMemberIT {
     }
 
     @Test
+    void b7_afterAClaimOfTheHighestEpoch_membersOfTheNextEpochCanRestart() throws Exception {
+        long highest = 1L << 52;
+        NodeDescription node = NodeDescription.of("10.0.0.1", 5000);
+        GatewayClient member = client(namespace.nodeDirectory(1));
+        assertThatThrownBy(() -> member.register(node.memberOfEpoch(highest + 1)))
+                .hasMessageContaining("expected: 0 to " + highest);
+        member.register(node.memberOfEpoch(highest)).close();
+        client(namespace.operatorDirectory()).resetBootstrap("test", true);
+
+        assertThatThrownBy(() -> member.register(node.memberOfEpoch(highest + 2)))
+                .hasMessageContaining("member_of_epoch: " + (highest + 2));
+        member.register(node.memberOfEpoch(highest + 1)).close();
+        assertThat(member.stats().revision().epoch()).isEqualTo(highest + 1);
+    }
+
+    @Test
     void b7_aMemberOfAnEndedEpoch_stopsAndIsNoLongerListed() throws Exception {
         ClusterMember member = onDisk(1);
         member.reportReady(member.awaitStart(TIMEOUT), TIMEOUT);

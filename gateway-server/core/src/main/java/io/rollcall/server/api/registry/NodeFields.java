@@ -21,7 +21,6 @@ import java.util.Set;
  * malicious.
  */
 final class NodeFields {
-    static final long MAX_MEMBER_OF_EPOCH = 1L << 52;
     static final int MAX_CAPABILITIES = 64;
     static final int MAX_METADATA_ENTRIES = 64;
     static final int MAX_METADATA_BYTES = 16 << 10;
@@ -98,14 +97,6 @@ final class NodeFields {
     static String reason(String text) {
         checkText("reason", text, 1, MAX_REASON_LENGTH);
         return text;
-    }
-
-    /** The upper bound leaves the namespace room for further epochs, and keeps the number exact in JSON. */
-    static long memberOfEpoch(long value) {
-        if (value < 0 || value > MAX_MEMBER_OF_EPOCH) {
-            throw invalid("member_of_epoch: " + value + " (expected: 0 to " + MAX_MEMBER_OF_EPOCH + ")");
-        }
-        return value;
     }
 
     static NodeRole role(boolean isJoining, boolean isIneligible, long incarnation) {

@@ -110,7 +110,7 @@ public final class RegistryService {
         NamespaceName namespace = caller.namespace();
         NodeDetails details = NodeFields.details(
                 request.getIpAddress(), request.getPort(), request.getCapabilitiesList(), request.getMetadataMap());
-        long memberOfEpoch = NodeFields.memberOfEpoch(request.getMemberOfEpoch());
+        long memberOfEpoch = NodeFields.atLeast("member_of_epoch", request.getMemberOfEpoch(), 0);
         NodeRole role = NodeFields.role(request.getJoining(), request.getLeaderIneligible(), request.getIncarnation());
         if (role != NodeRole.MEMBER && !registry.acceptsRoles()) {
             throw Refusal.NOT_READY.because("joining and leader_ineligible cannot be used until shortly after all"
