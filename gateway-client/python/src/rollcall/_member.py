@@ -132,7 +132,8 @@ class ClusterMember:
     def report_leader(self, leader_id: int, term: Optional[int] = None) -> None:
         """Reports which node leads the cluster, and in which Raft term. Never blocks, so any callback may call it.
 
-        The latest report is sent once this node is ready, and again after each registration. A report without a term is
+        The latest report is sent once this node is ready, and again after each registration or if an operator clears
+        the leader. A report without a term is
         also repeated every heartbeat interval, so that the gateway can detect a split (L5).
         """
         self._connections.require_own_process()
@@ -223,6 +224,8 @@ class ClusterMember:
         registration, view = self._loop.latest, self.view
         if registration and view and self._loop.notifier.outage is None and is_outdated(registration, view):
             self._loop.send_heartbeat_soon()  # The response states why the session has ended.
+        if view is not None:
+            self._reports.on_view(view.term, view.revision.number)
         self._wakeups.notify()
 
     def _store(self, epoch: int, state: State) -> None:

@@ -54,6 +54,8 @@ class MemberReports:
         # The registration in which the leader report needs no repetition. The gateway forgets the leader when its
         # session ends (L3), so the report is due again after the next registration.
         self._settled_in: Optional[Registration] = None
+        self._answered_at = 0  # The revision in the reply that settled the leader report.
+        self._lower_term_at = 0  # The revision of the latest view with a lower term since that report was sent.
         self._failures = 0
         self._has_news = threading.Event()
         self._thread = threading.Thread(target=self._run, name=f"rollcall-reports-{loop.node_id}", daemon=True)
@@ -85,6 +87,18 @@ class MemberReports:
     def clear_leader(self) -> None:
         with self._lock:
             self._leader = None
+
+    def on_view(self, term: int, revision: int) -> None:
+        """Repeats the leader report if the term has fallen below the report's, because an operator cleared it (L1)."""
+        with self._lock:
+            if self._leader is not None and term < (self._leader.term or 0):
+                self._lower_term_at = revision
+                self._repeat_if_cleared()
+
+    def _repeat_if_cleared(self) -> None:
+        if self._settled_in is not None and self._lower_term_at > self._answered_at:
+            self._settled_in = None
+            self.send_soon()
 
     def send_soon(self) -> None:
         """Makes the thread check what is due. Must also be called after each registration."""
@@ -149,6 +163,7 @@ class MemberReports:
             leader = self._leader
             if leader is None or self._settled_in is registration:
                 return False
+            self._lower_term_at = 0
         request = pb.UpdateLeaderRequest(leader_id=leader.id, incarnation=registration.incarnation, term=leader.term)
         reply = self._calls.call(UPDATE_LEADER, request)
         # A report without a term is always repeated, so that the gateway can detect a split (L5). One with a term is
@@ -157,7 +172,8 @@ class MemberReports:
             return True
         with self._lock:
             if self._leader is leader:
-                self._settled_in = registration
+                self._settled_in, self._answered_at = registration, reply.revision
+                self._repeat_if_cleared()  # The watch may have been faster than the reply.
         return False
 
 

@@ -21,7 +21,7 @@ public sealed interface ClusterChange {
     record NodeRemoved(long revision, int nodeId) implements ClusterChange {}
 
     /**
-     * The leader state changed: a new leader was recorded, the leader was lost, the Raft term increased, or two nodes
+     * The leader state changed: a new leader was recorded, the leader was lost, the Raft term changed, or two nodes
      * were reported as leader for the same term.
      */
     record LeaderChanged(long revision, Leader leader) implements ClusterChange {}

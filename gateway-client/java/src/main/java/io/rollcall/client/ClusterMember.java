@@ -90,6 +90,7 @@ public final class ClusterMember implements AutoCloseable {
             @Override
             public void snapshot(ClusterView view) {
                 loop.onRevision(view.revision());
+                reports.onView(view);
                 onChange(Optional.of(view));
             }
 
@@ -275,7 +276,8 @@ public final class ClusterMember implements AutoCloseable {
 
     /**
      * Reports which node leads the cluster. Never blocks, so a framework's callback may call it. The latest report is
-     * sent once this node is ready, and again after each registration. A report without a term is also repeated every
+     * sent once this node is ready, and again after each registration or if an operator clears the leader.
+     * A report without a term is also repeated every
      * heartbeat interval, so that the gateway can detect a split (L5).
      *
      * @param leaderId the id of this node or of another member

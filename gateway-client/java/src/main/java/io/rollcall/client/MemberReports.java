@@ -3,6 +3,7 @@ package io.rollcall.client;
 import io.grpc.Status;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.ReportReadyRequest;
+import io.rollcall.v1.UpdateLeaderResponse;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -31,6 +32,13 @@ final class MemberReports {
     private @Nullable Ready ready;
     private @Nullable Leader leader;
     private boolean isLeaderDue;
+
+    /** The revision in the reply to the last leader report. */
+    private long answeredAt;
+
+    /** The revision of the latest view with a lower term that has arrived since that report was sent, or 0. */
+    private long lowerTermAt;
+
     /** Whether a report or a registration has arrived since the current step began. */
     private boolean hasNews;
     /** The start whose ready report was last refused with EPOCH_ENDED, or null if there is none. */
@@ -98,6 +106,20 @@ final class MemberReports {
         isLeaderDue = true;
         hasNews = true;
         scheduler.schedule(Duration.ZERO, this::step);
+    }
+
+    /** Repeats the leader report if the term has fallen below the report's, because an operator has cleared it (L1). */
+    synchronized void onView(ClusterView view) {
+        if (leader != null && view.leader().term() < leader.term().orElse(0)) {
+            lowerTermAt = view.revision().number();
+            repeatIfCleared();
+        }
+    }
+
+    private synchronized void repeatIfCleared() {
+        if (!isLeaderDue && lowerTermAt > answeredAt) {
+            sendSoon();
+        }
     }
 
     private void step() {
@@ -178,19 +200,23 @@ final class MemberReports {
         Leader report;
         synchronized (this) {
             report = isLeaderDue ? leader : null;
+            lowerTermAt = 0;
         }
         if (report == null) {
             return;
         }
-        LeaderReport reply = LeaderReport.of(calls.call(
+        UpdateLeaderResponse response = calls.call(
                 GatewayServiceGrpc.getUpdateLeaderMethod(),
-                LeaderReport.request(report.id(), registration.incarnation(), report.term())));
+                LeaderReport.request(report.id(), registration.incarnation(), report.term()));
+        LeaderReport reply = LeaderReport.of(response);
         // A report without a term is always repeated, so that the gateway can detect a split (L5). One with a term is
         // repeated only if it may still succeed, for example after the reported leader has become ready.
         boolean isSettled = report.term().isPresent()
                 && (reply.accepted() || reply.term() > report.term().getAsLong());
         synchronized (this) {
             isLeaderDue = hasNews || !isSettled;
+            answeredAt = response.getRevision();
+            repeatIfCleared(); // The watch may have been faster than the reply.
         }
         if (!isSettled) {
             repeatAfter(loop.interval());
