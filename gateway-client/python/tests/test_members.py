@@ -330,6 +330,19 @@ class MemberTest(GatewayCase):
             self.assertRaisesRegex(ValueError, "state closed", waiting.result)
         self.assertEqual([], self.operator(self.gateway).nodes())
 
+    def test_l1_report_is_repeated_after_an_operator_has_cleared_the_leader(self):
+        member = self.ready(1)
+        other = self.client(2, self.gateway.target).register("10.0.0.2", 5000)
+        member.report_leader(1, term=3)
+        eventually(lambda: member._reports._settled_in, "the report is accepted")
+        for term in (3, 4):  # The report of term 4 is refused at first.
+            self.assertTrue(other.report_leader(2, 2**63 - 1).accepted)
+            member.report_leader(1, term)
+            eventually(lambda: member._reports._settled_in and member.view.leader_id == 2, "node 2 is recorded")
+            self.gateway.administer(f"/{self.namespace}/clear-leader", reason="wrong term")
+            eventually(lambda: member.view.leader_id == 1, "the real leader is recorded again")
+            self.assertEqual(term, member.view.term)
+
     def test_l3_report_with_a_term_is_sent_once_for_each_registration(self):
         relay = self.relay(self.gateway)
         member = self.ready(1, relay.target)

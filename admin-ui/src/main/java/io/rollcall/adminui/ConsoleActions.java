@@ -31,6 +31,14 @@ public interface ConsoleActions {
             throws ActionRefusedException;
 
     /**
+     * Clears the recorded leader and term within the current epoch, so that a report of any term is accepted again.
+     *
+     * @param reason the user's reason, which is written to the audit log
+     * @throws ActionRefusedException if the change cannot be made
+     */
+    void clearLeader(Actor actor, String namespace, String reason) throws ActionRefusedException;
+
+    /**
      * Removes a lost or stopped gateway from the list of gateways, and from the alarm about missing gateways.
      *
      * @throws IOException if the store did not confirm the change

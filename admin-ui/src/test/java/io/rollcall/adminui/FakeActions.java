@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 final class FakeActions implements ConsoleActions {
     final List<String> resets = new CopyOnWriteArrayList<>();
+    final List<String> clearedLeaders = new CopyOnWriteArrayList<>();
     final List<String> dismissed = new CopyOnWriteArrayList<>();
     private final FakeBackend backend;
 
@@ -35,5 +36,10 @@ final class FakeActions implements ConsoleActions {
     @Override
     public void dismissGateway(String id) {
         dismissed.add(id);
+    }
+
+    @Override
+    public void clearLeader(Actor actor, String namespace, String reason) {
+        clearedLeaders.add(namespace + ": " + reason);
     }
 }

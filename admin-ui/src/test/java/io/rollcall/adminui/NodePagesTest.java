@@ -473,4 +473,14 @@ class NodePagesTest extends ConsoleTest {
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         return new ObjectMapper().readTree(response.body());
     }
+
+    @Test
+    void theNamespacePage_leadsToTheFormThatClearsTheLeader() {
+        fixture.backend.putNamespace("alpha", 3, List.of());
+        assertThat(browser.get("/namespaces/alpha").body()).contains("/namespaces/alpha/clear-leader");
+        assertThat(act("/namespaces/alpha/clear-leader", "").statusCode()).isEqualTo(422);
+        assertThat(act("/namespaces/alpha/clear-leader", "wrong term").statusCode())
+                .isEqualTo(303);
+        assertThat(fixture.backend.actions().clearedLeaders).containsExactly("alpha: wrong term");
+    }
 }

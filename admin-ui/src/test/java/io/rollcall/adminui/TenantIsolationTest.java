@@ -179,6 +179,7 @@ class TenantIsolationTest extends ConsoleTest {
                 "/create-namespace",
                 "/namespaces/%s/configure",
                 "/namespaces/%s/rotate-ca",
+                "/namespaces/%s/clear-leader",
                 "/namespaces/%s/join-tokens/" + NODE + "/revoke",
                 "/namespaces/%s/identities/node/" + NODE + "/revoke",
                 "/namespaces/%s/identities/node/" + NODE + "/forget")) {

@@ -12,10 +12,7 @@ import io.rollcall.adminui.viewer.Viewer;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Serves the pages that remove a node and reset a namespace's bootstrap state: {@code
- * /namespaces/{name}/nodes/{id}/remove} and {@code /namespaces/{name}/reset}.
- */
+/** Serves the pages that remove a node, clear a namespace's leader, and reset its bootstrap state. */
 public final class ActionPages {
     private final ActionPage page;
 
@@ -29,6 +26,11 @@ public final class ActionPages {
                 "/namespaces/{name}/nodes/{id}/remove",
                 ctx -> page.execute(
                         ctx, removeForm(ctx), RegistryOperations.removeNode(ctx.pathParam("name"), NodePage.id(ctx))));
+        routes.get("/namespaces/{name}/clear-leader", ctx -> page.show(ctx, clearLeaderForm(namespace(ctx))));
+        routes.post("/namespaces/{name}/clear-leader", ctx -> {
+            NamespaceSummary namespace = namespace(ctx);
+            page.execute(ctx, clearLeaderForm(namespace), RegistryOperations.clearLeader(namespace));
+        });
         routes.get("/namespaces/{name}/reset", ctx -> page.show(ctx, resetForm(namespace(ctx))));
         routes.post("/namespaces/{name}/reset", ctx -> {
             NamespaceSummary namespace = namespace(ctx);
@@ -69,6 +71,16 @@ public final class ActionPages {
                         "Remove node",
                         "/namespaces/" + namespace)
                 .withVersion(report.incarnation() + (hasFailed ? "-failed" : "-live"));
+    }
+
+    private static ActionForm clearLeaderForm(NamespaceSummary namespace) {
+        List<String> consequences = List.of(
+                "The next leader report is accepted with any term or without one, even if it is outdated.",
+                "The cluster keeps running in its epoch, but has no listed leader until a node reports one.",
+                "First stop or revoke the node that reported the wrong term, or it may report that term again.");
+        String question = "Clear the leader and term of " + namespace.name() + "?";
+        return new ActionForm(question, consequences, "Clear leader", "/namespaces/" + namespace.name())
+                .withVersion(namespace.epoch() + "-" + namespace.term());
     }
 
     private static ActionForm resetForm(NamespaceSummary namespace) {

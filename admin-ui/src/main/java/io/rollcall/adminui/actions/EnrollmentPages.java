@@ -114,7 +114,7 @@ public final class EnrollmentPages {
         List<String> consequences = new ArrayList<>();
         consequences.add(
                 identity.revocation() == null
-                        ? "The identity's connections are closed, and its key and credentials stop working."
+                        ? "The identity's connections are closed, and its key and credentials stop working. A node is also deregistered."
                         : "The revocation is lifted, but the old key and credentials remain invalid.");
         consequences.add(identity.name() + " becomes free, so a new key can enroll under this name.");
         if (identity.pod() != null) {

@@ -4,6 +4,7 @@ import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleActions;
 import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
 import io.rollcall.adminui.ConsoleDeletion;
 import io.rollcall.adminui.ConsoleReports.GatewayMemberView;
 import io.rollcall.adminui.ConsoleReports.GatewayState;
@@ -32,6 +33,16 @@ public final class RegistryOperations {
                 Role.OPERATOR,
                 namespace,
                 (gateway, actor, reason) -> gateway.actions().resetBootstrap(actor, namespace, epoch, force, reason));
+    }
+
+    /** See {@link ConsoleActions#clearLeader}. */
+    public static Operation<Done> clearLeader(NamespaceSummary namespace) {
+        String name = namespace.name();
+        return Operation.withoutResult(
+                new UserAction("clear-leader", name, name + ", term " + namespace.term()),
+                Role.OPERATOR,
+                name,
+                (gateway, actor, reason) -> gateway.actions().clearLeader(actor, name, reason));
     }
 
     /** Returns the name of a namespace that is served or has data. Responds with 404 for any other name. */

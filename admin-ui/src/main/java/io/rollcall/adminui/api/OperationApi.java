@@ -17,8 +17,8 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Serves the routes that remove nodes, reset the bootstrap state, block certificates, override quotas and dismiss
- * gateways. Each has the path of its confirmation page, and requires a reason as that page does.
+ * Serves the routes that remove nodes, clear the leader, reset the bootstrap state, block certificates, override quotas
+ * and dismiss gateways. Each has the path of its confirmation page, and requires a reason as that page does.
  */
 public final class OperationApi {
 
@@ -33,6 +33,10 @@ public final class OperationApi {
     public void register(RoutesConfig routes) {
         post(routes, "/api/v1/namespaces/{name}/nodes/{id}/remove", OperationApi::removeNode);
         post(routes, "/api/v1/namespaces/{name}/reset", OperationApi::resetBootstrap, "epoch", "force");
+        post(
+                routes,
+                "/api/v1/namespaces/{name}/clear-leader",
+                (ctx, body) -> RegistryOperations.clearLeader(Viewer.of(ctx).summary(ctx.pathParam("name"))));
         post(
                 routes,
                 "/api/v1/certificates/block",

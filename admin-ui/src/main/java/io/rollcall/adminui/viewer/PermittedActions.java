@@ -30,6 +30,12 @@ final class PermittedActions implements ConsoleActions {
     }
 
     @Override
+    public void clearLeader(Actor actor, String namespace, String reason) throws ActionRefusedException {
+        require(access, Role.OPERATOR, namespace);
+        gateway.clearLeader(actor, namespace, reason);
+    }
+
+    @Override
     public void dismissGateway(String id) throws IOException, ActionRefusedException {
         require(access, Role.ADMINISTRATOR, ConsoleBackend.GATEWAY);
         gateway.dismissGateway(id);

@@ -238,6 +238,23 @@ paths:
         "204": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Error"}
 
+  /namespaces/{name}/clear-leader:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    post:
+      operationId: clearLeader
+      tags: [namespaces]
+      summary: Clear the leader and term
+      description: >-
+        Keeps the epoch and all sessions. The next leader report is accepted with any term or without one. Requires an
+        operator of the namespace.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+      responses:
+        "204": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Error"}
+
   /namespaces/{name}/quotas:
     parameters:
       - $ref: "#/components/parameters/namespace"

@@ -21,7 +21,8 @@ import picocli.CommandLine.Option;
             NamespaceCommand.Show.class,
             NamespaceCommand.Configure.class,
             DeleteNamespaceCommand.class,
-            NamespaceCommand.RotateCa.class
+            NamespaceCommand.RotateCa.class,
+            NamespaceCommand.ClearLeader.class
         },
         footerHeading = Main.EXAMPLES,
         footer = "  rollcall namespace create alpha")
@@ -156,6 +157,27 @@ final class NamespaceCommand {
                     output, api.send("POST", path("rotate-ca"), Map.of("immediately", immediately)));
             output.note("The rotation completes automatically. To follow it, run: rollcall node list " + namespace
                     + adminOption());
+        }
+    }
+
+    @Command(
+            name = "clear-leader",
+            mixinStandardHelpOptions = true,
+            description = {
+                "Clears the recorded leader and term, and keeps the cluster running.",
+                "Use this command if a wrong term blocks the real leader's reports. First stop or revoke the node that reported that term."
+            },
+            footerHeading = Main.EXAMPLES,
+            footer = "  rollcall namespace clear-leader alpha --reason 'wrong term'")
+    static final class ClearLeader extends NamespacedCommand {
+        @Option(names = "--reason", paramLabel = "TEXT", description = "Reason for the audit log.")
+        private String reason = DEFAULT_REASON;
+
+        @Override
+        void run(AdminClient api) {
+            api.send("POST", path("clear-leader"), Map.of("reason", reason));
+            output.print(
+                    Map.of("namespace", namespace, "cleared", true), "leader and term of " + namespace + " cleared");
         }
     }
 }

@@ -304,6 +304,7 @@ public final class Gateway implements AutoCloseable {
                 alarms,
                 consoleChanges::reported,
                 clock);
+        registry.refuseCallers(policies::isRevoked);
         registry.onDeleted(lastHour::forget);
         registry.onDeleted(leases.remoteAges()::forget);
         cluster.join(registry, policies);
@@ -358,8 +359,9 @@ public final class Gateway implements AutoCloseable {
         FileExpiry fileExpiry = new FileExpiry(
                 config, policies, nodePort.endpoint()::certificates, forwarding::expiringFiles, alarms, clock);
         metrics.addExpiryMetrics(fileExpiry, nodeCredentials, clock);
-        actions = new RegistryActions(registry, forwarding, forwarding.noOwnerRetry(), cluster::dismiss, clock);
-        enrollmentConsole = new EnrollmentConsole(enrollment, deletion.deleter()::requireUnused, registry, actions);
+        actions = new RegistryActions(
+                registry, forwarding, forwarding.noOwnerRetry(), cluster::dismiss, policies::lacksEnrollment, clock);
+        enrollmentConsole = new EnrollmentConsole(enrollment, deletion.deleter()::requireUnused, actions);
         console = lifecycle.register(new ConsoleServer(config, reports, clock));
         console.start(cluster, consoleBackend(), audit, readiness, metrics);
         httpSd = lifecycle.register(new HttpSdPort(

@@ -1,6 +1,5 @@
 package io.rollcall.server.console;
 
-import io.rollcall.adminui.ConsoleActions;
 import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.adminui.ConsoleEnrollment;
@@ -19,8 +18,6 @@ import io.rollcall.server.enroll.state.EnrollmentState;
 import io.rollcall.server.enroll.state.JoinTokens;
 import io.rollcall.server.enroll.state.ManagedNamespaces.NameCheck;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.registry.Registry;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -35,14 +32,12 @@ public final class EnrollmentConsole implements ConsoleEnrollment {
     private final Enrollment enrollment;
     private final EnrollmentState state;
     private final NameCheck nameCheck;
-    private final Registry registry;
-    private final ConsoleActions actions;
+    private final RegistryActions actions;
 
-    public EnrollmentConsole(Enrollment enrollment, NameCheck nameCheck, Registry registry, ConsoleActions actions) {
+    public EnrollmentConsole(Enrollment enrollment, NameCheck nameCheck, RegistryActions actions) {
         this.enrollment = enrollment;
         this.state = enrollment.state();
         this.nameCheck = nameCheck;
-        this.registry = registry;
         this.actions = actions;
     }
 
@@ -172,19 +167,20 @@ public final class EnrollmentConsole implements ConsoleEnrollment {
         return token;
     }
 
-    /** Peers would otherwise keep discovering a revoked node until its lease expires. */
+    /**
+     * Peers would otherwise keep discovering the node until its lease expires. Only the owner's writer can decide
+     * whether the node is listed, because a registration may still be in progress.
+     */
     private void removeIfListed(Actor actor, String namespace, int node) {
-        if (registry.find(new NamespaceName(namespace))
-                .flatMap(found -> found.state().node(NodeId.of(node)))
-                .isPresent()) {
-            try {
-                actions.removeNode(actor, namespace, node);
-            } catch (ActionRefusedException e) {
-                log.atWarn()
-                        .addKeyValue("namespace", namespace)
-                        .addKeyValue("node", node)
-                        .log("The revoked node stays listed until its lease expires: {}", e.getMessage());
-            }
+        try {
+            actions.removeRevokedNode(actor, namespace, node);
+        } catch (ActionRefusedException e) {
+            log.atWarn()
+                    .addKeyValue("namespace", namespace)
+                    .addKeyValue("node", node)
+                    .log(
+                            "The node has lost its access, but may stay listed until its lease expires: {}",
+                            e.getMessage());
         }
     }
 
@@ -194,6 +190,7 @@ public final class EnrollmentConsole implements ConsoleEnrollment {
             state.identities().forget(administrator(actor), managed.ref(), name);
             return name;
         });
+        name.nodeId().ifPresent(node -> removeIfListed(actor, namespace, node));
     }
 
     private interface NamespaceChange<T> {

@@ -6,13 +6,16 @@ import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
 import io.rollcall.peer.BootstrapReset;
+import io.rollcall.peer.LeaderClearing;
 import io.rollcall.peer.NodeRemoval;
 import io.rollcall.server.auth.identity.CallIdentity;
+import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.cluster.forward.ActionHandler;
 import io.rollcall.server.error.NoOwnerRetry;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.registry.ClearLeader;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RemoveNode;
@@ -24,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /**
  * Submits administrators' changes to the registry. If another gateway owns the affected namespace, the change is
@@ -38,6 +42,7 @@ public final class RegistryActions implements ConsoleActions {
     private final ActionHandler remote;
     private final NoOwnerRetry noOwnerRetry;
     private final Dismissal dismissal;
+    private final Predicate<Caller> lacksEnrollment;
     private final Clock clock;
 
     /** See {@link io.rollcall.server.cluster.Cluster#dismiss}. */
@@ -48,19 +53,38 @@ public final class RegistryActions implements ConsoleActions {
     /**
      * @param remote forwards actions for namespaces that another gateway owns
      * @param noOwnerRetry the retry policy for namespaces that currently have no owner
+     * @param lacksEnrollment tests whether a node is revoked or forgotten
      */
     public RegistryActions(
-            Registry registry, ActionHandler remote, NoOwnerRetry noOwnerRetry, Dismissal dismissal, Clock clock) {
+            Registry registry,
+            ActionHandler remote,
+            NoOwnerRetry noOwnerRetry,
+            Dismissal dismissal,
+            Predicate<Caller> lacksEnrollment,
+            Clock clock) {
         this.registry = registry;
         this.remote = remote;
         this.noOwnerRetry = noOwnerRetry;
         this.dismissal = dismissal;
+        this.lacksEnrollment = lacksEnrollment;
         this.clock = clock;
     }
 
     @Override
     public void removeNode(Actor actor, String namespace, int node) throws ActionRefusedException {
         submit(action(actor, namespace).setRemoveNode(NodeRemoval.newBuilder().setNodeId(node)));
+    }
+
+    /** Removes a node that has just been revoked or forgotten. Also succeeds if the node is not listed. */
+    void removeRevokedNode(Actor actor, String namespace, int node) throws ActionRefusedException {
+        submit(action(actor, namespace)
+                .setRemoveRevokedNode(NodeRemoval.newBuilder().setNodeId(node)));
+    }
+
+    @Override
+    public void clearLeader(Actor actor, String namespace, String reason) throws ActionRefusedException {
+        submit(action(actor, namespace)
+                .setClearLeader(LeaderClearing.newBuilder().setReason(reason)));
     }
 
     @Override
@@ -122,16 +146,22 @@ public final class RegistryActions implements ConsoleActions {
      * does not own the namespace. The user's account is checked again, because the forwarding gateway may not have
      * received the account's latest change yet (I2).
      *
+     * <p>This gateway first catches up with the store. It could otherwise remove a node before it has received the
+     * node's revocation or certificate block, and then accept the node's next registration (E4).
+     *
      * @param mayOperate tests whether the given user may change the given namespace
      */
     public ActionHandler forwarded(BiPredicate<String, String> mayOperate) {
-        return action -> mayOperate.test(action.getUser(), action.getNamespace())
-                ? act(
-                        registry.find(new NamespaceName(action.getNamespace()))
-                                .orElseThrow(NamespaceRegistry::notOwner),
-                        action)
-                : CompletableFuture.completedFuture(outcome(
-                        "Nothing was changed: your account was removed, or no longer has the role for this action."));
+        return action -> registry.freshness().catchUp().thenCompose(isCurrent -> {
+            if (!isCurrent) {
+                return refusal("the gateway that owns the namespace lags behind etcd; try again shortly");
+            }
+            if (!mayOperate.test(action.getUser(), action.getNamespace())) {
+                return refusal("your account was removed, or no longer has the role for this action");
+            }
+            NamespaceName name = new NamespaceName(action.getNamespace());
+            return act(registry.find(name).orElseThrow(NamespaceRegistry::notOwner), action);
+        });
     }
 
     private CompletableFuture<ActionOutcome> act(NamespaceRegistry namespace, AdministratorAction action) {
@@ -143,6 +173,21 @@ public final class RegistryActions implements ConsoleActions {
                         .submit(identity, new RemoveNode(NodeId.of(node), 0, true, clock.instant()))
                         .thenApply(removal -> outcome(removal.found() ? "" : "Node " + node + " no longer exists."));
             }
+            case REMOVE_REVOKED_NODE -> {
+                NodeId node = NodeId.of(action.getRemoveRevokedNode().getNodeId());
+                // A forgotten id is free, so a new node may already have it.
+                yield lacksEnrollment.test(new Caller.NodeCaller(namespace.name(), node))
+                        ? namespace
+                                .submit(identity, new RemoveNode(node, 0, true, clock.instant()))
+                                .thenApply(done -> outcome(""))
+                        : CompletableFuture.completedFuture(outcome(""));
+            }
+            case CLEAR_LEADER ->
+                namespace
+                        .submit(
+                                identity,
+                                new ClearLeader(action.getClearLeader().getReason(), clock.instant()))
+                        .thenApply(done -> outcome(""));
             case RESET_BOOTSTRAP -> {
                 BootstrapReset reset = action.getResetBootstrap();
                 yield namespace
@@ -152,13 +197,15 @@ public final class RegistryActions implements ConsoleActions {
                                         reset.getForce(), reset.getEpoch(), reset.getReason(), clock.instant()))
                         .thenApply(done -> outcome(""));
             }
-            case ACTION_NOT_SET ->
-                CompletableFuture.completedFuture(outcome(
-                        "Nothing was changed: the gateway that owns the namespace does not support this action."));
+            case ACTION_NOT_SET -> refusal("the gateway that owns the namespace does not support this action");
         };
     }
 
     private static ActionOutcome outcome(String refusal) {
         return ActionOutcome.newBuilder().setRefusal(refusal).build();
+    }
+
+    private static CompletableFuture<ActionOutcome> refusal(String cause) {
+        return CompletableFuture.completedFuture(outcome("Nothing was changed: " + cause + "."));
     }
 }

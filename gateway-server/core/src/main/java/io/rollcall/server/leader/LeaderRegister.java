@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *   node 4 reports itself for term 8   accepted                     8      node 4   node 4
  * </pre>
  *
- * @param term the highest term reported in this epoch, or 0 if none was reported. It never decreases (L1)
+ * @param term the highest term reported in this epoch, or 0 if none was reported. Only an operator can
+ *     lower it, by clearing the whole register (L1)
  * @param elected the node that was reported as leader for {@code term}. This value is kept after the node's session
  *     ends, so that a different node is never accepted as leader for the same term (L2)
  * @param leader the current leader, or null if there is none, for example because the leader's session has ended (L3)

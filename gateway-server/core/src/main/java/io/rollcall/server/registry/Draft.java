@@ -48,7 +48,13 @@ public final class Draft {
         if (!bootstrap.equals(state.bootstrap())) {
             add(new Change.BootstrapChanged(nextRevision(), bootstrap));
         }
-        if (isNewEpoch && (state.leader().term() != 0 || state.leader().leader() != null)) {
+        if (isNewEpoch) {
+            clearLeader(now);
+        }
+    }
+
+    void clearLeader(Instant now) {
+        if (state.leader().term() != 0 || state.leader().leader() != null) {
             set(LeaderRegister.empty(now));
         }
     }

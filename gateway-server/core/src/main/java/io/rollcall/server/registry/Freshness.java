@@ -1,6 +1,7 @@
 package io.rollcall.server.registry;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Reports whether this gateway's copy of the shared state is up to date (R2). That state consists of the registry and
@@ -34,4 +35,12 @@ public interface Freshness {
 
     /** Returns whether the copy is stale and is known to lack a change. */
     boolean isBehind();
+
+    /**
+     * Returns a future that completes with true once the copy has every change that was committed before this call, or
+     * with false if that takes more than a few seconds.
+     */
+    default CompletableFuture<Boolean> catchUp() {
+        return CompletableFuture.completedFuture(true);
+    }
 }

@@ -1,6 +1,7 @@
 package io.rollcall.server.registry;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -375,6 +377,17 @@ public final class Registry implements AutoCloseable {
      */
     public void onDeleted(Consumer<NamespaceName> listener) {
         deletionListeners.add(listener);
+    }
+
+    /**
+     * Refuses the commands of revoked callers (E4). The writer checks the caller immediately before it decides a
+     * command, so a registration either precedes the removal that follows a revocation, or is refused. A standby
+     * retries a call that is refused in this way, because this gateway may just not have received a new enrollment yet.
+     *
+     * @param isRevoked must neither block nor throw
+     */
+    public void refuseCallers(Predicate<CallIdentity> isRevoked) {
+        writer.refuseCallers(isRevoked);
     }
 
     /** Returns the namespaces that are not served because their data cannot be read (D3), each with the problem. */

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.ops.watchdog.CatchAll;
@@ -17,6 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +64,7 @@ final class RegistryWriter implements AutoCloseable {
 
     private final ThreadHeartbeat heartbeat = new ThreadHeartbeat("registry-writer");
     private final Thread thread = new Thread(this::run, heartbeat.name());
+    private volatile Predicate<CallIdentity> isRevoked = identity -> false;
     private volatile boolean isClosed;
     /**
      * Set once the writer thread has stopped reading the {@code ready} queue. From then on, a thread that adds a
@@ -85,6 +88,10 @@ final class RegistryWriter implements AutoCloseable {
         this.audit = audit;
         this.listeners = List.copyOf(listeners);
         this.health = health;
+    }
+
+    void refuseCallers(Predicate<CallIdentity> condition) {
+        isRevoked = condition;
     }
 
     StoreHealth health() {
@@ -216,6 +223,8 @@ final class RegistryWriter implements AutoCloseable {
                 pending.reply().completeExceptionally(Registry.notServed());
             } else if (inDoubt != null) {
                 pending.reply().completeExceptionally(notDurable());
+            } else if (isRevoked.test(pending.identity())) {
+                pending.reply().completeExceptionally(RefusedException.certificateRevoked());
             } else {
                 Decision decision = Decision.of(namespace, pending, state);
                 decisions.add(decision);

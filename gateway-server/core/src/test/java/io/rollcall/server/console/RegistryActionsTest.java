@@ -5,20 +5,29 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleActions.Actor;
+import io.rollcall.peer.ActionOutcome;
+import io.rollcall.peer.AdministratorAction;
+import io.rollcall.peer.NodeRemoval;
 import io.rollcall.server.auth.identity.CallIdentity;
+import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.error.NoOwnerRetry;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.CommandOutcome;
+import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.testing.FakeFreshness;
 import io.rollcall.server.testing.FakeRegistryStore;
+import io.rollcall.server.testing.ForwardingStore;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,6 +38,9 @@ class RegistryActionsTest {
     private static final Actor ANA = new Actor("ana", "10.4.7.2", List.of());
 
     private final List<CallIdentity> auditedIdentities = new ArrayList<>();
+    private final FakeRegistryStore store = new FakeRegistryStore();
+    private final FakeFreshness freshness = new FakeFreshness();
+    private final List<Caller> revoked = new CopyOnWriteArrayList<>();
     private Registry registry;
     private RegistryActions actions;
 
@@ -52,7 +64,12 @@ class RegistryActionsTest {
     @BeforeEach
     void registerTwoNodes() throws Exception {
         registry = Registry.open(
-                new FakeRegistryStore(),
+                new ForwardingStore(store) {
+                    @Override
+                    public Freshness freshness() {
+                        return freshness;
+                    }
+                },
                 new IdentityCapturingSink(),
                 List.of(ALPHA),
                 List.of(),
@@ -60,8 +77,8 @@ class RegistryActionsTest {
                 System::nanoTime);
         Registrations.register(registry.of(ALPHA), 1, 11);
         Registrations.register(registry.of(ALPHA), 2, 22);
-        actions =
-                new RegistryActions(registry, Forwarding.NONE, NoOwnerRetry.NONE, gateway -> false, Clock.systemUTC());
+        actions = new RegistryActions(
+                registry, Forwarding.NONE, NoOwnerRetry.NONE, gateway -> false, revoked::contains, Clock.systemUTC());
     }
 
     @AfterEach
@@ -97,6 +114,54 @@ class RegistryActionsTest {
     @Test
     void anUnknownNamespace_isRefusedWithoutAnInternalError() {
         assertThatThrownBy(() -> actions.removeNode(ANA, "no such name", 1)).isInstanceOf(ActionRefusedException.class);
+    }
+
+    @Test
+    void e4_aRevocation_removesARegistrationInProgress_andRefusesAQueuedOne() throws Exception {
+        registry.refuseCallers(identity -> revoked.contains(identity.caller()));
+        CallIdentity node = CallIdentity.forwarded("spiffe://rollcall.dev/ns/alpha/node/3", "", "", "");
+        store.holdNextCommit();
+        var committing = registry.of(ALPHA).submit(node, Registrations.command(3, 33));
+        store.awaitHeldCommit();
+
+        revoked.add(node.caller());
+        CompletableFuture<ActionOutcome> removal = forwardRevocation(3);
+        var late = registry.of(ALPHA).submit(node, Registrations.command(3, 34));
+        store.releaseHeldCommit();
+
+        assertThat(committing.get()).hasFieldOrPropertyWithValue("isNew", true);
+        assertThat(removal.get().getRefusal()).isEmpty();
+        assertThatThrownBy(late::get).hasMessageContaining("revoked");
+        assertThat(state().node(NodeId.of(3))).isEmpty();
+    }
+
+    @Test
+    void e4_aForwardedRemoval_waitsUntilTheOwnerHasTheRevocation() throws Exception {
+        freshness.caughtUp = CompletableFuture.completedFuture(false);
+        assertThat(forwardRevocation(1).get().getRefusal()).contains("lags behind etcd");
+
+        freshness.caughtUp = new CompletableFuture<>();
+        CompletableFuture<ActionOutcome> removal = forwardRevocation(1);
+        revoked.add(new Caller.NodeCaller(ALPHA, NodeId.of(1)));
+        freshness.caughtUp.complete(true);
+
+        assertThat(removal.get().getRefusal()).isEmpty();
+        assertThat(state().node(NodeId.of(1))).isEmpty();
+    }
+
+    @Test
+    void aForgottenNodeThatHasEnrolledAgain_isNotRemoved() throws Exception {
+        actions.removeRevokedNode(ANA, "alpha", 1);
+
+        assertThat(state().node(NodeId.of(1))).isPresent();
+    }
+
+    private CompletableFuture<ActionOutcome> forwardRevocation(int node) {
+        return actions.forwarded((user, namespace) -> true)
+                .act(AdministratorAction.newBuilder()
+                        .setNamespace("alpha")
+                        .setRemoveRevokedNode(NodeRemoval.newBuilder().setNodeId(node))
+                        .build());
     }
 
     private NamespaceState state() {

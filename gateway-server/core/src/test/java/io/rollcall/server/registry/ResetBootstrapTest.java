@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.leader.LeaderRegister;
 import io.rollcall.server.namespace.NodeId;
+import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -92,5 +94,22 @@ class ResetBootstrapTest {
         alpha.reset(true, 1);
         assertThatThrownBy(() -> alpha.reset(true, 1))
                 .hasMessage("epoch: 1 (expected: 2, the namespace's current epoch)");
+    }
+
+    @Test
+    void l1_l2_l4_clearingTheLeader_admitsAnyReport_andKeepsTheCluster() {
+        alpha.report(2, 22, 2, 50);
+        NamespaceState before = alpha.state();
+        assertThat(before.leader().conflict()).isNotNull();
+        assertThat(alpha.report(2, 22, 2, 0).message()).startsWith("term: none (expected: > 50");
+
+        NamespaceState after = alpha.decide(new ClearLeader("wrong term", Instant.EPOCH));
+
+        assertThat(after.leader()).isEqualTo(LeaderRegister.empty(Instant.EPOCH));
+        assertThat(after.bootstrap()).isEqualTo(before.bootstrap());
+        assertThat(after.nodes()).isSameAs(before.nodes());
+        assertThat(alpha.decide(new ClearLeader("again", Instant.MAX))).isSameAs(after);
+        assertThat(alpha.report(2, 22, 2, 0).accepted()).isTrue();
+        assertThat(alpha.report(2, 22, 2, 50).accepted()).isTrue();
     }
 }

@@ -173,6 +173,7 @@ class AdminApiIT {
                         "DELETE /namespaces/{name}/identities/{kind}/{id}",
                         "POST /namespaces/{name}/rotate-ca",
                         "POST /namespaces/{name}/nodes/{id}/remove",
+                        "POST /namespaces/{name}/clear-leader",
                         "POST /namespaces/{name}/reset",
                         "POST /certificates/block",
                         "POST /certificates/unblock");

@@ -146,6 +146,7 @@ class OpenApiIT {
         api.ok("POST /certificates/unblock", certificate);
         api.ok("POST /namespaces/alpha/quotas/quota-nodes/restore", reason);
         api.ok("POST /namespaces/alpha/nodes/2/remove", reason);
+        api.ok("POST /namespaces/alpha/clear-leader", "{'reason': 'a test'}");
         api.ok("POST /namespaces/alpha/reset", "{'epoch': 1, 'force': true, 'reason': 'a test'}");
         api.ok("POST /gateways/c3a95e0d47f1b268/dismiss", reason);
         api.ok("PUT /accounts/anna/access", "{'role': 'operator', 'all_namespaces': true}");

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.grpc.StatusRuntimeException;
 import io.rollcall.join.JoinToken;
 import io.rollcall.records.IdentityName;
 import io.rollcall.records.NamespaceSettings;
@@ -37,12 +38,16 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -147,6 +152,90 @@ class ClusterEnrollmentIT {
 
             System.out.println("The revoked node was disconnected after " + elapsed.toMillis() + " ms");
             assertThat(elapsed).isLessThan(REVOCATION_LIMIT);
+        }
+    }
+
+    /** The standby retries the call that the owner refuses, until it notices that it is behind (R2). */
+    @Test
+    @Tag("long")
+    void e4_aStandbyThatLacksARevocation_cannotRegisterTheNode() throws Exception {
+        AtomicReference<CountDownLatch> gate = new AtomicReference<>(new CountDownLatch(0));
+        try (EnrollingGateway admin = first();
+                Relay etcd = new Relay(SharedEtcd.get().addresses().get(0).port(), () -> gate.get()
+                        .await());
+                InProcessGateway standby = further("b", admin, etcd.target()).start()) {
+            String namespace = admin.newNamespace();
+            try (MemberChannel node = connect(admin, namespace, "node/1", standby);
+                    MemberChannel reader = connect(admin, namespace, "reader/a", admin.gateway())) {
+                await().until(() -> tryRegister(node, 1, 11).isEmpty());
+                gate.set(new CountDownLatch(1));
+
+                var unused = admin.admin().revoke(ADMIN, namespace, IdentityName.node(1), "stolen");
+
+                assertThat(tryRegister(node, 1, 12)).isEqualTo("UNAVAILABLE GATEWAY_BEHIND");
+                assertThat(NodeCalls.listed(reader)).isEmpty();
+            } finally {
+                gate.get().countDown();
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void e4_aNodeThatRegistersInALoopThroughAStandby_isNotListedAfterItsRevocation() throws Exception {
+        String etcd = SharedEtcd.get().endpoints();
+        try (EnrollingGateway owner = EnrollingGateway.start(
+                        gateway("a", etcd).options(lease).options(GatewayBuilder.NO_RATE_LIMITS));
+                EnrollingGateway standby =
+                        EnrollingGateway.start(further("b", owner, etcd).options(GatewayBuilder.NO_RATE_LIMITS))) {
+            String namespace = owner.newNamespace();
+            for (int id = 1; id <= 20; id++) {
+                try (MemberChannel node = connect(owner, namespace, "node/" + id, standby.gateway())) {
+                    revokeWhileRegistering(id % 2 == 0 ? owner : standby, namespace, node, id);
+                }
+            }
+            try (MemberChannel reader = connect(owner, namespace, "reader/a", owner.gateway())) {
+                assertThat(NodeCalls.listed(reader)).isEmpty();
+            }
+        }
+    }
+
+    private void revokeWhileRegistering(EnrollingGateway admin, String namespace, MemberChannel node, int id)
+            throws Exception {
+        AtomicLong incarnations = new AtomicLong();
+        AtomicBoolean isRevoked = new AtomicBoolean();
+        Runnable loop = () -> {
+            while (!isRevoked.get()) {
+                tryRegister(node, id, incarnations.incrementAndGet());
+            }
+        };
+        await().until(() ->
+                tryRegister(node, id, incarnations.incrementAndGet()).isEmpty());
+        List<CompletableFuture<Void>> loops = Stream.generate(() -> CompletableFuture.runAsync(loop, threads))
+                .limit(8)
+                .toList();
+        try {
+            await().until(() -> incarnations.get() > 20);
+            var unused = admin.admin().revoke(ADMIN, namespace, IdentityName.node(id), "stolen");
+        } finally {
+            isRevoked.set(true);
+        }
+        loops.forEach(CompletableFuture::join);
+    }
+
+    private static MemberChannel connect(
+            EnrollingGateway admin, String namespace, String identity, RunningGateway gateway) throws Exception {
+        return enroll(new EnrollmentClient(namespace), gateway, admin.token(namespace, identity))
+                .connect(gateway);
+    }
+
+    /** Returns the reason for the refusal, or an empty string if the node was registered. */
+    private static String tryRegister(MemberChannel node, int id, long incarnation) {
+        try {
+            var unused = NodeCalls.register(node, id, incarnation);
+            return "";
+        } catch (StatusRuntimeException e) {
+            return LongLivedClient.reason(e);
         }
     }
 

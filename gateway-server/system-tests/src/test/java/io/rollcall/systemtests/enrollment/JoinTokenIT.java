@@ -268,6 +268,20 @@ class JoinTokenIT {
     }
 
     @Test
+    void e4_aForgottenNode_isRemoved() throws Exception {
+        JoinToken token = admin.token(namespace, 2);
+        try (MemberChannel node = newKey().enroll(gateway, token).connect(gateway);
+                MemberChannel peer = newKey().enroll(gateway, token).connect(gateway)) {
+            var unused = NodeCalls.register(node, 1, 11);
+            assertThat(NodeCalls.listed(peer)).containsExactly(1);
+
+            admin.admin().forget(ADMIN, namespace, IdentityName.node(1));
+
+            assertThat(NodeCalls.listed(peer)).isEmpty();
+        }
+    }
+
+    @Test
     void e4_aRevokedId_isBlockedUntilItIsForgotten_andItsOldKeyStaysUnusable() throws Exception {
         JoinToken first = admin.token(namespace, "node/4");
         JoinToken spare = admin.token(namespace, "node/4");

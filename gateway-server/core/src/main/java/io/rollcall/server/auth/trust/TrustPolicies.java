@@ -104,6 +104,20 @@ public final class TrustPolicies {
         return isBlocked.test(holder, serial);
     }
 
+    /** Returns whether the caller's namespace is managed, and the caller is revoked or is not enrolled in it. */
+    public boolean lacksEnrollment(Caller caller) {
+        return Optional.ofNullable(find(caller.namespace()))
+                .flatMap(TrustPolicy::enrolledKeys)
+                .filter(keys -> keys.fingerprintOf(caller).isEmpty())
+                .isPresent();
+    }
+
+    /** Returns whether an administrator has blocked, revoked or forgotten a caller that was authenticated earlier. */
+    public boolean isRevoked(CallIdentity identity) {
+        Caller caller = identity.caller();
+        return caller != null && (isBlocked(caller, identity.serial()) || lacksEnrollment(caller));
+    }
+
     /** Stops serving a namespace that was removed from the configuration file, unless it is a managed namespace. */
     synchronized void remove(NamespaceName namespace) {
         if (!isManaged(namespace)) {

@@ -125,6 +125,9 @@ final class ChangeDescriber {
     }
 
     private static Clause leader(String method, Map<?, ?> fields) {
+        if (method.equals("ClearLeader")) {
+            return Clause.ofCluster("had its leader and term cleared");
+        }
         if (method.equals("ClearConflict") && fields.containsKey("leader")) {
             return Clause.ofNode(fields.get("leader"), "remained the leader when the conflict ended");
         }

@@ -1,6 +1,5 @@
 package io.rollcall.server.enroll.state;
 
-import io.rollcall.join.KeyFingerprint;
 import io.rollcall.records.ConsoleStore;
 import io.rollcall.records.ConsoleStore.Change;
 import io.rollcall.records.ConsoleStore.Kind;
@@ -61,9 +60,11 @@ public final class Identities {
 
     /** Returns the check of a namespace's certificates, which reads only memory. */
     public EnrolledKeys keysOf(Ref namespace) {
-        return (caller, key) -> {
+        return caller -> {
             String name = caller.toString().substring(namespace.name().length() + 1);
-            return accepts(records.get(namespace.key(name)).orElse(null), KeyFingerprint.of(key));
+            return records.get(namespace.key(name))
+                    .filter(identity -> identity.revocation() == null)
+                    .map(EnrolledIdentity::key);
         };
     }
 

@@ -7,8 +7,12 @@ import io.rollcall.server.registry.Freshness;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Measures how far this gateway's copy of the state in etcd is behind (R2). The copy is maintained by several watches,
@@ -43,9 +47,13 @@ public final class ReplicaFreshness implements Freshness {
     /** Dropping the oldest probes only makes a copy that lags by more than 16 s appear older than it is. */
     private static final int MAX_UNCONFIRMED_PROBES = 64;
 
+    /** The limit of {@link #catchUp}, which is below the console's deadline for an action. */
+    private static final int MAX_WAIT_SECONDS = 8;
+
     private final Etcd etcd;
     private final EtcdKeys keys;
     private final Ticker ticker;
+    private final Queue<CompletableFuture<Boolean>> waiters = new ConcurrentLinkedQueue<>();
 
     // This object's lock guards the collections, the cursors' fields, and all writes to the volatile fields.
     private final Map<String, Cursor> cursors = new HashMap<>();
@@ -54,7 +62,8 @@ public final class ReplicaFreshness implements Freshness {
     private volatile boolean lacksPeerChange;
     private volatile long lacksPeerChangeSince;
 
-    private record Probe(long sentAt, long revision) {}
+    /** @param waiters the calls of {@link #catchUp} that were waiting before the probe was sent */
+    private record Probe(long sentAt, long revision, List<CompletableFuture<Boolean>> waiters) {}
 
     /** Create this object before loading any state, because the state counts as confirmed at the time of this call. */
     public ReplicaFreshness(Etcd etcd, EtcdKeys keys, Ticker ticker) {
@@ -108,19 +117,23 @@ public final class ReplicaFreshness implements Freshness {
     /** Reads etcd's current revision. Must be called from one thread, and blocks for up to two seconds. */
     public void probe() throws EtcdException {
         long sentAt = ticker.read();
+        waiters.removeIf(CompletableFuture::isDone);
+        List<CompletableFuture<Boolean>> earlierWaiters = List.copyOf(waiters);
         long revision = etcd.revision(keys.meta());
         synchronized (this) {
             if (unconfirmed.size() == MAX_UNCONFIRMED_PROBES) {
                 unconfirmed.remove();
             }
-            unconfirmed.add(new Probe(sentAt, revision));
+            unconfirmed.add(new Probe(sentAt, revision, earlierWaiters));
             update();
         }
     }
 
     private void update() {
         while (!unconfirmed.isEmpty() && isApplied(unconfirmed.element().revision())) {
-            confirmedAt = unconfirmed.remove().sentAt();
+            Probe confirmed = unconfirmed.remove();
+            confirmedAt = confirmed.sentAt();
+            confirmed.waiters().forEach(waiter -> waiter.complete(true));
         }
         boolean lacksChange = cursors.values().stream().anyMatch(cursor -> cursor.applied < cursor.latestPeerChange);
         if (lacksChange && !lacksPeerChange) {
@@ -162,5 +175,13 @@ public final class ReplicaFreshness implements Freshness {
     @Override
     public boolean isBehind() {
         return lacksPeerChange && !age().isZero() && ticker.read() - lacksPeerChangeSince >= CATCH_UP_TIME.toNanos();
+    }
+
+    /** The future completes under this object's lock, so its dependent actions must not block. */
+    @Override
+    public CompletableFuture<Boolean> catchUp() {
+        CompletableFuture<Boolean> waiter = new CompletableFuture<>();
+        waiters.add(waiter);
+        return waiter.completeOnTimeout(false, MAX_WAIT_SECONDS, TimeUnit.SECONDS);
     }
 }

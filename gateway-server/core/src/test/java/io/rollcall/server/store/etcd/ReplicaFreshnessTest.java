@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -122,5 +123,24 @@ class ReplicaFreshnessTest {
         clock.advance(LONG);
         own.probe();
         assertThat(own.age()).isEqualTo(LONG);
+    }
+
+    @Test
+    void e4_catchingUp_needsALaterProbe_thatEveryWatchHasReached() throws IOException {
+        List<Event> events = addAccountAtThePeer();
+        own.probe();
+        CompletableFuture<Boolean> caughtUp = own.catchUp();
+        accounts.changed(events);
+        blocks.progressed(etcd.etcd.revision());
+        assertThat(caughtUp).isNotDone();
+
+        assertThat(peerStore.commit(List.of(new ConsoleStore.Change(Kind.CERTIFICATE_BLOCK, "a", null, "{}"))))
+                .isTrue();
+        own.probe();
+        accounts.progressed(etcd.etcd.revision());
+        assertThat(caughtUp).isNotDone();
+
+        blocks.changed(etcd.etcd.since(keys.consoleRecords(), etcd.etcd.revision()));
+        assertThat(caughtUp).isCompletedWithValue(true);
     }
 }
