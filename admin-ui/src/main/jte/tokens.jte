@@ -50,5 +50,5 @@
         </form>
     </section>
 </div>
-<p class="foot">A removed token stops working immediately. To manage users, see <a href="/accounts">Accounts</a>.</p>
+<p class="foot">A removed token stops working immediately, but the accounts, tokens and identities that were created with it keep their access. To manage users, see <a href="/accounts">Accounts</a>.</p>
 </div>

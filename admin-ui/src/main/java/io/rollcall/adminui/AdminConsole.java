@@ -289,7 +289,7 @@ public final class AdminConsole implements AutoCloseable {
                     .ifPresent(page -> page.register(config.routes));
             new PasswordPage(accounts, sessions, pages, actions).register(config.routes);
             new AccountPage(accounts, sessions, ticker, pages, audit, actions).register(config.routes);
-            new AccountsPage(accounts, pages, actions, clock).register(config.routes);
+            new AccountsPage(accounts, tokens, pages, actions, clock).register(config.routes);
             new TokensPage(tokens, pages, actions, clock).register(config.routes);
             new OverviewPage(pages, clock).register(config.routes);
             new NamespacesPage(pages).register(config.routes);
@@ -411,7 +411,7 @@ public final class AdminConsole implements AutoCloseable {
     }
 
     /**
-     * Returns whether a user or API token at another gateway may remove nodes from the namespace and reset it.
+     * Returns whether a user or API token at another gateway has the operator role in the namespace.
      * Always true for an OIDC user, whose roles are stored only in the user's session.
      */
     public boolean mayOperate(String user, String namespace) {

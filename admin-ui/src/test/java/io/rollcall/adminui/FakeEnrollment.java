@@ -95,7 +95,7 @@ public final class FakeEnrollment implements ConsoleEnrollment {
         Instant time = Instant.now().minus(age);
         put(tokens.get(token.namespace().key(token.id())).usedBy(identity));
         return put(new EnrolledIdentity(
-                token.namespace(), identity, "k".repeat(43), token.id(), null, time, time, 1, null));
+                token.namespace(), identity, "k".repeat(43), token.id(), token.createdBy(), null, time, time, 1, null));
     }
 
     public EnrolledIdentity put(EnrolledIdentity identity) {

@@ -25,13 +25,16 @@ public record AccessFields(String role, String scope, String namespaces) {
 
     /**
      * Returns the field values that represent an account's role and namespaces. An account has the same role in all of
-     * its namespaces, so one role field is enough.
+     * its namespaces, so one role field is enough. An account whose last namespace was deleted has no role.
      */
     static AccessFields of(Access access) {
         Role globalRole = access.everywhere();
         return globalRole == null
                 ? new AccessFields(
-                        access.namespaces().values().iterator().next().label(),
+                        access.namespaces().values().stream()
+                                .findFirst()
+                                .orElse(Role.VIEWER)
+                                .label(),
                         NAMED,
                         String.join(" ", access.namespaces().keySet()))
                 : new AccessFields(globalRole.label(), ALL, "");

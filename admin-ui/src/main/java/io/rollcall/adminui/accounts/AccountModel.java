@@ -1,5 +1,7 @@
 package io.rollcall.adminui.accounts;
 
+import java.util.List;
+
 /**
  * The view model of the page that edits one account.
  *
@@ -9,4 +11,10 @@ package io.rollcall.adminui.accounts;
  * @param access the values of the form fields for the role and its namespaces
  * @param refusal the reason why the change was refused, or empty if there is no error
  */
-public record AccountModel(String csrf, Account account, boolean isLastManager, AccessFields access, String refusal) {}
+public record AccountModel(
+        String csrf,
+        Account account,
+        boolean isLastManager,
+        List<IssuedCredential> issued,
+        AccessFields access,
+        String refusal) {}

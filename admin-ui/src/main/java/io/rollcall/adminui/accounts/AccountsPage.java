@@ -9,7 +9,9 @@ import io.rollcall.adminui.page.FormVersion;
 import io.rollcall.adminui.page.PageUser;
 import io.rollcall.adminui.page.Pages;
 import io.rollcall.adminui.page.Parameters;
+import io.rollcall.adminui.viewer.Viewer;
 import java.time.Clock;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -26,13 +28,15 @@ public final class AccountsPage {
     private static final String ACCOUNT_PATH = PATH + "/{user}";
 
     private final Accounts accounts;
+    private final ApiTokens tokens;
     private final Pages pages;
     private final AuditedActions actions;
     private final AccountOperations operations;
     private final Clock clock;
 
-    public AccountsPage(Accounts accounts, Pages pages, AuditedActions actions, Clock clock) {
+    public AccountsPage(Accounts accounts, ApiTokens tokens, Pages pages, AuditedActions actions, Clock clock) {
         this.accounts = accounts;
+        this.tokens = tokens;
         this.pages = pages;
         this.actions = actions;
         this.operations = new AccountOperations(accounts, actions);
@@ -114,10 +118,12 @@ public final class AccountsPage {
     private void showAccount(Context ctx, Account account, AccessFields access, String refusal) {
         boolean isLastManager = accounts.isLastManager(account);
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
+        List<IssuedCredential> issued =
+                IssuedCredential.of(account.name(), tokens.all(), Viewer.of(ctx).backend(), clock.instant());
         pages.renderStatic(
                 ctx,
                 account.name(),
                 "account-edit.jte",
-                new AccountModel(csrf, account, isLastManager, access, refusal));
+                new AccountModel(csrf, account, isLastManager, issued, access, refusal));
     }
 }

@@ -8,11 +8,11 @@ import java.util.Optional;
 public enum Role {
     /** Can view everything in the namespaces in which the role is granted, but cannot change anything. */
     VIEWER,
-    /** Has the permissions of a viewer, and can also remove nodes and reset a namespace's bootstrap state. */
+    /** Has the permissions of a viewer, and can also remove nodes, clear the leader and reset the bootstrap state. */
     OPERATOR,
     /**
-     * Has the permissions of an operator, and can also block certificates. An administrator of all namespaces can
-     * additionally change quotas, dismiss absent gateways, and manage accounts and API tokens.
+     * Has the permissions of an operator, and can also issue and revoke the namespace's credentials. An administrator
+     * of all namespaces can additionally manage namespaces, quotas, absent gateways, accounts and API tokens.
      */
     ADMINISTRATOR;
 

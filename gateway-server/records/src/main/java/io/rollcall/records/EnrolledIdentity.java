@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key the fingerprint of the public key: the SHA-256 hash of its SubjectPublicKeyInfo, in base64url
  * @param joinToken the id of the token that enrolled the key, or null for a pod
+ * @param invitedBy the user who created that token, or null for a pod. The token's own record is deleted much earlier.
  * @param pod the pod that enrolled the key, or null if a join token did
  * @param renewedAt when credentials were last issued. The store is updated only once a day, or when the CA changes.
  * @param authority the {@linkplain Authority#generation generation} of the CA that issued the last certificate
@@ -22,6 +23,7 @@ public record EnrolledIdentity(
         IdentityName name,
         String key,
         @Nullable String joinToken,
+        @Nullable String invitedBy,
         @Nullable Pod pod,
         Instant enrolledAt,
         Instant renewedAt,
@@ -66,10 +68,12 @@ public record EnrolledIdentity(
     }
 
     public EnrolledIdentity renewed(Instant time, int generation) {
-        return new EnrolledIdentity(namespace, name, key, joinToken, pod, enrolledAt, time, generation, revocation);
+        return new EnrolledIdentity(
+                namespace, name, key, joinToken, invitedBy, pod, enrolledAt, time, generation, revocation);
     }
 
     public EnrolledIdentity revoked(Revocation by) {
-        return new EnrolledIdentity(namespace, name, key, joinToken, pod, enrolledAt, renewedAt, authority, by);
+        return new EnrolledIdentity(
+                namespace, name, key, joinToken, invitedBy, pod, enrolledAt, renewedAt, authority, by);
     }
 }

@@ -113,7 +113,7 @@ final class PodEnrollment {
         Instant now = clock.instant();
         int authority = namespace.signing(now).generation();
         EnrolledIdentity identity =
-                new EnrolledIdentity(namespace.ref(), name, attempt.key(), null, pod, now, now, authority, null);
+                new EnrolledIdentity(namespace.ref(), name, attempt.key(), null, null, pod, now, now, authority, null);
         audit.enroll(attempt, () -> identities.put(previous, identity));
         return identity;
     }

@@ -91,6 +91,7 @@ final class TokenEnrollment {
                 name,
                 attempt.key(),
                 token.id(),
+                token.createdBy(),
                 null,
                 now,
                 now,

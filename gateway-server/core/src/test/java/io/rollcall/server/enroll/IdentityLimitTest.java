@@ -67,7 +67,8 @@ class IdentityLimitTest {
             IdentityRules.requireCapacity(identities, ALPHA.ref(), limits);
             identities.put(
                     null,
-                    new EnrolledIdentity(ALPHA.ref(), IdentityName.node(id), "key", null, null, NOW, NOW, 1, null));
+                    new EnrolledIdentity(
+                            ALPHA.ref(), IdentityName.node(id), "key", null, null, null, NOW, NOW, 1, null));
         }
 
         // A refused enrollment reaches neither the audit log nor the Kubernetes keys.

@@ -53,6 +53,7 @@ class PageWalkIT extends ChromiumIT {
             "/namespaces/vision-train/nodes/11",
             "/namespaces/vision-train/nodes/17/remove",
             "/namespaces/vision-train/reset",
+            "/namespaces/vision-train/clear-leader",
             "/namespaces/vision-train/quotas",
             "/namespaces/vision-train/quotas/quota-nodes/change",
             "/namespaces/vision-train/quotas/quota-nodes/restore",
@@ -127,7 +128,7 @@ class PageWalkIT extends ChromiumIT {
     @Test
     @Tag("long")
     void pagesInOtherStates_areAccessible_andFitTheWindow() throws Exception {
-        visit("empty-", "/", "/namespaces");
+        visit("empty-", "/", "/namespaces", "/accounts/admin");
         fixture.backend.enrollment().isEnabled = true;
         visit("empty-with-master-key-", "/", "/connect");
         fixture.backend.putNamespace("managed", 0, List.of());
@@ -248,8 +249,8 @@ class PageWalkIT extends ChromiumIT {
         enrollment.enroll(usable, "node/3", day.multipliedBy(35));
         enrollment.put(enrollment.enroll(usable, "node/4", day).revoked(revocation));
         EnrolledIdentity.Pod pod = new EnrolledIdentity.Pod("raft-0", "uid", now);
-        enrollment.put(
-                new EnrolledIdentity(usable.namespace(), IdentityName.node(10), "key", null, pod, now, now, 2, null));
+        enrollment.put(new EnrolledIdentity(
+                usable.namespace(), IdentityName.node(10), "key", null, null, pod, now, now, 2, null));
     }
 
     private void addTypicalNamespaces() {

@@ -83,7 +83,16 @@ class EnrollmentStateTest {
                 .stored();
         IdentityName name = IdentityName.node(1);
         EnrolledIdentity identity = new EnrolledIdentity(
-                namespace.ref(), name, key, token.id(), null, clock.instant(), clock.instant(), 1, null);
+                namespace.ref(),
+                name,
+                key,
+                token.id(),
+                token.createdBy(),
+                null,
+                clock.instant(),
+                clock.instant(),
+                1,
+                null);
         state.identities()
                 .enroll(token, state.identities().find(namespace.ref(), name).orElse(null), identity);
         return identity;
