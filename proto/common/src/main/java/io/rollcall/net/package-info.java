@@ -1,4 +1,4 @@
-/** Parses and formats hosts and ports, using only the JDK. Shared by the gateway, the console and the client. */
+/** Hosts, ports and routes, using only the JDK. Shared by the gateway, the console and the client. */
 @NullMarked
 package io.rollcall.net;
 

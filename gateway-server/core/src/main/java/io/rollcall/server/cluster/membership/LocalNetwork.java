@@ -1,10 +1,7 @@
 package io.rollcall.server.cluster.membership;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.DatagramSocket;
+import io.rollcall.net.Route;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
@@ -17,9 +14,6 @@ import org.slf4j.LoggerFactory;
 public class LocalNetwork {
     private static final Logger log = LoggerFactory.getLogger(LocalNetwork.class);
 
-    /** The discard port (RFC 863). Routes do not depend on the port. */
-    private static final int ANY_PORT = 9;
-
     /** Returns the machine's host name with its address, or empty if the name cannot be resolved. */
     Optional<InetAddress> localHost() {
         try {
@@ -31,7 +25,7 @@ public class LocalNetwork {
     }
 
     /** Returns the addresses of a host, or an empty list if the host cannot be resolved. */
-    List<InetAddress> resolve(String host) {
+    public List<InetAddress> resolve(String host) {
         try {
             return List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException e) {
@@ -42,18 +36,11 @@ public class LocalNetwork {
 
     /** Returns the address from which this machine would connect to the destination, or empty if there is no route. */
     Optional<InetAddress> sourceAddress(InetAddress destination) {
-        // Connecting a UDP socket selects a route, but sends no packet.
-        try (DatagramSocket socket = new DatagramSocket()) {
-            socket.connect(new InetSocketAddress(destination, ANY_PORT));
-            return Optional.of(socket.getLocalAddress());
-        } catch (IOException | UncheckedIOException e) {
-            log.debug("there is no route to {}: {}", destination, e.getMessage());
-            return Optional.empty();
-        }
+        return Route.sourceAddress(destination);
     }
 
     /** Returns whether the address certainly belongs to another machine. */
-    boolean isRemote(InetAddress address) {
+    public boolean isRemote(InetAddress address) {
         try {
             return !address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null;
         } catch (SocketException e) {

@@ -33,7 +33,7 @@ final class FakeNetwork extends LocalNetwork {
     }
 
     @Override
-    List<InetAddress> resolve(String host) {
+    public List<InetAddress> resolve(String host) {
         return (InetAddresses.isInetAddress(host) ? List.of(host) : names.getOrDefault(host, List.of()))
                 .stream().map(InetAddresses::forString).toList();
     }
@@ -47,7 +47,7 @@ final class FakeNetwork extends LocalNetwork {
     }
 
     @Override
-    boolean isRemote(InetAddress address) {
+    public boolean isRemote(InetAddress address) {
         return !address.isLoopbackAddress() && !address.getHostAddress().equals(OWN);
     }
 }

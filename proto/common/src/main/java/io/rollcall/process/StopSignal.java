@@ -1,0 +1,50 @@
+package io.rollcall.process;
+
+import java.util.OptionalInt;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Lets a long-running program stop cleanly on SIGTERM or Ctrl-C. By default, the JVM exits with 143 after SIGTERM, which
+ * systemd counts as a failure. A library must not use this class, because it halts the JVM.
+ */
+public final class StopSignal {
+    private static final int TIMEOUT_SECONDS = 20;
+
+    private StopSignal() {}
+
+    /**
+     * Runs a command on the calling thread, which a signal interrupts. If the command then fails for another reason, or
+     * does not stop within {@value #TIMEOUT_SECONDS} s, the process keeps the signal's exit code.
+     *
+     * @return the command's exit code, or 0 if the command was interrupted
+     */
+    public static int run(Callable<Integer> command) throws Exception {
+        Thread thread = Thread.currentThread();
+        CompletableFuture<OptionalInt> result = new CompletableFuture<>();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(thread, result), "stop"));
+        OptionalInt exitCode = OptionalInt.empty();
+        try {
+            exitCode = OptionalInt.of(command.call());
+        } catch (Exception e) {
+            // A canceled call throws its own exception, and leaves the thread's flag set.
+            if (!(e instanceof InterruptedException) && !Thread.interrupted()) {
+                throw e;
+            }
+            exitCode = OptionalInt.of(0);
+        } finally {
+            result.complete(exitCode);
+        }
+        return exitCode.getAsInt();
+    }
+
+    private static void stop(Thread thread, CompletableFuture<OptionalInt> result) {
+        if (!result.isDone()) {
+            thread.interrupt();
+            result.completeOnTimeout(OptionalInt.empty(), TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .join()
+                    .ifPresent(Runtime.getRuntime()::halt);
+        }
+    }
+}
