@@ -161,6 +161,17 @@ final class AttentionRules {
                 alarm.remedy());
     }
 
+    /** Describes a node that advertises a loopback address, although it connects from another machine. */
+    static Issue ofLoopback(Node node) {
+        return new Issue(
+                Severity.WARNING,
+                "node " + node.id() + " advertises the loopback address "
+                        + node.details().host(),
+                node.joinedAt(),
+                "the node connects from another machine, and only programs on that machine can reach it",
+                "register each node with an address that the other nodes can reach, for example with 'rollcall join --ip'");
+    }
+
     private static Issue unwritable(StoreHealth.Failure failure) {
         return new Issue(
                 Severity.PROBLEM,

@@ -8,6 +8,7 @@ import io.rollcall.adminui.ConsoleReports;
 import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.EventQuery;
+import io.rollcall.net.Host;
 import io.rollcall.server.console.AttentionRules.Refused;
 import io.rollcall.server.liveness.MassFailure;
 import io.rollcall.server.namespace.NamespaceName;
@@ -21,6 +22,7 @@ import io.rollcall.server.registry.StoreHealth;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +34,7 @@ import java.util.function.Function;
  * issues may require scanning every node. Thread-safe.
  */
 public final class NamespaceAttention {
-    /** How long advice about unresponsive nodes is cached. That advice depends on refusals, which change no state. */
+    /** How long advice is cached if it depends on refusals or connections, which change no state. */
     private static final Duration MAX_ADVICE_AGE = Duration.ofSeconds(10);
 
     /** A node that is locked out keeps retrying, so its refusal is among the latest. */
@@ -80,7 +82,7 @@ public final class NamespaceAttention {
             Optional<StoreHealth.Failure> storeFailure,
             List<Alarm> alarms) {}
 
-    private record CachedResult(Inputs inputs, List<Issue> attention, Instant computedAt) {}
+    private record CachedResult(Inputs inputs, List<Issue> attention, Instant computedAt, boolean expires) {}
 
     List<Issue> of(NamespaceName name, NamespaceState state) {
         Inputs current = new Inputs(
@@ -94,15 +96,19 @@ public final class NamespaceAttention {
         Instant now = clock.instant();
         if (cached == null
                 || !cached.inputs().equals(current)
-                || (hasUnresponsiveNodes && now.isAfter(cached.computedAt().plus(MAX_ADVICE_AGE)))) {
-            List<Issue> issues = AttentionRules.of(
+                || (cached.expires() && now.isAfter(cached.computedAt().plus(MAX_ADVICE_AGE)))) {
+            List<Issue> issues = new ArrayList<>(AttentionRules.of(
                     state,
                     current.policy(),
                     current.massFailure(),
                     current.storeFailure(),
                     current.alarms(),
-                    hasUnresponsiveNodes ? lockouts(name, state) : Map.of());
-            cached = new CachedResult(current, issues, now);
+                    hasUnresponsiveNodes ? lockouts(name, state) : Map.of()));
+            List<Node> onLoopback = state.liveNodes()
+                    .filter(node -> Host.isLoopback(node.details().host()))
+                    .toList();
+            views.firstRemote(name, onLoopback).map(AttentionRules::ofLoopback).ifPresent(issues::add);
+            cached = new CachedResult(current, issues, now, hasUnresponsiveNodes || !onLoopback.isEmpty());
             cache.put(state, cached);
         }
         return cached.attention();

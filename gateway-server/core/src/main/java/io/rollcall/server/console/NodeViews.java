@@ -10,11 +10,13 @@ import io.rollcall.adminui.ConsoleReports.JoinReport;
 import io.rollcall.adminui.ConsoleReports.NodeReport;
 import io.rollcall.adminui.ConsoleReports.TokenView;
 import io.rollcall.adminui.NodeReadiness;
+import io.rollcall.net.HostPort;
 import io.rollcall.server.auth.ConnectionInfo;
 import io.rollcall.server.auth.Connections;
 import io.rollcall.server.auth.cert.CertificateInfo;
 import io.rollcall.server.auth.expiry.NodeCredentialMonitor;
 import io.rollcall.server.auth.identity.Caller.NodeCaller;
+import io.rollcall.server.cluster.membership.LocalNetwork;
 import io.rollcall.server.console.events.Remedies;
 import io.rollcall.server.liveness.LeaseSettings;
 import io.rollcall.server.liveness.Leases;
@@ -29,8 +31,10 @@ import io.rollcall.server.registry.NodeStatus;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Describes a node for the console: its record in the registry, its heartbeats and its connections. Thread-safe. */
@@ -110,6 +114,20 @@ public record NodeViews(
                         .filter(lastSeen ->
                                 lastSeen.isAfter(live.get().joinedAt().plusMillis(REGISTRATION_MARGIN_MILLIS))),
                 state.node(id).map(in(name, state)));
+    }
+
+    /** Returns the first of the nodes that is connected to this gateway from another machine. */
+    Optional<Node> firstRemote(NamespaceName namespace, List<Node> nodes) {
+        LocalNetwork network = new LocalNetwork();
+        Set<String> checked = new HashSet<>(); // Each check lists the network interfaces.
+        return nodes.stream()
+                .filter(node -> connections.of(new NodeCaller(namespace, node.id())).stream()
+                        .map(connection ->
+                                HostPort.parse(connection.address(), 1).host())
+                        .filter(checked::add)
+                        .flatMap(host -> network.resolve(host).stream())
+                        .anyMatch(network::isRemote))
+                .findFirst();
     }
 
     private List<ConnectionView> connectionsOf(NamespaceName namespace, NodeId node) {
