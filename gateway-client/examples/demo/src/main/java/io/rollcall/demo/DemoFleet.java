@@ -2,6 +2,7 @@ package io.rollcall.demo;
 
 import io.rollcall.client.CredentialsException;
 import io.rollcall.client.GatewayException;
+import io.rollcall.process.StopSignal;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -31,10 +32,9 @@ import picocli.CommandLine.Option;
                 + " Kills and restarts one node every 20 to 40 s.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
+            "0:stopped by SIGTERM or Ctrl-C",
             "1:the gateway refused a call or is unavailable",
-            "2:invalid arguments or credentials",
-            "130:interrupted by Ctrl-C",
-            "143:terminated by SIGTERM"
+            "2:invalid arguments or credentials"
         })
 public final class DemoFleet implements Callable<Integer> {
     private static final int FIRST_PORT = 5001;
@@ -69,7 +69,11 @@ public final class DemoFleet implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    public Integer call() throws Exception {
+        return StopSignal.run(this::run);
+    }
+
+    private int run() throws IOException, InterruptedException {
         if (nodesPerNamespace < 1 || nodesPerNamespace > 100) {
             System.err.println("--nodes-per-namespace: " + nodesPerNamespace + " (expected: 1 to 100)");
             return CommandLine.ExitCode.USAGE;
@@ -93,8 +97,11 @@ public final class DemoFleet implements Callable<Integer> {
             operator.resetIfBootstrapped(Framework.RATIS.namespace());
             Random random = seed == null ? new Random() : new Random(seed);
             Fleet fleet = new Fleet(nodes, operator, new FailureSchedule(random), noKill);
-            Runtime.getRuntime().addShutdownHook(new Thread(fleet::stop, "fleet-shutdown"));
-            fleet.run();
+            try {
+                fleet.run();
+            } finally {
+                fleet.stop();
+            }
             return CommandLine.ExitCode.OK;
         } catch (CredentialsException | IllegalArgumentException e) {
             System.err.println(e.getMessage());

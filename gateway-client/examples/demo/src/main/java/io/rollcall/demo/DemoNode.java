@@ -1,9 +1,8 @@
 package io.rollcall.demo;
 
+import io.rollcall.process.StopSignal;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -60,22 +59,8 @@ public final class DemoNode implements Callable<Integer> {
         this.out = out;
     }
 
-    public static void main(String[] arguments) {
-        Thread main = Thread.currentThread();
-        CountDownLatch left = new CountDownLatch(1);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> interruptAndAwait(main, left), "leave"));
-        int exitCode = new DemoNode(System.out::println).execute(arguments);
-        left.countDown();
-        System.exit(exitCode);
-    }
-
-    private static void interruptAndAwait(Thread main, CountDownLatch left) {
-        main.interrupt();
-        try {
-            var unused = left.await(4, TimeUnit.SECONDS); // After a timeout, the node's lease expires instead.
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    public static void main(String[] arguments) throws Exception {
+        System.exit(StopSignal.run(() -> new DemoNode(System.out::println).execute(arguments)));
     }
 
     /** Runs the node on the calling thread, and returns its exit code. */

@@ -8,7 +8,7 @@ import java.util.OptionalInt;
 
 /**
  * Supervises the demo's node processes. Staggers their initial starts. Whenever a process dies, restarts it after a
- * delay. Thread-safe.
+ * delay. Not thread-safe.
  */
 final class Fleet {
 
@@ -24,7 +24,6 @@ final class Fleet {
     private final Map<NodeProcess, Long> startTimes = new HashMap<>();
 
     private long nextKill;
-    private boolean isStopped;
 
     Fleet(List<NodeProcess> nodes, Operator operator, FailureSchedule failures, boolean noKill) {
         this.nodes = List.copyOf(nodes);
@@ -42,7 +41,7 @@ final class Fleet {
         }
     }
 
-    private synchronized void scheduleStarts() {
+    private void scheduleStarts() {
         long now = System.nanoTime();
         for (int i = 0; i < nodes.size(); i++) {
             startTimes.put(nodes.get(i), now + STAGGER.multipliedBy(i).toNanos());
@@ -50,10 +49,7 @@ final class Fleet {
         nextKill = now + failures.nextKillDelay().toNanos();
     }
 
-    private synchronized void supervise() {
-        if (isStopped) {
-            return; // stop() has shut down the nodes, so they must not be restarted.
-        }
+    private void supervise() {
         nodes.forEach(this::supervise);
         if (!noKill && System.nanoTime() - nextKill >= 0) {
             killOne();
@@ -92,9 +88,8 @@ final class Fleet {
         });
     }
 
-    /** Stops all nodes gracefully and waits for them to exit. Called from a shutdown hook. */
-    synchronized void stop() {
-        isStopped = true;
+    /** Stops all nodes gracefully and waits for them to exit. */
+    void stop() {
         nodes.forEach(NodeProcess::requestStop);
         nodes.forEach(NodeProcess::awaitExit);
     }

@@ -24,6 +24,7 @@ class ArchitectureTest {
                     "javax..",
                     "io.rollcall.client",
                     "io.rollcall.demo..",
+                    "io.rollcall.process",
                     "picocli..",
                     "io.rollcall.ratis",
                     "org.apache.ratis..",
