@@ -8,7 +8,7 @@ public enum Language {
             return """
                     rollcall join --target %s \\
                       --credentials %s \\
-                      --ip 127.0.0.1 --port 5000 --capability raft
+                      --port 5000 --capability raft
                     """.formatted(gateway, credentials);
         }
     },
@@ -21,7 +21,7 @@ public enum Language {
                             .credentials(NodeCredentials.fromDirectory(Path.of("%s")))
                             .build();
                     NodeSession session = client.register(
-                            NodeDescription.of("127.0.0.1", 5000).capabilities("raft"));
+                            NodeDescription.of(client.localAddress(), 5000).capabilities("raft"));
                     """.formatted(gateway, credentials);
         }
     },
@@ -32,7 +32,7 @@ public enum Language {
                     from rollcall import GatewayClient
 
                     client = GatewayClient(["%s"], "%s")
-                    session = client.register("127.0.0.1", 5000, ["raft"])
+                    session = client.register(client.local_address(), 5000, ["raft"])
                     """.formatted(gateway, credentials);
         }
     };
@@ -61,20 +61,20 @@ public enum Language {
                 switch (this) {
                     case SHELL -> """
                     rollcall join --credentials %s \\
-                      --ip 127.0.0.1 --port 5000 --capability raft
+                      --port 5000 --capability raft
                     """;
                     case JAVA -> """
                     GatewayClient client = GatewayClient.builder()
                             .credentials(NodeCredentials.fromDirectory(Path.of("%s")))
                             .build();
                     NodeSession session = client.register(
-                            NodeDescription.of("127.0.0.1", 5000).capabilities("raft"));
+                            NodeDescription.of(client.localAddress(), 5000).capabilities("raft"));
                     """;
                     case PYTHON -> """
                     from rollcall import GatewayClient
 
                     client = GatewayClient(credentials="%s")
-                    session = client.register("127.0.0.1", 5000, ["raft"])
+                    session = client.register(client.local_address(), 5000, ["raft"])
                     """;
                 };
         return template.formatted(directory);

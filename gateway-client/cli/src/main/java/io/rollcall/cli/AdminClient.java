@@ -2,6 +2,8 @@ package io.rollcall.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.rollcall.net.HostPort;
+import io.rollcall.net.Route;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -13,6 +15,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.channels.UnresolvedAddressException;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
@@ -20,6 +23,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -41,6 +45,9 @@ final class AdminClient {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+    /** The JDK's message for a proxy that opened no tunnel. The HTTP status follows. */
+    private static final String TUNNEL_FAILED = "Tunnel failed, got: ";
+
     /** Waits before the next attempt to connect. */
     interface Pause {
         /** @param failures the number of attempts so far */
@@ -50,10 +57,13 @@ final class AdminClient {
     private final AdminFile file;
     private final Pause pause;
     private final HttpClient http;
+    private final Route route;
 
     AdminClient(AdminFile file, Pause pause) {
         this.file = file;
         this.pause = pause;
+        URI url = URI.create(file.url() + "/");
+        this.route = Route.to(HostPort.parse(url.getRawAuthority(), 443));
         this.http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(CONNECT_TIMEOUT)
@@ -88,8 +98,13 @@ final class AdminClient {
     }
 
     private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create(file.url() + "/api/v1" + path))
-                .header("Authorization", "Bearer " + file.token());
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(file.url() + "/api/v1" + path));
+        // Only the proxy receives this header. With an Authenticator, Java 17 would drop the Authorization header.
+        route.proxyCredentials()
+                .map(it -> (it.getUserName() + ":" + new String(it.getPassword())).getBytes(StandardCharsets.UTF_8))
+                .map(Base64.getEncoder()::encodeToString)
+                .ifPresent(encoded -> request.header("Proxy-Authorization", "Basic " + encoded));
+        return request.header("Authorization", "Bearer " + file.token());
     }
 
     /** Repeats a request only if no connection was opened, so that a change is never applied twice. */
@@ -103,7 +118,9 @@ final class AdminClient {
                     boolean isRefused = causedBy(e, ConnectException.class)
                             && !causedBy(e, UnresolvedAddressException.class)
                             && !causedBy(e, HttpConnectTimeoutException.class);
-                    if (!isRefused || attempt == MAX_CONNECT_ATTEMPTS) {
+                    // A proxy reports a refused connection with a status of 500 or more.
+                    if (!(isRefused || String.valueOf(e.getMessage()).contains(TUNNEL_FAILED + "5"))
+                            || attempt == MAX_CONNECT_ATTEMPTS) {
                         throw explain(request, e);
                     }
                     pause.await(attempt);
@@ -119,6 +136,9 @@ final class AdminClient {
 
     private JsonNode body(HttpResponse<byte[]> response) {
         int status = response.statusCode();
+        if (status == 407) {
+            throw cannotConnect("the proxy requires a valid user and password (HTTP status 407)");
+        }
         if (status == 204) {
             return MissingNode.getInstance();
         }
@@ -161,11 +181,10 @@ final class AdminClient {
     private AdminException explain(HttpRequest request, ExecutionException failure) {
         if (causedBy(failure, UnresolvedAddressException.class)) {
             return new AdminException(
-                    ExitCode.UNREACHABLE, "cannot resolve " + request.uri().getHost() + "; " + checkUrl());
+                    ExitCode.UNREACHABLE, "cannot resolve " + route.firstHop().host() + "; " + checkUrl());
         }
         if (causedBy(failure, ConnectException.class) || causedBy(failure, HttpConnectTimeoutException.class)) {
-            return new AdminException(
-                    ExitCode.UNREACHABLE, "cannot connect to " + file.url() + "; start the gateway, or " + checkUrl());
+            return cannotConnect("start the gateway, or " + checkUrl());
         }
         String cause = causes(failure)
                 .map(Throwable::getMessage)
@@ -196,7 +215,12 @@ final class AdminClient {
                     ExitCode.UNREACHABLE,
                     "the TLS handshake with " + file.url() + " failed (" + cause + "); " + checkUrl());
         }
-        return noResponse(request, cause);
+        return cause.startsWith(TUNNEL_FAILED) ? cannotConnect(cause) : noResponse(request, cause);
+    }
+
+    private AdminException cannotConnect(String detail) {
+        return new AdminException(
+                ExitCode.UNREACHABLE, "cannot connect to " + file.url() + route.via() + "; " + detail);
     }
 
     private AdminException noResponse(HttpRequest request, String cause) {

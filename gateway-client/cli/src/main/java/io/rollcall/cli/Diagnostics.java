@@ -15,11 +15,13 @@ import io.rollcall.client.Stats;
 import io.rollcall.client.WatchListener;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.HostPort;
+import io.rollcall.net.Route;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +52,7 @@ final class Diagnostics implements AutoCloseable {
     private static final Duration EXPIRY_WARNING = Duration.ofDays(1);
     private static final List<String> READ_ONLY_REASONS = List.of("NOT_OWNER", "NOT_READY");
 
-    private final HostPort target;
+    private final Route route;
     private final NodeCredentials files;
     private final Duration timeout;
     private final GatewayClient client;
@@ -58,7 +60,7 @@ final class Diagnostics implements AutoCloseable {
     /** @param client a client that connects only to {@code target}. Closing this object closes the client. */
     Diagnostics(String target, NodeCredentials files, Duration timeout, GatewayClient client) {
         try {
-            this.target = HostPort.parse(target, 8090);
+            this.route = Route.to(HostPort.parse(target, 8090));
         } catch (BadAddressException e) {
             throw new IllegalArgumentException("target: " + e.getMessage(), e);
         }
@@ -167,6 +169,7 @@ final class Diagnostics implements AutoCloseable {
     }
 
     private Finding dns() {
+        HostPort target = route.firstHop();
         try {
             return Finding.ok(
                     "DNS",
@@ -181,15 +184,16 @@ final class Diagnostics implements AutoCloseable {
     }
 
     private Finding connection() {
-        try (Socket socket = new Socket()) {
+        HostPort target = route.firstHop();
+        String name = (route.proxy().isPresent() ? "the proxy " : "") + target;
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(new InetSocketAddress(target.host(), target.port()), CONNECT_TIMEOUT_MILLIS);
-            return Finding.ok("connection", target + " accepts connections");
+            return Finding.ok("connection", name + " accepts connections");
         } catch (IOException e) {
             return Finding.failure(
                     "connection",
-                    target + ": " + e.getMessage()
-                            + "; check that the gateway is running, listens on this address (--host)"
-                            + " and is not blocked by a firewall");
+                    name + ": " + e.getMessage()
+                            + "; check that it is running, listens on this address and is not blocked by a firewall");
         }
     }
 
@@ -273,7 +277,7 @@ final class Diagnostics implements AutoCloseable {
             }
             // An eligible node could receive the grant after a concurrent reset, and joining nodes would connect to it.
             try (NodeSession session =
-                    client.register(NodeDescription.of("127.0.0.1", 1).notLeaderEligible())) {
+                    client.register(NodeDescription.of(client.localAddress(), 1).notLeaderEligible())) {
                 return Finding.ok(
                         "registration",
                         "as a test, node " + nodeId + " was registered in epoch " + session.epoch()

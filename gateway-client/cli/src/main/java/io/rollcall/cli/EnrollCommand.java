@@ -7,6 +7,7 @@ import io.rollcall.client.EnrollmentState;
 import io.rollcall.client.Renewal;
 import io.rollcall.client.RenewalListener;
 import io.rollcall.join.JoinToken;
+import io.rollcall.process.StopSignal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -79,9 +81,13 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
     private int timeout;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        Enrollment enrollment = Enrollment.in(directory, Duration.ofSeconds(timeout));
+    public Integer call() throws Exception {
         Optional<String> token = joinToken();
+        return shouldKeep ? StopSignal.run(() -> run(token)) : run(token);
+    }
+
+    private int run(Optional<String> token) throws InterruptedException {
+        Enrollment enrollment = Enrollment.in(directory, Duration.ofSeconds(timeout));
         Optional<EnrollmentState> before = enrollment.state();
         if (token.isEmpty() && (before.isEmpty() || kubernetesToken != null)) {
             throw new IllegalArgumentException("missing join token; to enroll " + directory
@@ -137,8 +143,9 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
 
     private void keep(Enrollment enrollment) throws InterruptedException {
         // A failure to print does not stop the command, because another program depends on the renewals.
-        try (Renewal renewal = enrollment.keepRenewed(this)) {
-            new ShutdownLatch().await(renewal::close);
+        Renewal renewal = enrollment.keepRenewed(this);
+        try (renewal) {
+            new CountDownLatch(1).await();
         }
     }
 

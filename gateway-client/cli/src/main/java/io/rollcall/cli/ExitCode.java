@@ -20,6 +20,7 @@ final class ExitCode {
     static int of(EnrollmentException failure) {
         return switch (failure.reason()) {
             case "unreachable", "unavailable", "wrong_port" -> UNREACHABLE;
+            case "clock_skew" -> CREDENTIALS;
             case "directory_in_use" -> USAGE;
             case "directory_unwritable" -> WRITE_FAILED;
             case "no_free_node_id", "too_many_requests", "wrong_master_key", "malformed_request", "invalid_reply" ->

@@ -9,13 +9,17 @@ import io.rollcall.client.Registration;
 import io.rollcall.client.SessionListener;
 import io.rollcall.client.Stats;
 import io.rollcall.net.HostPort;
+import io.rollcall.process.StopSignal;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,11 +30,14 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = {
             "Registers a node and keeps it registered until interrupted.",
-            "The certificate determines the node ID. The node is removed when the command exits."
+            "The certificate determines the node ID. The node is removed when the command exits.",
+            "Waits for an unavailable gateway, and for a wrong clock to be corrected."
         },
         footerHeading = Main.EXAMPLES,
         footer = "  rollcall join --credentials alpha/node-1 --ip 10.0.0.7 --port 5000")
 final class JoinCommand implements Callable<Integer> {
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+
     @Mixin
     private GatewayOptions gateway = new GatewayOptions();
 
@@ -56,9 +63,9 @@ final class JoinCommand implements Callable<Integer> {
     @Option(
             names = "--ip",
             paramLabel = "ADDRESS",
-            defaultValue = "127.0.0.1",
-            description = "Address that this node advertises to other nodes. Default: 127.0.0.1.")
-    private String address = "";
+            description = "Address that this node advertises to other nodes. Default: the address from which this"
+                    + " machine reaches the gateway.")
+    private @Nullable String address;
 
     @Option(
             names = "--port",
@@ -84,10 +91,14 @@ final class JoinCommand implements Callable<Integer> {
     private boolean isNotLeaderEligible;
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws Exception {
+        return StopSignal.run(this::run);
+    }
+
+    private int run() throws InterruptedException {
         String gatewayHost = host;
-        ShutdownLatch shutdown = new ShutdownLatch();
-        output.onWriteError(shutdown::stop);
+        CountDownLatch shutdown = new CountDownLatch(1);
+        output.onWriteError(shutdown::countDown);
         try (GatewayClient client =
                 gatewayHost == null ? gateway.open() : gateway.open(List.of(HostPort.text(gatewayHost, port)))) {
             Integer expected = nodeId;
@@ -96,16 +107,34 @@ final class JoinCommand implements Callable<Integer> {
                         + gateway.files().certificate() + " belongs to "
                         + Formats.nodeOr(client.nodeId(), "an operator or a reader"));
             }
-            NodeDescription node = NodeDescription.of(address, nodePort)
-                    .capabilities(capabilities.toArray(String[]::new))
-                    .metadata(metadata);
             EventPrinter printer = new EventPrinter(shutdown);
-            NodeSession session = client.register(isNotLeaderEligible ? node.notLeaderEligible() : node, printer);
+            NodeSession session = register(client, printer);
             if (!output.isJson()) {
                 printSummary(client, session);
             }
-            shutdown.await(client::close);
+            shutdown.await();
             return printer.isTerminated ? ExitCode.REFUSED : ExitCode.OK;
+        }
+    }
+
+    /** Retries without a limit, because the command may start before the network, the clock or the gateway is ready. */
+    private NodeSession register(GatewayClient client, EventPrinter printer) throws InterruptedException {
+        while (true) {
+            try {
+                NodeDescription node = NodeDescription.of(address == null ? client.localAddress() : address, nodePort)
+                        .capabilities(capabilities.toArray(String[]::new))
+                        .metadata(metadata);
+                return client.register(
+                        isNotLeaderEligible ? node.notLeaderEligible() : node, printer, gateway.timeout());
+            } catch (GatewayException e) {
+                if (!e.isTransient() || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                printer.outage(e);
+                if (printer.shutdown.await(e.retryAfter().orElse(RETRY_DELAY).toMillis(), TimeUnit.MILLISECONDS)) {
+                    throw e;
+                }
+            }
         }
     }
 
@@ -113,9 +142,13 @@ final class JoinCommand implements Callable<Integer> {
         output.line("leader: " + session.leader().map(JoinCommand::text).orElse("none"));
         output.line("members: " + session.members().size());
         session.members().forEach(member -> output.line("  " + text(member)));
-        Stats stats = client.stats();
-        output.line("statistics: " + Formats.nodeCounts(stats) + ", term " + stats.term() + ", revision "
-                + stats.revision().number());
+        try {
+            Stats stats = client.stats();
+            output.line("statistics: " + Formats.nodeCounts(stats) + ", term " + stats.term() + ", revision "
+                    + stats.revision().number());
+        } catch (GatewayException e) {
+            output.line("statistics: " + e.getMessage());
+        }
         output.line("staying registered; press Ctrl-C to leave");
     }
 
@@ -125,10 +158,10 @@ final class JoinCommand implements Callable<Integer> {
 
     /** Prints session events, and stops the command when the session ends. */
     private final class EventPrinter implements SessionListener {
-        private final ShutdownLatch shutdown;
+        private final CountDownLatch shutdown;
         private volatile boolean isTerminated;
 
-        EventPrinter(ShutdownLatch shutdown) {
+        EventPrinter(CountDownLatch shutdown) {
             this.shutdown = shutdown;
         }
 
@@ -187,7 +220,7 @@ final class JoinCommand implements Callable<Integer> {
         private void terminate(String event, String text) {
             printEvent(event, text);
             isTerminated = true;
-            shutdown.stop();
+            shutdown.countDown();
         }
 
         private void printEvent(String event, String text) {

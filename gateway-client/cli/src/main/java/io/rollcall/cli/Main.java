@@ -34,6 +34,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
                     + " --server-name",
             "  ROLLCALL_ADMIN   default for --admin",
             "  ROLLCALL_JOIN_TOKEN   default for the join token of 'enroll'",
+            "  https_proxy, no_proxy   the HTTP proxy for all connections, and the hosts that bypass it",
         })
 public final class Main {
     /** The heading of the examples in the help of each subcommand. */
@@ -67,6 +68,12 @@ public final class Main {
 
     /** Runs the command and exits the JVM. */
     public static void main(String... args) {
+        try {
+            ProxyVariables.install(System.getenv());
+        } catch (IllegalArgumentException e) {
+            // Like gRPC, continue without a proxy. The variable may be meant for programs that support other kinds.
+            System.err.println("rollcall: ignoring the proxy in the environment (" + e.getMessage() + ")");
+        }
         // Unlike picocli's default writer, a writer that wraps System.out directly reports that stream's errors.
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
         System.exit(run(commandLine(args).setOut(out), args));

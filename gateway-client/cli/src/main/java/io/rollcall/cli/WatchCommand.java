@@ -7,6 +7,7 @@ import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.Revision;
 import io.rollcall.client.WatchListener;
+import io.rollcall.process.StopSignal;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,7 +28,8 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = {
             "Watches the nodes and the leader for changes.",
-            "Prints the current state and then each change until interrupted. Reconnects after an outage."
+            "Prints the current state and then each change until interrupted. Reconnects after an outage.",
+            "Fails if the gateway refuses to start the watch."
         },
         footerHeading = Main.EXAMPLES,
         footer = "  rollcall watch --json")
@@ -42,12 +46,21 @@ final class WatchCommand implements Callable<Integer> {
     private int count = Integer.MAX_VALUE;
 
     @Override
-    public Integer call() throws InterruptedException {
-        ShutdownLatch shutdown = new ShutdownLatch();
-        output.onWriteError(shutdown::stop);
+    public Integer call() throws Exception {
+        return StopSignal.run(this::run);
+    }
+
+    private int run() throws InterruptedException {
+        CountDownLatch shutdown = new CountDownLatch(1);
+        output.onWriteError(shutdown::countDown);
         try (GatewayClient client = gateway.open()) {
-            client.watch(new EventPrinter(shutdown));
-            shutdown.await(client::close);
+            EventPrinter printer = new EventPrinter(shutdown);
+            client.watch(printer);
+            shutdown.await();
+            GatewayException refusal = printer.refusal;
+            if (refusal != null) {
+                throw refusal;
+            }
         }
         return ExitCode.OK;
     }
@@ -57,16 +70,19 @@ final class WatchCommand implements Callable<Integer> {
      * on its event delivery thread.
      */
     private final class EventPrinter implements WatchListener {
-        private final ShutdownLatch shutdown;
+        private final CountDownLatch shutdown;
+        private volatile @Nullable GatewayException refusal;
+        private boolean hasStarted;
         private int changeCount;
         private Map<Integer, NodeWait> waits = Map.of();
 
-        EventPrinter(ShutdownLatch shutdown) {
+        EventPrinter(CountDownLatch shutdown) {
             this.shutdown = shutdown;
         }
 
         @Override
         public void snapshot(ClusterView view) {
+            hasStarted = true;
             view.nodes().values().forEach(this::printNode);
             view.leaderNode().ifPresent(node -> printLeader(view.leader()));
             waits = Map.of();
@@ -78,7 +94,7 @@ final class WatchCommand implements Callable<Integer> {
                     json,
                     view.nodes().size() + " nodes at revision " + revision.number() + ", epoch " + revision.epoch());
             if (changeCount >= count) {
-                shutdown.stop();
+                shutdown.countDown();
             }
         }
 
@@ -91,7 +107,7 @@ final class WatchCommand implements Callable<Integer> {
                 }
             }
             if (changeCount >= count) {
-                shutdown.stop();
+                shutdown.countDown();
             } else {
                 printWaits(view);
             }
@@ -153,6 +169,12 @@ final class WatchCommand implements Callable<Integer> {
 
         @Override
         public void outage(GatewayException cause) {
+            // A later refusal is retried, because credentials that have worked are usually about to be renewed.
+            if (!hasStarted && !cause.isTransient()) {
+                refusal = cause;
+                shutdown.countDown();
+                return;
+            }
             Map<String, Object> json = event("outage");
             json.put("cause", String.valueOf(cause.getMessage()));
             print(json, Formats.outage(cause));

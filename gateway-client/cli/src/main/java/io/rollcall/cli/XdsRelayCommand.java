@@ -1,10 +1,12 @@
 package io.rollcall.cli;
 
 import io.rollcall.client.GatewayClient;
+import io.rollcall.process.StopSignal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -40,14 +42,18 @@ final class XdsRelayCommand implements Callable<Integer>, AdsRelay.Listener {
     private final AtomicReference<String> lastFailure = new AtomicReference<>("");
 
     @Override
-    public Integer call() throws InterruptedException {
-        ShutdownLatch shutdown = new ShutdownLatch();
-        output.onWriteError(shutdown::stop);
+    public Integer call() throws Exception {
+        return StopSignal.run(this::run);
+    }
+
+    private int run() throws InterruptedException {
+        CountDownLatch shutdown = new CountDownLatch(1);
+        output.onWriteError(shutdown::countDown);
         try (GatewayClient client = gateway.open();
                 AdsRelay relay = listen(client)) {
             String listenAddress = address.port == null ? address.uri() : RelayAddress.LOOPBACK + ":" + relay.port();
             printEvent("listening", "xDS relay listening on " + listenAddress + "; press Ctrl-C to stop");
-            shutdown.await(relay::close);
+            shutdown.await();
         }
         return ExitCode.OK;
     }

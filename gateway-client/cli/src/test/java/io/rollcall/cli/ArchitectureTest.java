@@ -29,6 +29,7 @@ class ArchitectureTest {
                     "io.rollcall.text",
                     "io.rollcall.tls",
                     "io.rollcall.cli",
+                    "io.rollcall.process",
                     "picocli..",
                     "com.fasterxml.jackson..",
                     "org.jspecify..");

@@ -10,7 +10,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -19,8 +18,10 @@ import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 
 /**
- * Call credentials that send the content of the token file with each call. If the token has expired, the call fails
- * without being sent. The token never appears in a message, a log line or {@code toString}.
+ * Call credentials that send the content of the token file with each call. Only the gateway decides whether the
+ * token has expired, because this machine's clock may be wrong.
+ *
+ * <p>The token never appears in a message, a log line or {@code toString}.
  */
 final class BearerToken extends CallCredentials {
 
@@ -28,12 +29,6 @@ final class BearerToken extends CallCredentials {
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     /** The syntax of a bearer token (RFC 6750 §2.1). */
     private static final Pattern TOKEN_PATTERN = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
-
-    /**
-     * The clock skew that the gateway tolerates. The client keeps sending a token for this long after the token
-     * expires.
-     */
-    private static final Duration CLOCK_SKEW = Duration.ofSeconds(30);
 
     private final ReloadingSupplier<Header> header;
 
@@ -93,15 +88,8 @@ final class BearerToken extends CallCredentials {
                     Status.UNAUTHENTICATED.withDescription("refusing to send a token over an unencrypted connection"));
             return;
         }
-        Header current = header.get();
-        Optional<Validity> expired = current.validity.filter(
-                validity -> validity.expiresAt().plus(CLOCK_SKEW).isBefore(Instant.now()));
-        if (expired.isPresent()) {
-            applier.fail(Status.UNAUTHENTICATED.withDescription(expired.get().expiredMessage()));
-            return;
-        }
         Metadata headers = new Metadata();
-        headers.put(AUTHORIZATION, current.value);
+        headers.put(AUTHORIZATION, header.get().value);
         applier.apply(headers);
     }
 

@@ -94,6 +94,10 @@ final class ChannelPool implements AutoCloseable {
         this.search = new GatewaySearch(this, random, nanoClock);
     }
 
+    List<Target> targets() {
+        return targets;
+    }
+
     GatewaySearch search() {
         return search;
     }

@@ -47,6 +47,9 @@ public final class ClusterWatch implements AutoCloseable {
      */
     private boolean inOutage;
 
+    /** Whether the last failure that the listener received was transient. Accessed only by the watch's thread. */
+    private boolean wasTransient;
+
     /** Whether the listener was last notified of stale state. Accessed only by the watch's thread. */
     private boolean isStale;
 
@@ -151,8 +154,9 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     private void reportOutage(GatewayException cause) {
-        if (!inOutage) {
+        if (!inOutage || (wasTransient && cause.needsIntervention())) {
             inOutage = true;
+            wasTransient = cause.isTransient();
             log.info("The watch is disconnected from the gateway; retrying: {}", cause.getMessage());
             listener.outage(cause);
         }

@@ -5,7 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.rollcall.tls.HostNames;
 import java.net.ConnectException;
-import java.net.UnknownHostException;
+import java.nio.channels.UnresolvedAddressException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -50,7 +50,7 @@ record ConnectionFault(String message, boolean isTransient) {
             return Optional.empty();
         }
         for (Throwable cause : causes(status.getCause())) {
-            Optional<ConnectionFault> fault = of(cause, gateway, files);
+            Optional<ConnectionFault> fault = of(cause, gateway + target.route().via(), files);
             if (fault.isPresent()) {
                 return fault;
             }
@@ -67,7 +67,7 @@ record ConnectionFault(String message, boolean isTransient) {
     }
 
     private static Optional<ConnectionFault> of(Throwable cause, String gateway, NodeCredentials files) {
-        if (cause instanceof UnknownHostException) {
+        if (cause instanceof UnresolvedAddressException) {
             return Optional.of(new ConnectionFault(gateway + ": the host name cannot be resolved", true));
         }
         if (cause instanceof ConnectException) {
@@ -80,9 +80,8 @@ record ConnectionFault(String message, boolean isTransient) {
             return permanent(gateway + " is not trusted: it presented a certificate issued by CA '" + untrusted.issuer()
                     + "'; " + files.caCertificates() + " does not contain that CA");
         }
-        if (cause instanceof GatewayTrustManager.ExpiredException expired) {
-            return permanent(gateway + " presented a certificate that expired at " + expired.expiresAt()
-                    + "; renew the gateway's certificate, or check this machine's clock");
+        if (cause instanceof GatewayTrustManager.ValidityException) {
+            return Optional.of(new ConnectionFault(gateway + " " + cause.getMessage(), true));
         }
         String text = String.valueOf(cause.getMessage());
         if (text.startsWith("No subject alternative")

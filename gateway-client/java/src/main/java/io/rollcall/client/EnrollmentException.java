@@ -30,6 +30,11 @@ public final class EnrollmentException extends CredentialsException {
         return new EnrollmentException(reason, false, message, null);
     }
 
+    /** Creates a transient exception, because many machines set their clock only after they have booted. */
+    static EnrollmentException clockSkew(String message) {
+        return new EnrollmentException(CLOCK_SKEW, true, message, null);
+    }
+
     /**
      * Returns the machine-readable cause. This is an error code of the enrollment protocol, such as
      * {@code join_token_expired} or {@code clock_skew}, or one of the causes that the client detects:
@@ -40,7 +45,7 @@ public final class EnrollmentException extends CredentialsException {
         return reason;
     }
 
-    /** Returns whether the gateways were unreachable, unavailable or overloaded, so that a retry may succeed. */
+    /** Returns whether a retry may succeed: the gateways were unavailable or overloaded, or a clock is wrong. */
     public boolean isTransient() {
         return isTransient;
     }

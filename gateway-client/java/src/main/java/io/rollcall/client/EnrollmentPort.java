@@ -4,6 +4,7 @@ import static io.rollcall.client.EnrollmentException.permanent;
 
 import io.rollcall.join.KeyFingerprint;
 import io.rollcall.net.HostPort;
+import io.rollcall.net.Route;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
 import io.rollcall.text.Printable;
@@ -97,7 +98,7 @@ final class EnrollmentPort {
                 .filter(ERROR_CODE.asMatchPredicate())
                 .map(code -> new EnrollmentException(
                         code,
-                        isTransient,
+                        isTransient || code.equals(EnrollmentException.CLOCK_SKEW),
                         "gateway " + address + " refused the request (" + code + "): " + text,
                         null));
     }
@@ -112,10 +113,9 @@ final class EnrollmentPort {
         }
         List<Throwable> causes = ConnectionFault.causes(failure);
         if (causes.stream()
-                .anyMatch(cause -> cause instanceof GatewayTrustManager.ExpiredException
+                .anyMatch(cause -> cause instanceof GatewayTrustManager.ValidityException
                         || cause instanceof CertificateNotYetValidException)) {
-            return permanent(
-                    EnrollmentException.CLOCK_SKEW,
+            return EnrollmentException.clockSkew(
                     "the certificate of gateway " + address + " has expired or is not valid yet; check this machine's"
                             + " clock, which shows " + clock.instant() + ", or renew the gateway's certificate");
         }
@@ -140,7 +140,10 @@ final class EnrollmentPort {
 
     private EnrollmentException unreachable(String cause) {
         return new EnrollmentException(
-                EnrollmentException.UNREACHABLE, true, "cannot reach gateway " + address + ": " + cause, null);
+                EnrollmentException.UNREACHABLE,
+                true,
+                "cannot reach gateway " + address + Route.to(address).via() + ": " + cause,
+                null);
     }
 
     private EnrollmentException wrongPort(String cause) {

@@ -20,7 +20,6 @@ final class EnrollmentPorts {
             EnrollmentException.WRONG_PORT,
             EnrollmentException.UNTRUSTED_SERVER,
             EnrollmentException.WRONG_HOST_NAME,
-            EnrollmentException.CLOCK_SKEW,
             EnrollmentException.INVALID_REPLY);
 
     private final Clock clock;

@@ -82,14 +82,10 @@ final class EnrollmentReply {
         Instant notBefore = certificate.getNotBefore().toInstant();
         Instant expiresAt = certificate.getNotAfter().toInstant();
         if (now.isBefore(notBefore) || !now.isBefore(expiresAt)) {
-            throw EnrollmentException.permanent(
-                    EnrollmentException.CLOCK_SKEW,
-                    "the new credentials from gateway " + gateway
-                            + (now.isBefore(notBefore)
-                                    ? " are not valid until " + notBefore
-                                    : " expire at " + expiresAt)
-                            + ", but this machine's clock shows " + now.truncatedTo(ChronoUnit.SECONDS)
-                            + "; synchronize the clocks of this machine and the gateway");
+            throw EnrollmentException.clockSkew("the new credentials from gateway " + gateway
+                    + (now.isBefore(notBefore) ? " are not valid until " + notBefore : " expire at " + expiresAt)
+                    + ", but this machine's clock shows " + now.truncatedTo(ChronoUnit.SECONDS)
+                    + "; synchronize the clocks of this machine and the gateway");
         }
     }
 

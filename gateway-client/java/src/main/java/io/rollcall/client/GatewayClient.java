@@ -1,6 +1,9 @@
 package io.rollcall.client;
 
 import io.grpc.Channel;
+import io.grpc.Status;
+import io.rollcall.net.Host;
+import io.rollcall.net.Route;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetNodesRequest;
@@ -10,8 +13,10 @@ import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.v1.ResetBootstrapRequest;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -78,6 +83,24 @@ public final class GatewayClient implements AutoCloseable {
     /** Returns the node id in the client's certificate, or empty for an operator or a reader. */
     public OptionalInt nodeId() {
         return identity.nodeId();
+    }
+
+    /**
+     * Returns the IP address from which this machine reaches the gateways or their proxy. Without NAT, other nodes can
+     * usually connect to it. It is a loopback address only if no target has another route. Blocks for DNS lookups.
+     *
+     * @throws GatewayException a transient failure, if no target can be resolved or has a route
+     */
+    public String localAddress() {
+        return pool.targets().stream()
+                .flatMap(target -> Target.lookUp(target.route().firstHop()).stream())
+                .flatMap(destination -> Route.sourceAddress(destination).stream())
+                .min(Comparator.comparing(InetAddress::isLinkLocalAddress)
+                        .thenComparing(InetAddress::isLoopbackAddress))
+                .map(Host::of)
+                .orElseThrow(() -> GatewayException.from(Status.UNAVAILABLE
+                        .withDescription("cannot resolve or find a route to " + pool.targets())
+                        .asRuntimeException()));
     }
 
     /** Like {@link #register(NodeDescription, SessionListener)}, but without a listener for session events. */

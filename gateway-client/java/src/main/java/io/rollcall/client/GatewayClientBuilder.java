@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -191,7 +192,6 @@ public final class GatewayClientBuilder {
         if (targets.isEmpty() && (enrolled.isEmpty() || plaintextNodeId.isPresent())) {
             throw new IllegalStateException("no target is set (expected: at least one host:port)");
         }
-        GrpcLogFilter.install();
         if (plaintextNodeId.isPresent()) {
             return plaintext(plaintextNodeId.getAsInt());
         }
@@ -206,9 +206,17 @@ public final class GatewayClientBuilder {
         if (enrolled.isPresent()) {
             return renewing(enrolled.get(), files, reader);
         }
-        SpiffeId identity = reader.apply(files).requireValid().identity();
-        Supplier<Dialer> dialers = () -> reader.apply(files).requireValid().requireIdentity(identity);
+        TlsDialer first = reader.apply(files);
+        SpiffeId identity = first.identity();
+        Supplier<TlsDialer> latest = reloading(files, () -> reader.apply(files).requireIdentity(identity));
+        AtomicReference<TlsDialer> active = new AtomicReference<>(first);
+        Supplier<Dialer> dialers = () -> active.updateAndGet(current -> preferValid(latest.get(), current));
         return new GatewayClient(identity, pool(targets, identity, files, dialers), limits);
+    }
+
+    /** A new certificate replaces a valid one only once it is valid too, which can happen without a change of a file. */
+    private static TlsDialer preferValid(TlsDialer latest, TlsDialer current) {
+        return latest.invalidity().isPresent() && current.invalidity().isEmpty() ? current : latest;
     }
 
     /** Builds a client that renews its directory. The certificate may have expired, because a renewal replaces it. */
@@ -218,7 +226,7 @@ public final class GatewayClientBuilder {
         renewer.renewIfInvalid();
         SpiffeId identity = reader.apply(renewer.state().files()).identity();
         List<Target> addresses = targets.isEmpty() ? parse(renewer.state().targets()) : targets;
-        ChannelPool pool = pool(addresses, identity, files, () -> {
+        Supplier<Dialer> dialers = reloading(files, () -> {
             EnrollmentState state = directory.state();
             NodeCredentials issued = new NodeCredentials(
                     state.files().certificate(),
@@ -227,6 +235,7 @@ public final class GatewayClientBuilder {
                     state.files().token());
             return new EnrolledDialer(reader.apply(issued).requireIdentity(identity), state, renewer);
         });
+        ChannelPool pool = pool(addresses, identity, files, dialers);
         renewer.start(
                 new RenewalListener() {
                     @Override
@@ -239,16 +248,18 @@ public final class GatewayClientBuilder {
         return new GatewayClient(identity, pool, limits, renewer::close);
     }
 
-    /** @param dialers reads the files again after they have changed */
+    /** @param reader reads the files again after they have changed */
+    private static <T> Supplier<T> reloading(NodeCredentials files, Supplier<T> reader) {
+        return new ReloadingSupplier<>(
+                List.of(files.certificate(), files.key(), files.caCertificates()), List.of(files.token()), reader);
+    }
+
     private static ChannelPool pool(
             List<Target> targets, SpiffeId identity, NodeCredentials files, Supplier<Dialer> dialers) {
         List<Path> allFiles = List.of(files.certificate(), files.key(), files.caCertificates(), files.token());
         return new ChannelPool(
                 TargetOrder.order(targets, identity.uri()),
-                new ReloadingSupplier<>(
-                        List.of(files.certificate(), files.key(), files.caCertificates()),
-                        List.of(files.token()),
-                        dialers),
+                dialers,
                 () -> ReloadingSupplier.stampsOf(allFiles),
                 new SecureRandom());
     }

@@ -46,19 +46,18 @@ final class GatewayTrustManager extends X509ExtendedTrustManager {
         }
     }
 
-    /** Thrown when the gateway's certificate has expired. */
-    static final class ExpiredException extends CertificateException {
+    /**
+     * Thrown when the gateway's certificate is not valid on this machine's clock. The failure is transient, because many
+     * machines set their clock only after they have booted.
+     */
+    static final class ValidityException extends CertificateException {
         private static final long serialVersionUID = 1;
 
-        private final Instant expiresAt;
-
-        private ExpiredException(Instant expiresAt, CertificateException cause) {
-            super(cause.getMessage(), cause);
-            this.expiresAt = expiresAt;
-        }
-
-        Instant expiresAt() {
-            return expiresAt;
+        private ValidityException(String problem, CertificateException cause) {
+            super(
+                    "presented a certificate that " + problem
+                            + "; check this machine's clock, or renew the gateway's certificate",
+                    cause);
         }
     }
 
@@ -109,7 +108,11 @@ final class GatewayTrustManager extends X509ExtendedTrustManager {
 
     private static CertificateException withDetails(X509Certificate[] chain, CertificateException failure) {
         if (chain.length > 0 && Instant.now().isAfter(chain[0].getNotAfter().toInstant())) {
-            return new ExpiredException(chain[0].getNotAfter().toInstant(), failure);
+            return new ValidityException("expired at " + chain[0].getNotAfter().toInstant(), failure);
+        }
+        if (chain.length > 0 && Instant.now().isBefore(chain[0].getNotBefore().toInstant())) {
+            return new ValidityException(
+                    "is not valid until " + chain[0].getNotBefore().toInstant(), failure);
         }
         return isUntrusted(failure.getCause()) && chain.length > 0
                 ? new UntrustedException(

@@ -1,6 +1,7 @@
 package io.rollcall.client;
 
 import io.rollcall.net.HostPort;
+import io.rollcall.net.Route;
 import io.rollcall.tls.HostNames;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -59,7 +60,8 @@ final class HttpsCall {
     }
 
     private HttpsCall(HostPort server, String path, X509TrustManager trust) throws IOException {
-        connection = (HttpsURLConnection) new URL("https://" + server + path).openConnection();
+        connection = (HttpsURLConnection) new URL("https://" + server + path)
+                .openConnection(Route.to(server).toProxy());
         try {
             SSLContext tls = SSLContext.getInstance("TLS");
             tls.init(null, new TrustManager[] {trust}, null);

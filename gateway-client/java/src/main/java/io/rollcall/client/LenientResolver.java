@@ -1,16 +1,20 @@
 package io.rollcall.client;
 
 import io.grpc.EquivalentAddressGroup;
+import io.grpc.HttpConnectProxiedSocketAddress;
 import io.grpc.NameResolver;
 import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.grpc.netty.NettyChannelBuilder;
 import io.rollcall.net.Host;
 import io.rollcall.net.HostPort;
+import io.rollcall.net.Route;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -19,31 +23,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the host names that gRPC's own resolver refuses, such as Docker Compose's {@code rollcall_gateway_1}. gRPC
- * parses a host with {@link URI}, which follows RFC 2396 and is stricter than DNS (RFC 2181 §11).
+ * Resolves a gateway's address according to its {@link Route}. gRPC's own resolver refuses names such as Docker Compose's
+ * {@code rollcall_gateway_1}, because {@link URI} follows RFC 2396 and is stricter than DNS (RFC 2181 §11).
  */
 final class LenientResolver extends NameResolver {
-    private final HostPort address;
+    private final Target target;
     private final Executor executor;
     private final AtomicBoolean isResolving = new AtomicBoolean();
     private volatile @Nullable Listener2 listener;
 
-    private LenientResolver(HostPort address, Executor executor) {
-        this.address = address;
+    private LenientResolver(Target target, Executor executor) {
+        this.target = target;
         this.executor = executor;
     }
 
-    /** Returns a channel builder for any valid host. It uses gRPC's own resolver if that resolver accepts the host. */
     @SuppressWarnings("deprecation") // The alternative to nameResolverFactory is a registry that the whole JVM shares.
-    static NettyChannelBuilder channelBuilder(String host, int port) {
-        if (Host.isUriHost(host)) {
-            return NettyChannelBuilder.forAddress(host, port);
-        }
-        HostPort address = new HostPort(host, port);
-        return NettyChannelBuilder.forTarget("dns:///" + address).nameResolverFactory(new Factory() {
+    static NettyChannelBuilder channelBuilder(Target target) {
+        String name = "dns:///" + URLEncoder.encode(target.endpoint().toString(), StandardCharsets.UTF_8);
+        return NettyChannelBuilder.forTarget(name).nameResolverFactory(new Factory() {
             @Override
-            public NameResolver newNameResolver(URI target, Args args) {
-                return new LenientResolver(address, Objects.requireNonNull(args.getOffloadExecutor()));
+            public NameResolver newNameResolver(URI uri, Args args) {
+                return new LenientResolver(target, Objects.requireNonNull(args.getOffloadExecutor()));
             }
 
             @Override
@@ -54,16 +54,13 @@ final class LenientResolver extends NameResolver {
     }
 
     /**
-     * Returns the HTTP/2 authority for an address. If gRPC cannot parse the host, it expects the whole authority in the
+     * Returns the HTTP/2 authority. If gRPC cannot parse the host, it expects the whole authority in the
      * gateway's certificate, so the port is omitted for such a host.
      */
-    static String authority(HostPort address) {
-        return Host.isUriHost(address.host()) ? address.toString() : address.host();
-    }
-
     @Override
     public String getServiceAuthority() {
-        return authority(address);
+        HostPort address = target.address();
+        return Host.isUriHost(address.host()) ? address.toString() : address.host();
     }
 
     @Override
@@ -88,12 +85,33 @@ final class LenientResolver extends NameResolver {
 
     private StatusOr<List<EquivalentAddressGroup>> lookUp() {
         try {
-            return StatusOr.fromValue(Stream.of(InetAddress.getAllByName(address.host()))
-                    .map(ip -> new EquivalentAddressGroup(new InetSocketAddress(ip, address.port())))
-                    .toList());
-        } catch (UnknownHostException e) {
+            return StatusOr.fromValue(
+                    addresses(target.route()).map(EquivalentAddressGroup::new).toList());
+        } catch (RuntimeException e) { // The application's ProxySelector and Authenticator can throw anything.
             return StatusOr.fromStatus(Status.UNAVAILABLE.withCause(e));
         }
+    }
+
+    private static Stream<SocketAddress> addresses(Route route) {
+        HostPort hop = route.firstHop();
+        List<InetAddress> found = Target.lookUp(hop);
+        if (found.isEmpty()) {
+            // Let the connection fail instead of the lookup, for which gRPC would log a stack trace on every retry.
+            return Stream.of(InetSocketAddress.createUnresolved(hop.host(), hop.port()));
+        }
+        return found.stream()
+                .map(ip -> new InetSocketAddress(ip, hop.port()))
+                .map(address -> route.proxy().isPresent() ? tunnel(route, address) : address);
+    }
+
+    private static SocketAddress tunnel(Route route, InetSocketAddress proxy) {
+        HostPort server = route.server();
+        HttpConnectProxiedSocketAddress.Builder tunnel = HttpConnectProxiedSocketAddress.newBuilder()
+                .setProxyAddress(proxy)
+                .setTargetAddress(InetSocketAddress.createUnresolved(server.host(), server.port()));
+        route.proxyCredentials()
+                .ifPresent(it -> tunnel.setUsername(it.getUserName()).setPassword(new String(it.getPassword())));
+        return tunnel.build();
     }
 
     @Override

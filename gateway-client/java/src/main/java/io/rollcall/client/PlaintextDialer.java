@@ -25,7 +25,7 @@ final class PlaintextDialer implements Dialer {
             throw new IllegalArgumentException(
                     "cannot connect to " + target + " without TLS: only loopback addresses are allowed");
         }
-        return LenientResolver.channelBuilder(target.host(), target.port())
+        return LenientResolver.channelBuilder(target)
                 .usePlaintext()
                 .maxInboundMessageSize(limits.maxMessageBytes())
                 .intercept(interceptors)

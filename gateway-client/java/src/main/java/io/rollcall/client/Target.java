@@ -2,10 +2,11 @@ package io.rollcall.client;
 
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.HostPort;
+import io.rollcall.net.Route;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /**
  * The address of a gateway: {@code gateway.example:8090}, {@code 10.0.0.1:8090} or {@code [::1]:8090}.
@@ -42,15 +43,31 @@ record Target(HostPort address, HostPort endpoint) {
         return !endpoint.equals(address);
     }
 
-    /** Looks up the host, and returns one target for each of its IP addresses. Blocks without a deadline. */
+    /** The proxy is selected for the configured address, and only a target without a proxy is ever resolved. */
+    Route route() {
+        return isResolved() ? new Route(endpoint, Optional.empty()) : Route.to(address);
+    }
+
+    /** Returns one target for each IP address of the host, or none if a proxy resolves it. Blocks without a deadline. */
     List<Target> resolve() {
         try {
-            return Stream.of(InetAddress.getAllByName(host()))
-                    .map(ip -> new Target(address, new HostPort(ip.getHostAddress(), port())))
-                    .distinct()
-                    .toList();
-        } catch (UnknownHostException | BadAddressException e) {
+            return route().proxy().isPresent()
+                    ? List.of()
+                    : lookUp(endpoint).stream()
+                            .map(ip -> new Target(address, new HostPort(ip.getHostAddress(), port())))
+                            .distinct()
+                            .toList();
+        } catch (BadAddressException e) {
             return List.of(); // gRPC resolves the name too, and the call reports any failure.
+        }
+    }
+
+    /** Returns the host's IP addresses, or an empty list if it cannot be resolved. Blocks without a deadline. */
+    static List<InetAddress> lookUp(HostPort address) {
+        try {
+            return List.of(InetAddress.getAllByName(address.host()));
+        } catch (UnknownHostException e) {
+            return List.of();
         }
     }
 

@@ -102,17 +102,20 @@ final class TlsDialer implements Dialer {
         }
     }
 
-    /** @throws CredentialsException if the certificate is not currently valid */
-    TlsDialer requireValid() {
-        Instant now = Instant.now();
-        if (now.isAfter(certificate.expiresAt())) {
-            throw new CredentialsException(certificate.expiredMessage());
-        }
-        if (now.isBefore(certificate.notBefore())) {
-            throw new CredentialsException(certificate.file() + " is not valid until " + certificate.notBefore()
-                    + "; check this machine's clock");
-        }
-        return this;
+    /** Returns the reason why the certificate is not valid on this machine's clock, if there is one. */
+    Optional<ConnectionFault> invalidity() {
+        return Instant.now().isBefore(certificate.notBefore())
+                ? Optional.of(new ConnectionFault(
+                        certificate.file() + " is not valid until " + certificate.notBefore()
+                                + "; check this machine's clock",
+                        true))
+                : expiry(certificate);
+    }
+
+    private static Optional<ConnectionFault> expiry(Validity credential) {
+        return Instant.now().isAfter(credential.expiresAt())
+                ? Optional.of(new ConnectionFault(credential.expiredMessage(), false))
+                : Optional.empty();
     }
 
     /** @throws CredentialsException if the certificate names another identity */
@@ -130,7 +133,7 @@ final class TlsDialer implements Dialer {
 
     @Override
     public ManagedChannel dial(Target target) {
-        NettyChannelBuilder channel = LenientResolver.channelBuilder(target.host(), target.port())
+        NettyChannelBuilder channel = LenientResolver.channelBuilder(target)
                 .sslContext(tls)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, limits.connectTimeoutMillis())
                 .keepAliveTime(KEEPALIVE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
@@ -140,15 +143,18 @@ final class TlsDialer implements Dialer {
                 .disableServiceConfigLookUp();
         if (serverName != null) {
             channel.overrideAuthority(serverName);
-        } else if (target.isResolved()) {
-            channel.overrideAuthority(LenientResolver.authority(target.address()));
         }
         return channel.build();
     }
 
     @Override
     public Optional<ConnectionFault> fault(Target target, StatusRuntimeException failure) {
-        return ConnectionFault.of(failure, target, files);
+        // This machine's clock may be wrong, so it only explains a refusal by the gateway.
+        return invalidity()
+                .or(() -> token.validity().flatMap(TlsDialer::expiry))
+                .filter(fault -> ConnectionFault.refusesCredentials(failure))
+                .map(fault -> new ConnectionFault("gateway " + target + ": " + fault.message(), fault.isTransient()))
+                .or(() -> ConnectionFault.of(failure, target, files));
     }
 
     @Override

@@ -58,7 +58,10 @@ public interface WatchListener {
      */
     default void stalenessChanged(Duration age) {}
 
-    /** Called once per outage, when the gateway stops responding or refuses the watch. The watch keeps retrying. */
+    /**
+     * Called once per outage, when the gateway stops responding or refuses the watch, and once more if a transient failure
+     * turns into one that needs a fix. The watch keeps retrying.
+     */
     default void outage(GatewayException cause) {}
 
     /** Called when the gateway responds again after an outage. */

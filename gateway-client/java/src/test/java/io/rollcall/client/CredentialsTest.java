@@ -188,12 +188,12 @@ class CredentialsTest {
     }
 
     @Test
-    void token_thatHasExpired_isReported_andNotSent() throws Exception {
+    void token_thatHasExpired_isReported_onlyIfTheGatewayRefusesIt() throws Exception {
         Instant now = Instant.now();
         try (GatewayClient client = builder().build()) {
-            replace("token.jwt", tokenOf(now.minusSeconds(600), now.minusSeconds(10)));
-            client.stats();
             replace("token.jwt", tokenOf(now.minusSeconds(600), now.minusSeconds(60)));
+            client.stats();
+            gateway.refuse(Status.Code.UNAUTHENTICATED, "TOKEN_EXPIRED");
             assertThatThrownBy(client::stats)
                     .isInstanceOfSatisfying(GatewayException.class, expired -> assertThat(expired.isTransient())
                             .isFalse())
@@ -202,8 +202,8 @@ class CredentialsTest {
                             directory.resolve("token.jwt") + " expired at ",
                             "replace it with a new one");
             assertThat(tokens)
-                    .as("only the token that expired within the allowed clock skew is sent")
-                    .hasSize(1);
+                    .as("the token is sent, because this machine's clock may be ahead")
+                    .isNotEmpty();
         }
     }
 
@@ -253,7 +253,13 @@ class CredentialsTest {
                 scheduler.runNext();
             }
 
-            assertThat(tokens).containsExactly("Bearer " + renewed, "Bearer " + expiring, "Bearer " + expiring);
+            assertThat(tokens)
+                    .containsExactly(
+                            "Bearer " + renewed,
+                            "Bearer " + expiring,
+                            "Bearer " + expiring,
+                            "Bearer " + expired,
+                            "Bearer " + expired);
             assertThat(gateway.heartbeatCount(7))
                     .as("the stream carries all seven heartbeats")
                     .isEqualTo(7 + tokens.size());

@@ -31,6 +31,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
@@ -425,5 +426,15 @@ class GatewayClientTest {
                 .hasMessage("host: '' (expected: an IP address or a host name)");
         assertThatThrownBy(() -> NodeDescription.of("10.0.0.7:5000", 5000))
                 .hasMessage("host: '10.0.0.7:5000' (expected: an IP address or a host name)");
+    }
+
+    @Test
+    void aClient_installsNoFilterOnTheApplicationsGrpcLogger() {
+        Logger channels = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
+        try (FakeGateway fake = FakeGateway.start();
+                GatewayClient used = fake.client(1)) {
+            used.stats();
+            assertThat(channels.getFilter()).isNull();
+        }
     }
 }

@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.rollcall.client.testing.FakeGateway;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -653,5 +654,24 @@ class NodeSessionTest {
         scheduler.runNext();
         assertThat(gateway.heartbeatCount(7)).isEqualTo(2);
         assertThat(gateway.requestedStreamCount()).isEqualTo(2);
+    }
+
+    @Test
+    void update_insideTheRegisteredCallback_doesNotRunTheCallbackAgain() {
+        List<NodeSession> sessions = new ArrayList<>();
+        List<Registration> registrations = new ArrayList<>();
+        SessionListener updating = new SessionListener() {
+            @Override
+            public void registered(Registration registration) {
+                registrations.add(registration);
+                sessions.forEach(session -> session.update(NODE.capabilities("updated")));
+            }
+        };
+        sessions.add(client.register(NODE, updating, Duration.ofSeconds(30), scheduler, new Random(1)));
+        gateway.expire(7);
+        scheduler.runNext();
+
+        assertThat(registrations).hasSize(2);
+        assertThat(client.nodes().find(7).orElseThrow().capabilities()).containsExactly("updated");
     }
 }

@@ -33,6 +33,7 @@ public enum Tool {
     SETPRIV("setpriv", "util-linux"),
     SSLSCAN("sslscan", "sslscan"),
     SYSTEMD_ANALYZE("systemd-analyze", "systemd"),
+    TINYPROXY("tinyproxy", "tinyproxy-bin"),
     UNSHARE("unshare", "util-linux");
 
     /**

@@ -24,6 +24,7 @@ import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.RunningGateway;
+import io.rollcall.systemtests.harness.WallClock;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetLeaderResponse;

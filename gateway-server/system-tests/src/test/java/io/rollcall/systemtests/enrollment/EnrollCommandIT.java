@@ -181,7 +181,7 @@ class EnrollCommandIT {
             Path issued = EnrolledFiles.current(node);
             relay.redirect(port);
             await().until(() -> !EnrolledFiles.current(node).equals(issued));
-            assertThat(keep.terminate()).isEqualTo(128 + 15);
+            assertThat(keep.terminate()).isZero();
         }
     }
 
@@ -192,6 +192,16 @@ class EnrollCommandIT {
         String newer = admin.token(namespace, 1).format();
         try (ChildProcess keep = gateway.commandLine(node, "enroll", newer, "--keep")) {
             awaitEvent(keep, "already enrolled node/1");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void keep_exitsWithZeroAfterSigterm_whileItWaitsForTheGateway() throws Exception {
+        String unreachable = at(new HostPort("localhost", 1)).format();
+        try (ChildProcess keep = gateway.commandLine(node, "enroll", unreachable, "--keep", "--timeout=1")) {
+            awaitEvent(keep, "cannot enroll yet");
+            assertThat(keep.terminate()).isZero();
         }
     }
 
@@ -279,7 +289,17 @@ class EnrollCommandIT {
     @CsvSource({"600, (clock_skew)", "200, are not valid until", "-200, expire at"})
     void clockSkew_isReported_alsoIfTheGatewayToleratesIt(int seconds, String message) throws Exception {
         token = admin.token(admin.newNamespace(new NamespaceSettings(Duration.ofSeconds(30), false, null, "once")), 1);
-        assertThat(withGatewayClockAhead(Duration.ofSeconds(seconds), token)).contains(message, "clock");
+        gateway.clock().stepWallClock(Duration.ofSeconds(seconds));
+        try {
+            // A short timeout limits the retries. On a slow machine, it can also elapse before the reply.
+            await().untilAsserted(() -> assertThat(run(CREDENTIALS, "enroll", token.format(), "--timeout=1"))
+                    .contains(message, "clock")
+                    .hasLineCount(1));
+            assertThat(EnrolledFiles.names(node)).containsExactly("key.pem");
+        } finally {
+            gateway.clock().stepWallClock(Duration.ofSeconds(-seconds));
+        }
+        run(OK, "enroll", token.format());
     }
 
     private String withGatewayClockAhead(Duration skew, JoinToken used) throws Exception {

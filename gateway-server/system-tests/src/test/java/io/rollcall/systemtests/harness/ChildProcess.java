@@ -1,5 +1,8 @@
 package io.rollcall.systemtests.harness;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.server.testing.Checkout;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -70,6 +73,18 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
+    /** Starts the packaged {@code rollcall} command. */
+    public static ChildProcess rollcall(
+            List<String> wrapper, List<String> jvmOptions, Map<String, String> environment, String... arguments) {
+        return java(
+                wrapper,
+                jvmOptions,
+                Checkout.classPath("gateway-client/cli", "rollcall-cli"),
+                "io.rollcall.cli.Main",
+                List.of(arguments),
+                environment);
+    }
+
     /** Starts an arbitrary command, with additional environment variables. */
     public static ChildProcess command(List<String> command, Map<String, String> environment) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
@@ -96,6 +111,13 @@ public final class ChildProcess implements AutoCloseable {
                 .failFast("the process exited; its output: " + lines, () -> !reader.isAlive() && find(prefix) == null)
                 .until(() -> find(prefix) != null);
         return find(prefix);
+    }
+
+    /** Waits until the process prints a line that contains the text. */
+    public void awaitText(String text) {
+        Awaitility.await("a line with '" + text + "'")
+                .until(() -> !reader.isAlive() || lines.toString().contains(text));
+        assertThat(lines).anyMatch(line -> line.contains(text));
     }
 
     private String find(String prefix) {

@@ -42,7 +42,7 @@ public final class ConsoleHttp {
 
     public ConsoleHttp(RunningGateway gateway) throws IOException, GeneralSecurityException {
         http = client(gateway);
-        consoleUrl = gateway.consoleUrl();
+        consoleUrl = gateway.consoleUrl().replace("//0.0.0.0:", "//127.0.0.1:");
     }
 
     /** Returns an HTTP client that trusts only the gateway's CA. */

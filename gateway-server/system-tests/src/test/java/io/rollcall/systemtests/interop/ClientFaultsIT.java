@@ -2,6 +2,7 @@ package io.rollcall.systemtests.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
@@ -24,6 +25,7 @@ import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.systemtests.harness.GrpcLogLevel;
 import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.Relay;
 import io.rollcall.systemtests.harness.TenantFiles;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -47,6 +49,8 @@ import java.util.logging.Logger;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -187,7 +191,7 @@ class ClientFaultsIT {
                 "presented a certificate for a different name",
                 "gateway.example"),
         GATEWAY_CERTIFICATE_EXPIRED(
-                false, caller -> caller.target = expired.target(), "TARGET", "presented a certificate that expired at"),
+                true, caller -> caller.target = expired.target(), "TARGET", "presented a certificate that expired at"),
         CERTIFICATE_OF_ANOTHER_CA(
                 false,
                 caller -> caller.useCredentialsOf(
@@ -212,7 +216,7 @@ class ClientFaultsIT {
                 "FILES/cert.pem expired at",
                 "replace it with a new one"),
         CERTIFICATE_NOT_YET_VALID(
-                false,
+                true,
                 caller -> caller.useCertificate(spec -> spec.validity(
                         Instant.now().plusSeconds(3600), Instant.now().plusSeconds(7200))),
                 "FILES/cert.pem is not valid until",
@@ -327,6 +331,30 @@ class ClientFaultsIT {
                 .orElse("");
         System.out.println(problemLine);
         assertThat(problemLine).contains(expectedInDoctorOutput(fault, caller));
+    }
+
+    @Test
+    @Tag("long")
+    void aNewCertificateThatIsNotValidYet_isUsedOnceItIsValid(@TempDir Path testDir) throws Exception {
+        Caller caller = new Caller(testDir);
+        try (Relay relay = new Relay(gateway.port());
+                GatewayClient client = GatewayClient.builder()
+                        .target(relay.target())
+                        .credentials(NodeCredentials.fromDirectory(testDir))
+                        .deadline(Duration.ofMinutes(1))
+                        .build()) {
+            client.stats();
+            Instant now = Instant.now();
+            caller.useCertificate(spec -> spec.validity(now.plusSeconds(3600), now.plusSeconds(7200)));
+            client.stats();
+            assertThat(relay.accepted()).isOne();
+
+            caller.useCertificate(spec -> spec.validity(now.plusSeconds(4), now.plusSeconds(7200)));
+            await().pollInterval(Duration.ofMillis(200)).untilAsserted(() -> {
+                client.stats();
+                assertThat(relay.accepted()).isEqualTo(2);
+            });
+        }
     }
 
     /**

@@ -16,11 +16,11 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.issuer.CertificateIssuer;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
-import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GrpcLogLevel;
 import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.Relay;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the client CLI against a real gateway. The tests share the gateway but use different nodes and namespaces. */
@@ -275,10 +276,63 @@ class CommandLineIT {
                     .endsWith("excluded: registered without an IP address");
             assertThat(runForOutput(EXIT_OK, node("beta", 2), "xds", "--json"))
                     .contains("\"exclusion_reason\":\"registered without an IP address\"");
-            join.terminate();
+            assertThat(join.terminate()).isZero();
             assertThat(run(EXIT_OK, node("beta", 2), "nodes"))
                     .as("the node table contains only its header")
                     .hasSize(1);
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @CsvSource({
+        "watch, nodes at revision",
+        "xds relay --listen=0, listening",
+        "join --timeout=1 --target=localhost:1, retrying",
+        "join --target=nowhere.invalid, retrying"
+    })
+    void aLongRunningCommand_exitsWithZeroAfterSigterm(String line, String started) throws Exception {
+        try (ChildProcess command = gateway.commandLine(node("alpha", 4), line.split(" "))) {
+            command.awaitText(started);
+            assertThat(command.terminate()).isZero();
+        }
+    }
+
+    @Test
+    void watch_waitsForTheGateway_butExitsIfItsTokenIsRefused(@TempDir Path testDir) throws Exception {
+        Path token = Files.writeString(testDir.resolve("token.jwt"), "not.a.token");
+        try (Relay relay = new Relay(1);
+                Command watch = command(
+                        node("alpha", 4),
+                        "watch",
+                        "--json",
+                        "--count=1",
+                        "--token-file=" + token,
+                        "--target",
+                        relay.target())) {
+            watch.awaitLine("{\"event\":\"outage\"");
+            relay.redirect(gateway.port());
+
+            assertThat(watch.awaitExit(EXIT_CREDENTIALS)).last().asString().contains("TOKEN_MALFORMED");
+        }
+    }
+
+    @Test
+    void join_staysRegistered_ifTheStatisticsAreUnavailable() throws Exception {
+        try (FakeGateway fake =
+                serve(gateway.certs().serverIssuer().certificate(CertificateSpec.server("CN=gateway")))) {
+            UnaryOperator<PrintWriter> failAfterRegistration = err -> new PrintWriter(err) {
+                @Override
+                public void println() {
+                    fake.refuse(Status.Code.RESOURCE_EXHAUSTED, "RATE_EXCEEDED");
+                    super.println();
+                }
+            };
+            try (Command join = new Command(
+                    failAfterRegistration, withGatewayOptions(node("alpha", 4), "join", "--target", fake.target()))) {
+                join.awaitLine("staying registered");
+                assertThat(join.lines()).anyMatch(line -> line.contains("RATE_EXCEEDED"));
+            }
         }
     }
 
@@ -400,13 +454,7 @@ class CommandLineIT {
 
     private static ChildProcess packagedCommandLine(
             List<String> wrapper, List<String> jvmOptions, String... arguments) {
-        return ChildProcess.java(
-                wrapper,
-                jvmOptions,
-                Checkout.classPath("gateway-client/cli", "rollcall-cli"),
-                Main.class.getName(),
-                List.of(arguments),
-                Map.of());
+        return ChildProcess.rollcall(wrapper, jvmOptions, Map.of(), arguments);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Leadership;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeCredentials;
+import io.rollcall.demo.DemoFleet;
 import io.rollcall.demo.DemoNode;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -150,5 +151,39 @@ class DemoClusterIT {
     void aRatisGroupKeepsItsLeader_whileItsKilledGatewayIsDownForManyNodeTimeouts() throws Exception {
         GatewayBuilder builder = GatewayBuilder.in(dir).options("--heartbeat-interval", "1s", "--node-timeout", "8s");
         assertClusterSurvivesOutage(builder, builder::startProcess, this::ratisProcess, Duration.ofMinutes(1));
+    }
+
+    @Test
+    @Tag("long")
+    void aDemoNode_leavesAndExitsWithZeroAfterSigterm() throws Exception {
+        try (RunningGateway gateway = GatewayBuilder.in(dir).start();
+                GatewayClient observer = newObserver(gateway);
+                ChildProcess node = gateway.demoNode("JGROUPS", 1, dir)) {
+            node.awaitText("is a member");
+
+            assertThat(node.terminate()).isZero();
+            assertThat(observer.nodes().nodes()).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theFleet_stopsItsNodesAndExitsWithZeroAfterSigterm() throws Exception {
+        try (RunningGateway gateway = GatewayBuilder.in(dir).start();
+                ChildProcess fleet = ChildProcess.java(
+                        System.getProperty("java.class.path"),
+                        DemoFleet.class.getName(),
+                        List.of(
+                                "--target=" + gateway.target(),
+                                "--certs=" + gateway.certs().dir(),
+                                "--storage=" + dir.resolve("nodes"),
+                                "--nodes-per-namespace=1"))) {
+            fleet.awaitText("beta/node-1: started");
+            List<ProcessHandle> nodes =
+                    ProcessHandle.of(fleet.pid()).orElseThrow().children().toList();
+
+            assertThat(fleet.terminate()).isZero();
+            await().untilAsserted(() -> assertThat(nodes).hasSize(2).noneMatch(ProcessHandle::isAlive));
+        }
     }
 }

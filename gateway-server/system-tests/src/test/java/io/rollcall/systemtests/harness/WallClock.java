@@ -1,4 +1,4 @@
-package io.rollcall.systemtests.api;
+package io.rollcall.systemtests.harness;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Controls the wall clock of a child process through libfaketime, without affecting the process's monotonic clock. */
-final class WallClock {
+public final class WallClock {
     private final Path library = findLibrary();
     private final Path offsetFile;
 
@@ -20,7 +20,7 @@ final class WallClock {
      * Creates a clock whose offset is stored in a file in {@code dir}. Skips the calling test if libfaketime is
      * missing.
      */
-    WallClock(Path dir) throws IOException {
+    public WallClock(Path dir) throws IOException {
         this.offsetFile = dir.resolve("offset");
         step(Duration.ZERO);
     }
@@ -42,7 +42,7 @@ final class WallClock {
     }
 
     /** Returns the environment variables that the process must be started with. */
-    Map<String, String> environment() {
+    public Map<String, String> environment() {
         return Map.of(
                 "LD_PRELOAD",
                 library.toString(),
@@ -62,7 +62,7 @@ final class WallClock {
      * Sets the clock's offset from real time. The offset may be negative. The change takes effect within about a
      * second.
      */
-    void step(Duration newOffset) throws IOException {
+    public void step(Duration newOffset) throws IOException {
         // Replace the file atomically, because a partially written file would specify a different time.
         Path temporary = Files.writeString(
                 offsetFile.resolveSibling("offset.new"), "%+d".formatted(newOffset.toSeconds()) + "\n");
