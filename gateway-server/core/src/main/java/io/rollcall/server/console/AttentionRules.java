@@ -112,13 +112,13 @@ final class AttentionRules {
                             + " another node can create the cluster"));
         }
         if (leader.term() > 0 && leader.leader() == null && !state.isClusterGone()) {
-            return Optional.of(
-                    new Issue(
-                            Severity.PROBLEM,
-                            "the cluster has had no leader since term " + leader.term(),
-                            leader.since(),
-                            "clients that look up the leader get an empty result",
-                            "if no leader is elected within a few seconds, check the nodes' logs; if the term is wrong, clear the leader"));
+            return Optional.of(new Issue(
+                    Severity.PROBLEM,
+                    "the cluster has had no leader since term " + leader.term(),
+                    leader.since(),
+                    "clients that look up the leader get an empty result",
+                    "if no leader is elected within a few seconds, check the nodes' logs;"
+                            + " if the term is wrong, clear the leader"));
         }
         return Optional.empty();
     }
