@@ -87,6 +87,9 @@ class FaultTest(GatewayCase):
         hint = f"this is an HTTPS port, not the node port; nodes must connect to {gateway.target}"
         self.assert_fails(PERMANENT, hint, target=console)
 
+    def test_connecting_to_the_enrollment_port_is_permanent(self):
+        self.assert_fails(PERMANENT, "use the node port", target=f"localhost:{self.shared().enroll_port}")
+
     def test_plaintext_port_is_permanent(self):
         with _PlaintextServer(b"HTTP/1.1 400 Bad Request\r\n\r\n") as port:
             self.assert_fails(PERMANENT, "does not speak TLS", target=f"localhost:{port}")

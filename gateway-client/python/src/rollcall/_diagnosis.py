@@ -136,6 +136,8 @@ def _alert_fault(e: ssl.SSLError, target: str, credentials: Credentials) -> Faul
         )
     if "PROTOCOL_VERSION" in reason:
         return Fault(f"gateway {target} requires a newer TLS version than this Python's OpenSSL supports", False)
+    if "no application protocol" in str(e):  # Older versions of Python have no name for this alert.
+        return Fault(f"gateway {target} does not serve gRPC on this port; use the node port (8090 by default)", False)
     if "ALERT" in reason:
         return Fault(
             f"gateway {target} refuses {credentials.certificate} ({_readable(reason)}): check the certificate's CA,"

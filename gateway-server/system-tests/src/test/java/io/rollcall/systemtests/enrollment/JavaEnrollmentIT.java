@@ -194,6 +194,16 @@ class JavaEnrollmentIT {
     }
 
     @Test
+    void theEnrollmentPortAsTheTarget_isReportedAsTheWrongPort() throws Exception {
+        enroll();
+        try (GatewayClient client = builder().target(gateway.enrollAddress()).build()) {
+            assertThatThrownBy(client::stats)
+                    .hasMessageContaining("use the node port")
+                    .matches(e -> !((GatewayException) e).isTransient());
+        }
+    }
+
+    @Test
     void credentialsThatTheGatewayRefuses_areRenewedWithinTheCall() throws Exception {
         enroll();
         EnrolledFiles.reissueWithUnknownCa(dir, Instant.now().plusSeconds(3600));
