@@ -1,6 +1,13 @@
 # See docs/guides/kubernetes.md. The chart creates no credentials. Every Secret and ConfigMap that these values name
 # must exist in the release's Kubernetes namespace.
 
+# The objects are named RELEASE-rollcall. nameOverride replaces "rollcall", and fullnameOverride the whole name. Do not
+# change either in an upgrade, because the gateways would get new, empty volumes.
+nameOverride: ""
+fullnameOverride: ""
+# Additional labels for the chart's objects and pods.
+commonLabels: {}
+
 image:
   # Required. The repository to which you pushed the gateway's image, such as registry.example.org/rollcall.
   repository: ""
@@ -64,6 +71,11 @@ resources:
     memory: 3Gi
 # Additional JVM options.
 javaOptions: ""
+# Additions to the gateway container's env, envFrom and volumeMounts, and to the pod's volumes.
+extraEnv: []
+extraEnvFrom: []
+extraVolumeMounts: []
+extraVolumes: []
 
 # Each gateway's volume, which holds its audit log (up to audit-max-size, 2 GiB by default) and the SQLite store.
 # Kubernetes does not allow an upgrade to change these values.
@@ -75,6 +87,25 @@ persistence:
 # The Service to which nodes connect. The console has a separate Service, whose type is always ClusterIP.
 service:
   type: ClusterIP
+  annotations: {}
+  labels: {}
+  # The ports of both Services. Enrolled nodes receive these ports, unless config.public-addresses and
+  # config.enroll-addresses name others. The pods always listen on the default ports.
+  ports:
+    node: 8090
+    enroll: 8091
+    console: 8443
+  # For the types NodePort and LoadBalancer, as in {node: 30090, enroll: 30091}. By default, Kubernetes chooses them.
+  nodePorts: {}
+  externalTrafficPolicy: ""
+  loadBalancerClass: ""
+  loadBalancerSourceRanges: []
+
+# The pods' service account, which needs no role. Its token is mounted only for enrollment.localPods.
+serviceAccount:
+  create: true
+  # Defaults to the name of the StatefulSet, or to "default" if create is false.
+  name: ""
   annotations: {}
 
 # A ServiceMonitor for the Prometheus Operator. Requires metricsTokenSecret.
@@ -104,6 +135,7 @@ podLabels: {}
 priorityClassName: ""
 nodeSelector: {}
 tolerations: []
+topologySpreadConstraints: []
 # By default, the gateways prefer different machines, and then different zones.
 affinity: {}
 

@@ -15,7 +15,10 @@ tls-ca-key: enrollment/ca-key.pem
 master-key: enrollment/master.key
 enroll-port: 8091
 tls-ca: {{ get .Values.config "tls-ca" | default (ternary "enrollment/ca.pem" "tls/ca.crt" (empty .Values.tlsSecret)) | quote }}
-public-addresses: {{ get .Values.config "public-addresses" | default (include "rollcall.serviceHost" .) | quote }}
+{{- $public := get .Values.config "public-addresses" | default (include "rollcall.serviceHost" .) | nospace }}
+{{- $enroll := get .Values.config "enroll-addresses" | default (regexReplaceAll ":[0-9]+(,|$)" $public "${1}") | nospace }}
+public-addresses: {{ include "rollcall.withPort" (list $public .Values.service.ports.node) | quote }}
+enroll-addresses: {{ include "rollcall.withPort" (list $enroll .Values.service.ports.enroll) | quote }}
 {{- end }}
 {{- if .Values.adminPasswordSecret }}
 console-admin-password: admin/password
@@ -40,6 +43,16 @@ peer-key: peer/tls.key
 {{- else }}
 store: sqlite
 {{- end }}
+{{- end }}
+
+{{/* Adds a Service's port to each comma-separated address that has no port. Takes (addresses, port). */}}
+{{- define "rollcall.withPort" -}}
+{{- $port := last . | int -}}
+{{- $addresses := list -}}
+{{- range first . | splitList "," | compact -}}
+  {{- $addresses = append $addresses (ternary . (printf "%s:%d" . $port) (regexMatch ":[0-9]+$" .)) -}}
+{{- end -}}
+{{ uniq $addresses | join "," }}
 {{- end }}
 
 {{/* The gateway's configuration file. */}}

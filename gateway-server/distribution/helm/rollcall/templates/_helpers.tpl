@@ -1,16 +1,16 @@
 {{/* The name of the StatefulSet and of the nodes' Service. Its length leaves space for the suffixes of other names. */}}
 {{- define "rollcall.name" -}}
-{{- $name := ternary .Release.Name (printf "%s-rollcall" .Release.Name) (contains "rollcall" .Release.Name) -}}
-{{- $name | trunc 52 | trimSuffix "-" -}}
+{{- $chart := .Values.nameOverride | default "rollcall" -}}
+{{- $name := ternary .Release.Name (printf "%s-%s" .Release.Name $chart) (contains $chart .Release.Name) -}}
+{{- .Values.fullnameOverride | default $name | trunc 52 | trimSuffix "-" -}}
+{{- end }}
+
+{{- define "rollcall.serviceAccountName" -}}
+{{ .Values.serviceAccount.name | default (ternary (include "rollcall.name" .) "default" .Values.serviceAccount.create) }}
 {{- end }}
 
 {{- define "rollcall.serviceHost" -}}
 {{ include "rollcall.name" . }}.{{ .Release.Namespace }}.svc
-{{- end }}
-
-{{/* Not empty if the gateways need a service account token. */}}
-{{- define "rollcall.mountsToken" -}}
-{{ if and .Values.enrollment.secret .Values.enrollment.localPods }}true{{ end }}
 {{- end }}
 
 {{- define "rollcall.selectorLabels" -}}
@@ -19,6 +19,10 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
 {{- define "rollcall.labels" -}}
+{{ merge (include "rollcall.chartLabels" . | fromYaml) .Values.commonLabels | toYaml }}
+{{- end }}
+
+{{- define "rollcall.chartLabels" -}}
 {{ include "rollcall.selectorLabels" . }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}

@@ -6,21 +6,30 @@ metadata:
   name: {{ $name }}
   namespace: {{ .Release.Namespace | quote }}
   labels:
-    {{- include "rollcall.labels" . | nindent 4 }}
+    {{- merge (include "rollcall.labels" . | fromYaml) .Values.service.labels | toYaml | nindent 4 }}
   {{- with .Values.service.annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
+  {{- range $key, $value := pick .Values.service "externalTrafficPolicy" "loadBalancerClass" "loadBalancerSourceRanges" }}
+  {{- if $value }}
+  {{- dict $key $value | toYaml | nindent 2 }}
+  {{- end }}
+  {{- end }}
   # Keep routing to a single gateway while it is unready. With a full disk, it still serves reads and heartbeats.
   publishNotReadyAddresses: {{ $isSingle }}
   selector:
     {{- include "rollcall.selectorLabels" . | nindent 4 }}
   ports:
-    - {name: node, port: 8090, targetPort: node}
-    {{- if .Values.enrollment.secret }}
-    - {name: enroll, port: 8091, targetPort: enroll}
+    {{- range $port := ternary (list "node") (list "node" "enroll") (empty .Values.enrollment.secret) }}
+    - name: {{ $port }}
+      port: {{ get $.Values.service.ports $port | int }}
+      targetPort: {{ $port }}
+      {{- with get $.Values.service.nodePorts $port }}
+      nodePort: {{ int . }}
+      {{- end }}
     {{- end }}
 ---
 apiVersion: v1
@@ -35,7 +44,7 @@ spec:
   selector:
     {{- include "rollcall.selectorLabels" . | nindent 4 }}
   ports:
-    - {name: console, port: 8443, targetPort: console, appProtocol: https}
+    - {name: console, port: {{ int .Values.service.ports.console }}, targetPort: console, appProtocol: https}
     {{- with get .Values.config "sd-port" }}
     - {name: sd, port: {{ int . }}, targetPort: sd, appProtocol: https}
     {{- end }}

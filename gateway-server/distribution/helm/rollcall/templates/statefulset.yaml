@@ -22,19 +22,15 @@ spec:
   template:
     metadata:
       labels:
-        {{- merge (include "rollcall.selectorLabels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
+        {{- merge (include "rollcall.selectorLabels" . | fromYaml) .Values.podLabels .Values.commonLabels | toYaml | nindent 8 }}
       annotations:
         checksum/restart-settings: {{ include "rollcall.restartChecksum" . | quote }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
-      {{- if include "rollcall.mountsToken" . }}
-      serviceAccountName: {{ $name }}
-      automountServiceAccountToken: true
-      {{- else }}
-      automountServiceAccountToken: false
-      {{- end }}
+      serviceAccountName: {{ include "rollcall.serviceAccountName" . | quote }}
+      automountServiceAccountToken: {{ all .Values.enrollment.secret .Values.enrollment.localPods }}
       enableServiceLinks: false
       # A gateway exits at most 20 seconds after SIGTERM. The idle maintenance container ignores that signal.
       terminationGracePeriodSeconds: {{ ternary 1 30 .Values.maintenance }}
@@ -47,7 +43,7 @@ spec:
         {{- with .Values.podSecurityContext }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-      {{- range $key, $value := pick .Values "imagePullSecrets" "priorityClassName" "nodeSelector" "tolerations" }}
+      {{- range $key, $value := pick .Values "imagePullSecrets" "priorityClassName" "nodeSelector" "tolerations" "topologySpreadConstraints" }}
       {{- if $value }}
       {{- dict $key $value | toYaml | nindent 6 }}
       {{- end }}
@@ -118,6 +114,13 @@ spec:
                   fieldPath: status.podIP
             - name: JAVA_OPTS
               value: {{ .Values.javaOptions | quote }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          {{- with .Values.extraEnvFrom }}
+          envFrom:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           terminationMessagePolicy: FallbackToLogsOnError
@@ -130,6 +133,9 @@ spec:
             - {name: config, mountPath: /etc/rollcall, readOnly: true}
             - {name: data, mountPath: /var/lib/rollcall}
             - {name: tmp, mountPath: /tmp}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         # The JVM unpacks native libraries into /tmp and loads them from there.
         - name: tmp
@@ -164,6 +170,9 @@ spec:
               {{- with .Values.peerTlsSecret }}
               {{- include "rollcall.secretFiles" (list . "peer" "ca.crt" "tls.crt" "tls.key") | nindent 14 }}
               {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim

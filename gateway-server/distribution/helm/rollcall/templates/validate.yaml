@@ -36,11 +36,19 @@
 {{- if has (get $config "sd-port" | int) (list (int 8090) (int 8091) (int 8092) (int 8443)) -}}
   {{- $errors = append $errors "config.sd-port must not be 8090, 8091, 8092 or 8443, which are the gateway's other ports." -}}
 {{- end -}}
+{{- range .Values.extraEnv -}}
+  {{- if has .name (list "JAVA_OPTS" "POD_IP") -}}
+    {{- $errors = append $errors (printf "extraEnv must not set %s, which the chart manages. For JVM options, use javaOptions." .name) -}}
+  {{- end -}}
+{{- end -}}
+{{- if hasKey .Values.commonLabels "app.kubernetes.io/component" -}}
+  {{- $errors = append $errors "commonLabels must not set app.kubernetes.io/component, which identifies the headless Service." -}}
+{{- end -}}
 
 {{- $settings := .Files.Get "settings.yaml" | fromYaml -}}
 {{- $reserved := list "etcd-endpoints" "peer-port" "advertise-host" "advertise-ports" -}}
 {{- $reserved = concat $reserved (list "master-key" "enroll-port" "tls-certificate" "tls-key" "tls-ca-key") -}}
-{{- $reserved = concat $reserved (omit (include "rollcall.chartSettings" . | fromYaml) "etcd-ca" "peer-ca" "tls-ca" "public-addresses" | keys) -}}
+{{- $reserved = concat $reserved (omit (include "rollcall.chartSettings" . | fromYaml) "etcd-ca" "peer-ca" "tls-ca" "public-addresses" "enroll-addresses" | keys) -}}
 {{- range $key, $_ := omit $config "namespaces" -}}
   {{- if has $key $reserved -}}
     {{- $errors = append $errors (printf "config.%s is managed by the chart. Remove it, and see the chart's values.yaml." $key) -}}

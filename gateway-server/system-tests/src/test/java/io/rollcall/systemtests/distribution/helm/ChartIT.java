@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.rollcall.systemtests.distribution.Distribution;
 import io.rollcall.systemtests.harness.Script.Result;
+import io.rollcall.systemtests.harness.TestNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,6 +68,9 @@ class ChartIT {
             {config: {node-timeot: 60s}}                   | config.node-timeot is not a setting
             {config: {master-key: a}}                      | config.master-key is managed by the chart
             {config: {sd-port: 8443}}                      | config.sd-port must not be
+            {service: {ports: {node: 0}}}                  | /service/ports/node
+            {extraEnv: [{name: JAVA_OPTS, value: a}]}      | extraEnv must not set JAVA_OPTS
+            {commonLabels: {app.kubernetes.io/component: a}} | commonLabels must not set
             """, quoteCharacter = '"')
     void invalidValues_areRefused(String values, String message) throws Exception {
         Result result = shell.attempt("helm template rollcall chart" + options(values));
@@ -146,6 +150,83 @@ class ChartIT {
                         .at("/spec/template/spec/volumes")
                         .findValuesAsText("path"))
                 .containsExactly("enrollment/master.key", "tls/ca.crt", "tls/tls.crt", "tls/tls.key");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            {}                                                | rollcall.default.svc:443 | rollcall.default.svc:444
+            {public-addresses: 'a, b:1, b:2, [::1]'}          | a:443,b:1,b:2,[::1]:443  | a:444,b:444,[::1]:444
+            {public-addresses: a, enroll-addresses: 'b,c:1'}  | a:443                    | b:444,c:1
+            """)
+    void enrolledNodes_receiveThePortsOfTheService(String config, String targets, String enroll) throws Exception {
+        String values = "{enrollment: {secret: keys}, service: {ports: {node: 443, enroll: 444}}, config: %s}";
+
+        JsonNode settings = new YAMLMapper()
+                .readTree(render("ConfigMap", values.formatted(config))
+                        .at("/data/gateway.yaml")
+                        .asText());
+
+        assertThat(settings.path("public-addresses").asText()).isEqualTo(targets);
+        assertThat(settings.path("enroll-addresses").asText()).isEqualTo(enroll);
+    }
+
+    @Test
+    void theUsualValues_reachTheObjectsInTheApiServer() throws Exception {
+        String values = """
+                enabled: true
+                enrollment: {secret: keys}
+                fullnameOverride: discovery
+                commonLabels: {team: platform, app.kubernetes.io/name: ignored}
+                extraEnv: [{name: TZ, value: UTC}]
+                extraEnvFrom: [secretRef: {name: proxy}]
+                extraVolumes: [{name: dumps, emptyDir: {}}]
+                extraVolumeMounts: [{name: dumps, mountPath: /dumps}]
+                topologySpreadConstraints: [{maxSkew: 1, topologyKey: rack, whenUnsatisfiable: ScheduleAnyway, labelSelector: {}}]
+                serviceAccount: {name: gateways, annotations: {role: none}}
+                service:
+                  type: LoadBalancer
+                  labels: {exposed: "true"}
+                  ports: {node: 443, enroll: 444, console: 445}
+                  nodePorts: {node: 30090, enroll: 30091}
+                  externalTrafficPolicy: Local
+                  loadBalancerClass: example.org/internal
+                  loadBalancerSourceRanges: [192.0.2.0/24]
+                """;
+        try (TestNetwork network = new TestNetwork();
+                ControlPlane api = new ControlPlane(shell, network)) {
+            shell.run("kubectl label namespace default pod-security.kubernetes.io/enforce=restricted");
+            shell.run("helm install rollcall chart" + options(values));
+            shell.run("kubectl wait --for=create --timeout=80s pod/discovery-0");
+
+            assertThat(get("service/discovery", "{..port} {..nodePort} {..targetPort}"))
+                    .isEqualTo("443 444 30090 30091 node enroll");
+            assertThat(
+                            get(
+                                    "service/discovery",
+                                    "{..exposed} {..externalTrafficPolicy} {..loadBalancerClass} {..loadBalancerSourceRanges[0]}"))
+                    .isEqualTo("true Local example.org/internal 192.0.2.0/24");
+            assertThat(get("service/discovery-console", "{..port} {..team}")).isEqualTo("445 platform");
+            assertThat(get("serviceaccount/gateways", "{..role}")).isEqualTo("none");
+            assertThat(get("pod/discovery-0", "{..env[*].name} {..secretRef.name} {..volumeMounts[3].mountPath}"))
+                    .isEqualTo("POD_IP JAVA_OPTS TZ proxy /dumps");
+            assertThat(get(
+                            "pod/discovery-0",
+                            "{..team} {..serviceAccountName} {..topologySpreadConstraints[0].topologyKey}"))
+                    .isEqualTo("platform gateways rack");
+        }
+    }
+
+    @Test
+    void anExistingServiceAccount_isUsedButNotCreated() throws Exception {
+        String values = "{nameOverride: other, serviceAccount: {create: false, name: existing}}";
+
+        assertThat(shell.run("helm template my chart" + options(values)))
+                .contains("name: my-other", "serviceAccountName: \"existing\"")
+                .doesNotContain("kind: ServiceAccount");
+    }
+
+    private String get(String object, String jsonPath) throws Exception {
+        return shell.run("kubectl get %s -o 'jsonpath=%s'".formatted(object, jsonPath));
     }
 
     /** Returns the first rendered object of the given kind. */
