@@ -136,8 +136,12 @@ public final class GatewayClient implements AutoCloseable {
         SessionLoop loop = newLoop(description, listener, scheduler, random);
         try {
             loop.join(timeout);
-        } catch (RuntimeException e) {
-            loop.close();
+        } catch (Throwable e) {
+            if (e instanceof GatewayException && !Thread.currentThread().isInterrupted()) {
+                loop.close(); // The gateway would refuse another call too, or delay it beyond the timeout.
+            } else {
+                loop.closeAndLeave(); // An attempt may have registered the node, and even obtained the grant.
+            }
             throw e;
         }
         NodeSession session = new NodeSession(calls, loop);

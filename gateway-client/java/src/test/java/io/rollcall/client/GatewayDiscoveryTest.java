@@ -2,7 +2,13 @@ package io.rollcall.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import io.rollcall.client.testing.FakeGateway;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
@@ -56,5 +62,49 @@ class GatewayDiscoveryTest {
         assertThat(node.isBootstrapNode()).isFalse();
         assertThatThrownBy(() -> node.reportLeader(7, OptionalLong.empty())).isInstanceOf(IllegalStateException.class);
         node.leaveCluster();
+    }
+
+    @Test
+    void anErrorAfterTheGatewayHasRegisteredTheNode_deregistersIt() {
+        assertThat(joinWithFailingRetry(() -> {
+                    throw new NoSuchMethodError("an interceptor");
+                }))
+                .hasMessage("an interceptor");
+
+        assertThat(gateway.isRegistered(7)).isFalse();
+    }
+
+    @Test
+    void anInterruptAfterTheGatewayHasRegisteredTheNode_deregistersIt() {
+        Throwable failure = joinWithFailingRetry(() -> {
+            Thread.currentThread().interrupt();
+            gateway.loseRegistrationReplies(1);
+        });
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(failure).isInstanceOf(GatewayException.class);
+        assertThat(gateway.isRegistered(7)).isFalse();
+    }
+
+    /** Loses the reply to the first registration, runs the fault before each retry, and returns the join's failure. */
+    private Throwable joinWithFailingRetry(Runnable fault) {
+        ClientInterceptor interceptor = new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                if (method.getFullMethodName().endsWith("/RegisterNode") && gateway.isRegistered(7)) {
+                    fault.run();
+                }
+                return next.newCall(method, options);
+            }
+        };
+        gateway.loseRegistrationReplies(1);
+        try (GatewayClient failing = GatewayClient.builder()
+                .target(gateway.target())
+                .plaintextForTests(7)
+                .intercept(interceptor)
+                .build()) {
+            return catchThrowable(() -> new RaftNode(failing).joinCluster(NodeDescription.of("10.0.0.7", 5000)));
+        }
     }
 }

@@ -95,7 +95,7 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
         } catch (InterruptedException e) {
             failStart(e);
             Thread.currentThread().interrupt();
-        } catch (RuntimeException | LinkageError e) { // Another version of Hazelcast may lack an internal method.
+        } catch (Throwable e) { // Another version of Hazelcast may lack an internal method.
             failStart(e);
         }
         return List.of(PLACEHOLDER);

@@ -29,8 +29,8 @@ final class Membership implements AutoCloseable {
     /** The start that GMS is acting on, or null if there is none yet. Only the connecting thread uses this field. */
     private @Nullable ClusterStart attempt;
 
-    /** Guarded by {@code this}. */
-    private boolean isConnected;
+    /** Written only while holding the lock of {@code this}. */
+    private volatile boolean isConnected;
 
     Membership(GatewayClientBuilder builder, IpAddress address, JChannel channel, Log log) {
         this.channel = channel;
@@ -42,7 +42,7 @@ final class Membership implements AutoCloseable {
         this.client = builder.build();
         try {
             this.member = client.join(description, SessionListener.onEnd(this::leave));
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             client.close();
             throw e;
         }
@@ -112,6 +112,13 @@ final class Membership implements AutoCloseable {
             log.error("Rollcall node %d is disconnecting from its cluster, because %s", member.nodeId(), reason);
             // Disconnecting closes the session, which the session's own callback must not wait for.
             new Thread(channel::disconnect, "rollcall-disconnect").start();
+        }
+    }
+
+    /** A connected member stays registered, because its channel keeps running. */
+    void closeUnlessConnected() {
+        if (!isConnected) {
+            close();
         }
     }
 

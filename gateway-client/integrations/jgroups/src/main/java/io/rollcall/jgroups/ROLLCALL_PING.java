@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jgroups.Address;
 import org.jgroups.BytesMessage;
@@ -141,6 +142,9 @@ public final class ROLLCALL_PING extends Discovery {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while connecting to the cluster " + cluster_name, e);
+        } catch (Error e) { // JChannel.connect stops the stack only after an Exception.
+            Optional.ofNullable(membership).ifPresent(Membership::closeUnlessConnected);
+            throw e;
         }
     }
 

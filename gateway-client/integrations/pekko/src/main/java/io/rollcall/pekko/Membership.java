@@ -68,8 +68,12 @@ final class Membership implements Extension {
         closeAfterLeaving(client);
         ClusterMember member =
                 client.join(description, SessionListener.onEnd(reason -> stop(new IllegalStateException(reason))));
-        system.systemActorOf(LeaderReporter.props(cluster, member), "rollcallLeaderReporter");
-        startThread(() -> join(member));
+        try {
+            startThread(() -> join(member));
+        } catch (Throwable e) {
+            client.close();
+            throw e;
+        }
     }
 
     private String setting(String name) {
@@ -102,9 +106,10 @@ final class Membership implements Extension {
 
     private void join(ClusterMember member) {
         try {
+            system.systemActorOf(LeaderReporter.props(cluster, member), "rollcallLeaderReporter");
             new ClusterJoiner(cluster, member, log).join();
             cluster.registerOnMemberUp((Runnable) () -> system.dispatcher().execute(() -> ready.complete(Done.done())));
-        } catch (InterruptedException | RuntimeException e) {
+        } catch (Throwable e) {
             stop(new IllegalStateException("the node cannot join the cluster: " + e.getMessage(), e));
         }
     }

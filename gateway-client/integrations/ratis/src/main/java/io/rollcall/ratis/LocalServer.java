@@ -66,7 +66,7 @@ final class LocalServer implements Closeable {
                     .setParameters(settings.parameters())
                     .setRetryPolicy(RETRIES)
                     .build();
-        } catch (IOException | RuntimeException e) {
+        } catch (Throwable e) {
             server.close();
             throw e;
         }

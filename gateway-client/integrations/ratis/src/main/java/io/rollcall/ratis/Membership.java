@@ -71,7 +71,7 @@ final class Membership implements Closeable {
             this.groupId = Peers.groupId(gateway.namespace(), start.epoch());
             storage.remember(nodes());
             this.server = startServer();
-        } catch (IOException | InterruptedException | RuntimeException e) {
+        } catch (Throwable e) {
             member.close();
             throw e;
         }

@@ -64,10 +64,12 @@ public final class RatisMember implements Closeable {
      * @param stateMachines must return a new state machine on each call
      * @throws IllegalArgumentException if a setting is missing or invalid
      * @throws IOException if the storage is in use, incomplete or another node's, or if Ratis fails to start
-     * @throws IllegalStateException if the node is new and the namespace has the bootstrap policy {@code when-empty}
+     * @throws IllegalStateException if Ratis is older than 3.2, or if the node is new and the namespace has the
+     *     bootstrap policy {@code when-empty}
      * @throws EpochEndedException if the storage holds the group of an ended epoch. The storage is kept.
      * @throws GatewayException if the gateway refuses a new member, for example because of its credentials
      */
+    @SuppressWarnings("try") // The resources are declared only to close all of them after a failure.
     public static RatisMember start(
             RaftProperties properties, Parameters parameters, StateMachine.Registry stateMachines)
             throws IOException, InterruptedException {
@@ -76,17 +78,19 @@ public final class RatisMember implements Closeable {
                 .settings(name -> properties.get("rollcall." + name))
                 .build();
         Closeable storageLock = null;
+        Membership membership = null;
         try {
             storageLock = MemberStorage.lock(settings.directory());
-            RatisMember member = new RatisMember(storageLock, gateway, join(gateway, settings));
+            membership = join(gateway, settings);
+            RatisMember member = new RatisMember(storageLock, gateway, membership);
             new Thread(member::run, "rollcall-ratis").start();
             return member;
-        } catch (IOException | InterruptedException | RuntimeException e) {
-            gateway.close();
-            if (storageLock != null) {
-                storageLock.close();
+        } catch (Throwable e) {
+            try (Closeable lock = storageLock;
+                    gateway;
+                    Closeable joined = membership) {
+                throw e;
             }
-            throw e;
         }
     }
 
@@ -103,7 +107,7 @@ public final class RatisMember implements Closeable {
                 try {
                     membership.awaitReady();
                     return membership;
-                } catch (IOException | InterruptedException | RuntimeException e) {
+                } catch (Throwable e) {
                     membership.close();
                     throw e;
                 }

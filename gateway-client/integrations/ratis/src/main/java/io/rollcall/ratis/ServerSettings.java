@@ -15,6 +15,7 @@ import org.apache.ratis.statemachine.StateMachine;
 /** What the application supplies for its Ratis server, checked against what the adapter supports. */
 record ServerSettings(RaftProperties properties, Parameters parameters, StateMachine.Registry stateMachines) {
     ServerSettings {
+        requireSupportedRatis();
         require(
                 RaftConfigKeys.Rpc.type(properties, unused -> {}) == SupportedRpcType.GRPC,
                 properties,
@@ -39,6 +40,15 @@ record ServerSettings(RaftProperties properties, Parameters parameters, StateMac
                 properties,
                 RaftServerConfigKeys.STORAGE_DIR_KEY,
                 "one directory on a persistent disk");
+    }
+
+    /** Checks for the method that {@link RecipientCheck} needs, because a fat jar does not keep Ratis's version. */
+    private static void requireSupportedRatis() {
+        try {
+            var unused = GrpcConfigKeys.Server.class.getMethod("servicesCustomizer", Parameters.class);
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException("rollcall-ratis requires Ratis 3.2 or later; upgrade all Ratis jars", e);
+        }
     }
 
     private static void require(boolean isValid, RaftProperties properties, String key, String expected) {

@@ -1,8 +1,13 @@
 package io.rollcall.systemtests.frameworks;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.rollcall.client.GatewayClient;
@@ -21,6 +26,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceConfigurationError;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutorService;
@@ -33,6 +39,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** The scenarios that every adapter must pass against a real gateway. A subclass adds those of its framework. */
 abstract class FrameworkScenarios {
@@ -169,6 +176,47 @@ abstract class FrameworkScenarios {
         awaitLeader(members);
         awaitOneCluster(members);
         assertThat(epoch()).isEqualTo(1);
+    }
+
+    @Test
+    @Tag("long")
+    void anErrorDuringTheStart_deregistersTheBootstrapNode_whichCanStartAgain() throws Exception {
+        // The first message keeps the ready report from being sent. The thread that waits for it logs the second.
+        AppenderBase<ILoggingEvent> failing = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                if (event.getMessage().matches(".* is (reporting ready|waiting for) .*")) {
+                    throw new ServiceConfigurationError("a broken logging library");
+                }
+            }
+        };
+        failing.start();
+        Logger logger = (Logger) LoggerFactory.getLogger("io.rollcall.client");
+        Level level = logger.getLevel();
+        logger.setLevel(Level.DEBUG);
+        logger.addAppender(failing);
+        try {
+            Future<Framework.Member> start = inBackground(this::startWithoutCleanup);
+            await().until(() -> operator.nodes().nodes().size() == 1);
+
+            assertThatThrownBy(() -> result(start)).hasStackTraceContaining(startFailure("a broken logging library"));
+
+            await().untilAsserted(() -> assertThat(operator.nodes().nodes()).isEmpty());
+        } finally {
+            logger.detachAppender(failing);
+            logger.setLevel(level);
+        }
+        assertOneCluster(startConcurrently(1));
+    }
+
+    /** Starts member 1 like an application that closes nothing if the start fails. */
+    Framework.Member startWithoutCleanup() throws Exception {
+        return closedAfterTest(framework.start(1, settings(1), storage(1)));
+    }
+
+    /** Returns the message that the application receives if the start fails with the given cause. */
+    String startFailure(String cause) {
+        return cause;
     }
 
     private static boolean hasFailedToReachTheGateway(MemberProcess member) {

@@ -343,6 +343,15 @@ class HazelcastIT extends FrameworkScenarios {
         return sockets.stream().map(ServerSocket::getLocalPort).toList();
     }
 
+    @Override
+    String startFailure(String cause) {
+        assertThat(logged("Cannot start this member"))
+                .singleElement()
+                .asString()
+                .contains(cause);
+        return "Node failed to start!";
+    }
+
     private Instance start(Config config) {
         return closedAfterTest(new Instance(config));
     }

@@ -202,6 +202,13 @@ class JGroupsIT extends FrameworkScenarios {
     }
 
     /** Drops all traffic between the members, and reports the failure to both instead of waiting for a timeout. */
+    @Override
+    Framework.Member startWithoutCleanup() throws Exception {
+        ChannelMember member = member(settings(1), "");
+        member.channel.connect("scenarios");
+        return member;
+    }
+
     private static void partition(ChannelMember first, ChannelMember second) {
         discard(second).discardAll(true);
         suspect(first, second);

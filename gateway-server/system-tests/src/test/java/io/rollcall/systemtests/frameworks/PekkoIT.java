@@ -56,6 +56,18 @@ class PekkoIT extends FrameworkScenarios {
 
     @Test
     @Tag("long")
+    void aNodeWhoseLeaderReporterCannotStart_shutsDown_andDeregisters() {
+        ActorSystem system = create(1, START_LATER);
+        ((ExtendedActorSystem) system).systemActorOf(Props.empty(), "rollcallLeaderReporter");
+
+        assertThatThrownBy(() -> result(ready(system))).hasMessageContaining("is not unique");
+
+        assertThat(system.getWhenTerminated()).succeedsWithin(JvmSetup.TIMEOUT);
+        await().untilAsserted(() -> assertThat(operator.nodes().nodes()).isEmpty());
+    }
+
+    @Test
+    @Tag("long")
     void aClusterWithAMinimumSize_forms_andNoNodeIsReadyBeforeItIsUp() {
         String settings = "pekko.cluster.min-nr-of-members = 2, rollcall.targets = [\"127.0.0.1:1\", \"%s\"]"
                 .formatted(gateway.target());

@@ -447,6 +447,23 @@ class RatisIT extends FrameworkScenarios {
         formGroup(1);
     }
 
+    @Test
+    @Tag("long")
+    void anErrorFromRatis_deregistersTheNode_andReleasesItsStorage() throws Exception {
+        Parameters failing = new Parameters() {
+            @Override
+            public <T> T get(String key, Class<T> type) {
+                throw new NoSuchMethodError("another version of Ratis");
+            }
+        };
+
+        assertThatThrownBy(() -> start(1, RatisFramework.properties(settings(1), storage(1)), failing))
+                .hasRootCauseMessage("another version of Ratis");
+
+        assertThat(operator.nodes().nodes()).isEmpty();
+        formGroup(1);
+    }
+
     /** Closes the members concurrently, because closing a Ratis server takes a second. */
     @Override
     List<Framework.Member> startConcurrently(int count) throws Exception {
