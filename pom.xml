@@ -32,7 +32,6 @@
 
     <grpc.version>1.83.1</grpc.version>
     <netty.version>4.2.17.Final</netty.version>
-    <tcnative.version>2.0.81.Final</tcnative.version>
     <protobuf.version>4.36.2</protobuf.version>
     <junit.version>5.14.4</junit.version>
     <jackson.version>2.23.0</jackson.version>
@@ -60,6 +59,9 @@
     <coverage.agent/>
     <!-- The Java client and the modules that it needs set this to false, to get sources and Javadoc in a release. -->
     <unpublished>true</unpublished>
+    <!-- True in the profile "shading". A module that is shaded then always creates its jar again, because a second
+         build would otherwise shade the shaded jar of the first. -->
+    <shading>false</shading>
   </properties>
 
   <dependencyManagement>
@@ -162,28 +164,58 @@
       </dependency>
       <dependency>
         <groupId>io.rollcall</groupId>
-        <artifactId>rollcall-client-xds</artifactId>
+        <artifactId>rollcall-client-shaded</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.rollcall</groupId>
+        <artifactId>rollcall-client-xds</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <!-- The demo and the system tests use the adapters with the plain client. -->
+      <dependency>
+        <groupId>io.rollcall</groupId>
         <artifactId>rollcall-ratis</artifactId>
         <version>${project.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>io.rollcall</groupId>
+            <artifactId>rollcall-client-shaded</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.rollcall</groupId>
         <artifactId>rollcall-jgroups</artifactId>
         <version>${project.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>io.rollcall</groupId>
+            <artifactId>rollcall-client-shaded</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.rollcall</groupId>
         <artifactId>rollcall-hazelcast</artifactId>
         <version>${project.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>io.rollcall</groupId>
+            <artifactId>rollcall-client-shaded</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.rollcall</groupId>
         <artifactId>rollcall-pekko</artifactId>
         <version>${project.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>io.rollcall</groupId>
+            <artifactId>rollcall-client-shaded</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.rollcall</groupId>
@@ -541,6 +573,35 @@
           </executions>
         </plugin>
         <plugin>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.2</version>
+          <configuration>
+            <createDependencyReducedPom>false</createDependencyReducedPom>
+            <filters>
+              <filter>
+                <artifact>*:*</artifact>
+                <excludes>
+                  <exclude>**/*.proto</exclude>
+                  <exclude>**/module-info.class</exclude>
+                  <exclude>META-INF/INDEX.LIST</exclude>
+                  <exclude>META-INF/io.netty.versions.properties</exclude>
+                  <exclude>META-INF/native-image/**</exclude>
+                  <exclude>META-INF/proguard/**</exclude>
+                  <exclude>META-INF/services/reactor.*</exclude>
+                  <exclude>META-INF/versions/**</exclude>
+                </excludes>
+              </filter>
+              <filter>
+                <!-- The client needs only the error details. -->
+                <artifact>com.google.api.grpc:proto-google-common-protos</artifact>
+                <includes>
+                  <include>com/google/rpc/*</include>
+                </includes>
+              </filter>
+            </filters>
+          </configuration>
+        </plugin>
+        <plugin>
           <artifactId>maven-install-plugin</artifactId>
           <version>3.1.4</version>
         </plugin>
@@ -713,6 +774,35 @@
             </executions>
           </plugin>
         </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Adds the relocated classes to rollcall-client-shaded and rollcall-client-xds. This is slow, and the programs
+           and tests in a checkout use the plain client, so the scripts pass -DskipShading. Never install such a build. -->
+      <id>shading</id>
+      <activation>
+        <property>
+          <name>!skipShading</name>
+        </property>
+      </activation>
+      <properties>
+        <shading>true</shading>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-shade-plugin</artifactId>
+              <executions>
+                <execution>
+                  <goals>
+                    <goal>shade</goal>
+                  </goals>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
       </build>
     </profile>
     <profile>

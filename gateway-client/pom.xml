@@ -15,6 +15,7 @@
   <modules>
     <module>bom</module>
     <module>java</module>
+    <module>shaded</module>
     <module>xds</module>
     <module>integrations/ratis</module>
     <module>integrations/jgroups</module>
@@ -23,14 +24,4 @@
     <module>cli</module>
     <module>examples/demo</module>
   </modules>
-
-  <profiles>
-    <profile>
-      <!-- Shading is slow, so only a release builds this module. -->
-      <id>release</id>
-      <modules>
-        <module>shaded</module>
-      </modules>
-    </profile>
-  </profiles>
 </project>

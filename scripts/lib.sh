@@ -174,7 +174,7 @@ stamped_build() {
 
 # Builds the programs unless they are up to date. For speed, this skips the tests, the format check and static analysis.
 build() {
-  [[ ${ROLLCALL_SKIP_BUILD:-} ]] || is_built || build_with_progress -pl "$PROGRAMS" -am
+  [[ ${ROLLCALL_SKIP_BUILD:-} ]] || is_built || build_with_progress -DskipShading -pl "$PROGRAMS" -am
 }
 
 # build_with_progress MAVEN_OPTION...: runs the build, sends Maven's output to a log file, and prints progress messages.

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>rollcall-client-shaded</artifactId>
   <name>Rollcall Java client, shaded</name>
-  <description>The Java client with relocated copies of its libraries, for plugins in a server's class path.</description>
+  <description>The Java client with relocated copies of its libraries, which cannot conflict with an application's.</description>
 
   <dependencies>
     <dependency>
@@ -28,23 +28,18 @@
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <!-- Otherwise a second build would shade the shaded jar of the first. -->
-          <forceCreation>true</forceCreation>
-        </configuration>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration>
+              <forceCreation>${shading}</forceCreation>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
-        <version>3.6.2</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-          </execution>
-        </executions>
         <configuration>
-          <createDependencyReducedPom>false</createDependencyReducedPom>
           <artifactSet>
             <excludes>
               <exclude>org.slf4j:*</exclude>
@@ -57,28 +52,6 @@
               <exclude>org.jspecify:*</exclude>
             </excludes>
           </artifactSet>
-          <filters>
-            <filter>
-              <artifact>*:*</artifact>
-              <excludes>
-                <exclude>**/*.proto</exclude>
-                <exclude>**/module-info.class</exclude>
-                <exclude>META-INF/INDEX.LIST</exclude>
-                <exclude>META-INF/io.netty.versions.properties</exclude>
-                <exclude>META-INF/native-image/**</exclude>
-                <exclude>META-INF/proguard/**</exclude>
-                <exclude>META-INF/services/reactor.*</exclude>
-                <exclude>META-INF/versions/**</exclude>
-              </excludes>
-            </filter>
-            <filter>
-              <!-- The client needs only the error details. -->
-              <artifact>com.google.api.grpc:proto-google-common-protos</artifact>
-              <includes>
-                <include>com/google/rpc/*</include>
-              </includes>
-            </filter>
-          </filters>
           <relocations>
             <relocation>
               <pattern>com.google.</pattern>

@@ -104,8 +104,18 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.hazelcast</groupId>
+      <artifactId>hazelcast</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-pekko</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-cluster_2.13</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

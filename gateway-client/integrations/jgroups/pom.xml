@@ -17,12 +17,20 @@
 
   <dependencies>
     <dependency>
+      <!-- Only for this build, in which the shaded jar may still be empty. -->
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-gateway-client</artifactId>
+      <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>io.rollcall</groupId>
+      <artifactId>rollcall-client-shaded</artifactId>
+    </dependency>
+    <!-- The application chooses the framework's version. -->
     <dependency>
       <groupId>org.jgroups</groupId>
       <artifactId>jgroups</artifactId>
+      <scope>provided</scope>
     </dependency>
   </dependencies>
 </project>

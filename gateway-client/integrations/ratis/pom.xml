@@ -17,21 +17,25 @@
 
   <dependencies>
     <dependency>
+      <!-- Only for this build, in which the shaded jar may still be empty. -->
       <groupId>io.rollcall</groupId>
       <artifactId>rollcall-gateway-client</artifactId>
+      <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>io.rollcall</groupId>
+      <artifactId>rollcall-client-shaded</artifactId>
+    </dependency>
+    <!-- The application chooses the framework's version. -->
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
-      <scope>runtime</scope>
+      <scope>provided</scope>
     </dependency>
   </dependencies>
 </project>

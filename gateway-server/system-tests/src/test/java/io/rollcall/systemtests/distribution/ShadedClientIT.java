@@ -168,6 +168,17 @@ class ShadedClientIT {
     }
 
     @Test
+    void theXdsJar_sharesNoClassWithAClientOrALibrary() throws IOException {
+        try (ZipFile jar = new ZipFile(artifact("rollcall-client-xds", ".jar").toFile())) {
+            assertThat(jar.stream().map(ZipEntry::getName))
+                    .contains("META-INF/LICENSE.txt", "META-INF/THIRD-PARTY.txt")
+                    .filteredOn(name -> name.endsWith(".class"))
+                    .anyMatch(name -> name.endsWith("/GatewayClient.class"))
+                    .allMatch(name -> name.startsWith("io/rollcall/client/xds/"));
+        }
+    }
+
+    @Test
     void everyRollcallArtifactInTheBom_isReleased() throws IOException {
         List<String> listed = Pattern.compile("io\\.rollcall</groupId>\\s*<artifactId>(rollcall-(?!bom)[a-z-]+)<")
                 .matcher(Files.readString(artifact("rollcall-bom", ".pom")))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Channel;
 import io.rollcall.server.testing.Checkout;
+import io.rollcall.systemtests.distribution.Distribution;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -62,8 +63,13 @@ final class ExternalMaven {
      * @param options additional options for Maven
      */
     String build(Path project, String pomElements, String... options) throws IOException, InterruptedException {
-        Files.writeString(
-                project.resolve("pom.xml"), """
+        return build(project, pomElements, "", List.of(options));
+    }
+
+    /** Also adds plugins to the POM. The options may include a later phase, such as {@code package}. */
+    String build(Path project, String pomElements, String plugins, List<String> options)
+            throws IOException, InterruptedException {
+        Files.writeString(project.resolve("pom.xml"), """
                 <project xmlns="http://maven.apache.org/POM/4.0.0">
                   <modelVersion>4.0.0</modelVersion>
                   <groupId>org.example</groupId>
@@ -74,17 +80,29 @@ final class ExternalMaven {
                     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
                   </properties>
                 %s
-                  <build><plugins>%s%s</plugins></build>
+                  <build><plugins>%s%s%s</plugins></build>
                 </project>
-                """.formatted(pomElements, plugin("resources"), plugin("compiler")));
+                """.formatted(
+                        pomElements, plugin("resources"), plugin("compiler"), plugins));
         Path classPath = project.resolve("class-path");
-        List<String> arguments = new ArrayList<>(List.of(options));
+        List<String> arguments = new ArrayList<>(options);
         arguments.addAll(List.of(
                 "compile",
                 "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath",
                 "-Dmdep.outputFile=" + classPath));
         maven(project, arguments);
         return project.resolve("target/classes") + ":" + Files.readString(classPath);
+    }
+
+    /** Returns the POM element for the repository that {@code scripts/package} has built. */
+    static String releasedRepository() {
+        return """
+                <repositories><repository>
+                  <id>release</id><url>%s</url>
+                  <releases><checksumPolicy>fail</checksumPolicy></releases>
+                  <snapshots><checksumPolicy>fail</checksumPolicy></snapshots>
+                </repository></repositories>
+                """.formatted(Distribution.released("maven").toUri());
     }
 
     static Matcher find(Pattern pattern, String text) {
@@ -119,7 +137,7 @@ final class ExternalMaven {
      * Returns the POM element for a Maven plugin, with the same version that Rollcall's own build uses. Offline, Maven
      * could not download the plugin's default version.
      */
-    private static String plugin(String name) throws IOException {
+    static String plugin(String name) throws IOException {
         Pattern pinned =
                 Pattern.compile("<artifactId>maven-" + name + "-plugin</artifactId>\\s*<version>[^<]*</version>");
         return "<plugin>"

@@ -51,13 +51,7 @@ class ExternalProjectIT {
     @Test
     void aProjectBuiltAgainstTheReleasedRepository_registersAndDeregisters() throws Exception {
         Path released = Distribution.released("maven");
-        buildAndRunProject("""
-                <repositories><repository>
-                  <id>release</id><url>%s</url>
-                  <releases><checksumPolicy>fail</checksumPolicy></releases>
-                  <snapshots><checksumPolicy>fail</checksumPolicy></snapshots>
-                </repository></repositories>
-                """.formatted(released.toUri()));
+        buildAndRunProject(ExternalMaven.releasedRepository());
 
         String client = released.resolve("io/rollcall/rollcall-gateway-client/%1$s/rollcall-gateway-client-%1$s"
                         .formatted(Distribution.VERSION))

@@ -3,6 +3,9 @@ package io.rollcall.systemtests.interop;
 import static io.rollcall.systemtests.interop.ExternalMaven.find;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.Revision;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -17,6 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -46,15 +50,57 @@ class FrameworkGuidesIT {
     @ParameterizedTest
     @ValueSource(strings = {"ratis", "jgroups", "hazelcast", "pekko"})
     void theExampleOfAGuide_formsAClusterOfTwoMembers(String framework) throws Exception {
-        String guide = read(framework);
+        assertFormsACluster(framework, read(framework));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ratis, 3.3.0, 3.2.0", "jgroups, 5.5.7, 5.3.13", "hazelcast, 5.7.0, 5.3.8", "pekko, 1.7.0, 1.0.3"})
+    void theOldestSupportedVersion_formsACluster(String framework, String current, String oldest) throws Exception {
+        assertFormsACluster(framework, withVersion(read(framework), current, oldest));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"3.0.1", "3.1.3"})
+    void anOlderRatis_isRefusedBeforeTheNodeRegisters(String version) throws Exception {
+        String guide = withVersion(read("ratis"), "3.3.0", version);
+        String classPath = build(guide);
+
+        try (InProcessGateway gateway = InProcessGateway.start(dir.resolve("gateway"));
+                GatewayClient operator = GatewayClient.builder()
+                        .target(gateway.target())
+                        .credentials(NodeCredentials.fromDirectory(
+                                gateway.certs().namespace("alpha").operatorDirectory()))
+                        .build()) {
+            Revision before = operator.nodes().revision();
+            try (ChildProcess member =
+                    start(gateway, 1, classPath, find(PROGRAM, guide).group(2))) {
+                assertThat(member.exitCode()).isNotZero();
+                assertThat(member.lines()).anyMatch(line -> line.contains("requires Ratis 3.2 or later"));
+            }
+            assertThat(operator.nodes().revision()).isEqualTo(before);
+        }
+    }
+
+    private static String withVersion(String guide, String current, String other) {
+        assertThat(guide).contains("<version>" + current);
+        return guide.replace("<version>" + current, "<version>" + other);
+    }
+
+    /** Builds the guide's example, and returns its class path. */
+    private String build(String guide) throws Exception {
         MatchResult program = find(PROGRAM, guide);
         write("src/main/java/" + program.group(2) + ".java", program.group(1));
         for (MatchResult resource : RESOURCE.matcher(guide).results().toList()) {
             write("src/main/resources/" + resource.group(1), resource.group(2));
         }
-        String classPath = maven.build(
+        return maven.build(
                 dir.resolve("project"),
                 "<dependencies>" + find(DEPENDENCIES, guide).group(1) + "</dependencies>");
+    }
+
+    private void assertFormsACluster(String framework, String guide) throws Exception {
+        String classPath = build(guide);
+        MatchResult program = find(PROGRAM, guide);
         String policy = POLICY.matcher(guide)
                 .results()
                 .map(option -> option.group(1))
