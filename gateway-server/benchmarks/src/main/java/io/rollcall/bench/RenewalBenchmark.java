@@ -25,6 +25,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.security.interfaces.ECPrivateKey;
@@ -61,7 +62,7 @@ final class RenewalBenchmark {
     private final Path scratch;
     private final SSLSocketFactory sockets;
 
-    RenewalBenchmark(Build build, Path certs, Path scratch) {
+    RenewalBenchmark(Build build, Path certs, Path scratch) throws GeneralSecurityException {
         this.build = build;
         this.certs = certs;
         this.scratch = scratch;
