@@ -173,8 +173,7 @@ class HostApplicationsIT {
         try (ChildProcess host =
                 start("--add-opens=java.base/java.lang=ALL-UNNAMED", "-cp", classPath, "host.PlainHost")) {
             assertThat(host.exitCode()).as("%s", host.lines()).isZero();
-            assertThat(host.lines())
-                    .contains("changed: [logger io.rollcall.shaded.io.grpc.internal.ManagedChannelImpl]");
+            assertThat(host.lines()).contains("changed: []");
         }
         assertThat(nodes()).extracting(Node::id).containsExactly(1);
     }
