@@ -124,13 +124,13 @@ class EnrollmentFloodIT {
         try (GatewayProcess gateway = builder.startProcess()) {
             SSLContext tls = ConsoleHttp.trusting(gateway.certs().dir().resolve("gateway/ca.pem"));
             int port = HostPort.parse(gateway.enrollAddress(), 1).port();
-            String stranger = new EnrollmentClient("unknown").sign("identity", "node/1", Instant.now());
+            String unknown = new EnrollmentClient("unknown").sign("identity", "node/1", Instant.now());
             byte[] hello = clientHello();
             Instant end = Instant.now().plusSeconds(120);
             Multiset<String> results = ConcurrentHashMultiset.create();
             for (int i = 0; i < 150; i++) {
                 Callable<String> connection = i % 3 == 0
-                        ? () -> post(tls, BUSY_ADDRESS, port, stranger, 100)
+                        ? () -> post(tls, BUSY_ADDRESS, port, unknown, 100)
                         : () -> abandonHandshake(port, hello);
                 threads.submit(() -> {
                     while (!threads.isShutdown() && Instant.now().isBefore(end)) {
