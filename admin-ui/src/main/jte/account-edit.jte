@@ -35,14 +35,14 @@
     @if(model.issued().isEmpty())
       <p class="muted" data-testid="credentials">No valid API token, join token, operator or reader is known to come from ${name}.</p>
     @else
-      <p><strong>These credentials keep working</strong> if you remove the account, change its role or reset its password. They were issued by ${name}, directly or with an API token. Before you remove the account, make it a viewer so that it cannot issue more. Then revoke those that ${name} may still hold, from top to bottom.</p>
+      <p><strong>These credentials keep working</strong> if you remove the account, change its role or reset its password. They were issued by ${name}, directly or with an API token, or by a removed API token whose creator is no longer known. Before you remove the account, make it a viewer so that it cannot issue more. Then revoke those that ${name} may still hold, from top to bottom.</p>
       <ul class="credentials" data-testid="credentials">
         @for(var credential : model.issued())
           <li><a href="${credential.revokePath()}">${credential.name()}</a> <span class="muted">${credential.access()}</span></li>
         @endfor
       </ul>
     @endif
-    <p class="small">Nodes and accounts that ${name} added keep their access, and so does anything that was issued with an API token that no longer exists. Look for them in <a href="/events">Events</a>.</p>
+    <p class="small">Nodes, accounts and Kubernetes rules that ${name} added also keep working. Look for them in <a href="/events">Events</a>.</p>
     <form method="post" action="/accounts/${name}/remove">
         <input type="hidden" name="csrf" value="${model.csrf()}">
         <input type="hidden" name="version" value="${model.account().editVersion()}">

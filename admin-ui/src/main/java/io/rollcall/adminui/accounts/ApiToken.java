@@ -12,6 +12,7 @@ import java.time.Instant;
  * @param end the time at which the token expires
  */
 public record ApiToken(String name, Access access, String createdBy, Instant createdAt, Instant end) {
+    static final String USER_PREFIX = "token/";
 
     /** Returns a value that distinguishes this token from earlier and later tokens with the same name. */
     public String version() {
@@ -20,7 +21,7 @@ public record ApiToken(String name, Access access, String createdBy, Instant cre
 
     /** Returns the name that stands for the token where a user's name is expected. */
     public String userName() {
-        return "token/" + name;
+        return USER_PREFIX + name;
     }
 
     public boolean isExpired(Instant now) {

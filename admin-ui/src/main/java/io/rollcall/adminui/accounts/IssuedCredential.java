@@ -7,7 +7,12 @@ import io.rollcall.records.EnrolledIdentity;
 import io.rollcall.records.JoinTokenRecord;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * A credential that a user has issued, and that keeps working if the user's account is changed or removed.
@@ -17,36 +22,40 @@ import java.util.List;
  */
 public record IssuedCredential(String name, String access, String revokePath) {
     /**
-     * Returns the valid credentials that the user has issued, directly or through API tokens. Nodes are omitted,
-     * because a single join token can enroll a whole cluster. Each credential precedes the API token that issued it,
-     * because the removal of that token hides the connection to the user.
+     * Returns the valid credentials that the user has issued, directly or through API tokens. That includes everything
+     * from a removed API token, whose creator is no longer known. Nodes are omitted, because a single join token can
+     * enroll a whole cluster. Each credential precedes the API token that issued it.
      */
     static List<IssuedCredential> of(String user, List<ApiToken> apiTokens, ConsoleBackend gateway, Instant now) {
-        List<IssuedCredential> validApiTokens = new ArrayList<>();
-        List<String> issuers = new ArrayList<>(List.of(user));
-        for (int i = 0; i < issuers.size(); i++) {
-            for (ApiToken token : apiTokens) {
-                if (token.createdBy().equals(issuers.get(i)) && !issuers.contains(token.userName())) {
-                    issuers.add(token.userName());
-                    if (!token.isExpired(now)) {
-                        validApiTokens.add(0, of(token));
-                    }
-                }
-            }
-        }
+        Map<String, String> creators = new HashMap<>();
+        apiTokens.forEach(token -> creators.put(token.userName(), token.createdBy()));
         List<IssuedCredential> all = new ArrayList<>();
         for (NamespaceSummary namespace : gateway.namespaces()) {
             gateway.enrollment().joinTokens(namespace.name()).stream()
-                    .filter(token -> issuers.contains(token.createdBy()))
+                    .filter(token -> mayBe(user, token.createdBy(), creators))
                     .filter(token -> token.state(now) == JoinTokenRecord.State.USABLE)
                     .forEach(token -> all.add(of(token)));
             gateway.enrollment().identities(namespace.name()).stream()
-                    .filter(identity -> identity.name().nodeId().isEmpty() && issuers.contains(identity.invitedBy()))
+                    .filter(identity -> identity.name().nodeId().isEmpty()
+                            && mayBe(user, String.valueOf(identity.invitedBy()), creators))
                     .filter(identity -> identity.state(now) == EnrolledIdentity.State.ENROLLED)
                     .forEach(identity -> all.add(of(identity)));
         }
-        all.addAll(validApiTokens);
+        apiTokens.stream()
+                .filter(token -> !token.isExpired(now) && mayBe(user, token.createdBy(), creators))
+                .sorted(Comparator.comparing(ApiToken::createdAt).reversed())
+                .forEach(token -> all.add(of(token)));
         return all;
+    }
+
+    /** Follows the issuer back through the creators of API tokens. A name that was reused can form a cycle. */
+    private static boolean mayBe(String user, String issuer, Map<String, String> creators) {
+        Set<String> visited = new HashSet<>();
+        String origin = issuer;
+        while (visited.add(origin)) {
+            origin = creators.getOrDefault(origin, origin);
+        }
+        return origin.equals(user) || origin.startsWith(ApiToken.USER_PREFIX);
     }
 
     private static IssuedCredential of(ApiToken token) {

@@ -60,6 +60,11 @@ class AccountRemovalIT {
         assertThat(console.page("/accounts/bystander"))
                 .contains("No valid API token")
                 .doesNotContain("/revoke");
+
+        api.ok("DELETE /tokens/second", "{}");
+        assertThat(console.page("/accounts/admin"))
+                .contains("Join token " + usable)
+                .doesNotContain("API token second");
     }
 
     @Test
