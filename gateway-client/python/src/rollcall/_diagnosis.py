@@ -46,6 +46,9 @@ def diagnose(endpoint: Endpoint, credentials: Credentials, server_name: Optional
         return Fault(f"gateway {target} is unreachable, and the credential files have become unusable: {e}", True)
     try:
         with _handshake(endpoint, context, name, deadline) as tls:
+            if tls.selected_alpn_protocol() != "h2":
+                problem = "does not serve gRPC on this port; use the node port (8090 by default)"
+                return Fault(f"gateway {target} {problem}", False)
             if deadline.run(lambda: tls.recv(1)):
                 return None  # TLS works, because the gateway has sent the first byte of an HTTP/2 frame.
             return Fault(f"gateway {target} closed the connection after the TLS handshake", True)
@@ -136,8 +139,6 @@ def _alert_fault(e: ssl.SSLError, target: str, credentials: Credentials) -> Faul
         )
     if "PROTOCOL_VERSION" in reason:
         return Fault(f"gateway {target} requires a newer TLS version than this Python's OpenSSL supports", False)
-    if "no application protocol" in str(e):  # Older versions of Python have no name for this alert.
-        return Fault(f"gateway {target} does not serve gRPC on this port; use the node port (8090 by default)", False)
     if "ALERT" in reason:
         return Fault(
             f"gateway {target} refuses {credentials.certificate} ({_readable(reason)}): check the certificate's CA,"

@@ -180,8 +180,10 @@ final class AdminClient {
 
     private AdminException explain(HttpRequest request, ExecutionException failure) {
         if (causedBy(failure, UnresolvedAddressException.class)) {
+            String remedy =
+                    route.proxy().isPresent() ? "correct the proxy's URL, or add the gateway to no_proxy" : checkUrl();
             return new AdminException(
-                    ExitCode.UNREACHABLE, "cannot resolve " + route.firstHop().host() + "; " + checkUrl());
+                    ExitCode.UNREACHABLE, "cannot resolve " + route.firstHop().host() + "; " + remedy);
         }
         if (causedBy(failure, ConnectException.class) || causedBy(failure, HttpConnectTimeoutException.class)) {
             return cannotConnect("start the gateway, or " + checkUrl());

@@ -49,6 +49,9 @@ record ConnectionFault(String message, boolean isTransient) {
         if (status.getCode() != Status.Code.UNAVAILABLE) {
             return Optional.empty();
         }
+        if (String.valueOf(status.getDescription()).startsWith("Failed ALPN negotiation")) {
+            return permanent(gateway + " does not serve gRPC on this port; use the node port (8090 by default)");
+        }
         for (Throwable cause : causes(status.getCause())) {
             Optional<ConnectionFault> fault = of(cause, gateway + target.route().via(), files);
             if (fault.isPresent()) {
@@ -101,7 +104,6 @@ record ConnectionFault(String message, boolean isTransient) {
                 "refuses " + files.certificate() + ": the certificate has expired; replace it with a new one";
             case "CERTIFICATE_REVOKED" ->
                 "refuses " + files.certificate() + ": the certificate is revoked; obtain a new one";
-            case "NO_APPLICATION_PROTOCOL" -> "does not serve gRPC on this port; use the node port (8090 by default)";
             case "PROTOCOL_VERSION" -> "accepts neither TLS 1.2 nor TLS 1.3";
             default ->
                 "refuses " + files.certificate() + " ("

@@ -128,11 +128,25 @@ public final class GatewayException extends RuntimeException {
     }
 
     /**
+     * Combines the failures at two addresses. The result has both messages, so that an outage of one gateway does not
+     * hide why another refused the node. Its other properties are those of {@link #preferredForRetry}.
+     */
+    static GatewayException combine(GatewayException first, GatewayException second) {
+        GatewayException best = preferredForRetry(first, second);
+        String message = String.valueOf(first.getMessage());
+        if (!message.contains(String.valueOf(second.getMessage()))) {
+            message += "; " + second.getMessage();
+        }
+        return new GatewayException(
+                message, best.getCause(), best.code, best.reason, best.retryAfter, best.isTransient);
+    }
+
+    /**
      * Chooses which of two failures to report after a call has failed at several addresses. A transient failure is
      * preferred to a permanent one. If both are transient or both are permanent, the failure with the longer retry
      * delay is chosen, and then a timeout, because a write that timed out may have been applied.
      */
-    static GatewayException preferredForRetry(GatewayException first, GatewayException second) {
+    private static GatewayException preferredForRetry(GatewayException first, GatewayException second) {
         if (first.isTransient != second.isTransient) {
             return first.isTransient ? first : second;
         }

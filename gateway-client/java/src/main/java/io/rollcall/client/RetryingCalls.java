@@ -76,7 +76,7 @@ final class RetryingCalls {
      * @param timeout how long to wait for the response. If the client's configured deadline is shorter, the deadline
      *     applies instead.
      * @throws GatewayException if the call was refused or no address responded. If all addresses failed, the
-     *     exception describes the failure that {@link GatewayException#preferredForRetry} selects.
+     *     exception {@linkplain GatewayException#combine combines} their failures.
      */
     <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
         return exchange(method, request, after(deadline(timeout))).reply();
@@ -145,8 +145,7 @@ final class RetryingCalls {
                     if (!needsFailover(code)) {
                         throw failure;
                     }
-                    bestFailure =
-                            bestFailure == null ? failure : GatewayException.preferredForRetry(bestFailure, failure);
+                    bestFailure = bestFailure == null ? failure : GatewayException.combine(bestFailure, failure);
                 }
             }
         }

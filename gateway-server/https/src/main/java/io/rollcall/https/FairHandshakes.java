@@ -4,6 +4,7 @@ import io.rollcall.https.limits.Caller;
 import io.rollcall.https.limits.FairExecutor;
 import io.rollcall.https.limits.SharedPool;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
 import org.eclipse.jetty.alpn.java.server.JDK9ServerALPNProcessor;
@@ -44,6 +45,11 @@ final class FairHandshakes extends ALPNServerConnectionFactory {
                     }
                 };
         new JDK9ServerALPNProcessor().configure(engine, connection);
+        // Without a common protocol, Jetty closes a TLS 1.3 connection and sends no alert, which looks like an outage.
+        // Complete the handshake instead, so that a gRPC client can recognize the wrong port.
+        var selector = engine.getHandshakeApplicationProtocolSelector();
+        engine.setHandshakeApplicationProtocolSelector(
+                (tls, offered) -> Objects.requireNonNullElse(selector.apply(tls, offered), ""));
         return connection;
     }
 }

@@ -204,6 +204,18 @@ class JavaEnrollmentIT {
     }
 
     @Test
+    void anOutageAtOneAddress_doesNotHideAPermanentFailureAtAnother() throws Exception {
+        enroll();
+        try (GatewayClient client = builder()
+                .targets(List.of("localhost:1", gateway.enrollAddress()))
+                .build()) {
+            assertThatThrownBy(client::stats)
+                    .hasMessageContainingAll("Connection refused", "use the node port")
+                    .matches(e -> ((GatewayException) e).isTransient());
+        }
+    }
+
+    @Test
     void credentialsThatTheGatewayRefuses_areRenewedWithinTheCall() throws Exception {
         enroll();
         EnrolledFiles.reissueWithUnknownCa(dir, Instant.now().plusSeconds(3600));

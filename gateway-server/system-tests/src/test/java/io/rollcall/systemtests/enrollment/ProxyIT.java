@@ -167,5 +167,7 @@ class ProxyIT {
         assertThat(run(3, "namespace", "create", "shop"))
                 .contains("proxy 127.0.0.1:" + port)
                 .doesNotContain("may have been applied");
+        environment.put("https_proxy", "http://proxy.invalid:3128");
+        assertThat(run(3, "namespace", "list")).contains("proxy.invalid", "no_proxy");
     }
 }
