@@ -61,7 +61,7 @@ class AccountRemovalIT {
                 .contains("No valid API token")
                 .doesNotContain("/revoke");
 
-        api.ok("DELETE /tokens/second", "{}");
+        api.ok("DELETE /tokens/second");
         assertThat(console.page("/accounts/admin"))
                 .contains("Join token " + usable)
                 .doesNotContain("API token second");

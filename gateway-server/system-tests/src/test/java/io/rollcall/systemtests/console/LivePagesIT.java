@@ -112,7 +112,7 @@ class LivePagesIT extends ChromiumIT {
         String user = "a.person-with-a-long-name@department.example";
         Page page = open(display.scheme(), display.width(), "/accounts");
         page.getByLabel("User name").fill(user);
-        page.getByLabel("Role").selectOption("operator");
+        page.getByLabel("Role", new Page.GetByLabelOptions().setExact(true)).selectOption("operator");
         page.getByLabel("Namespaces (space-separated)").fill("orders-raft");
         click(page, "Add account");
         String oneTimePassword = page.getByTestId("secret").textContent();
