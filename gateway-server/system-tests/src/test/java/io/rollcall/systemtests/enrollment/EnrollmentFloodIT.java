@@ -51,7 +51,7 @@ class EnrollmentFloodIT {
     private static final int MAX_REQUESTS_PER_THREAD = 5_000;
     private static final Duration DURATION = Duration.ofSeconds(20);
     private static final String BUSY_ADDRESS = "127.0.0.2";
-    private static final int CLIENT_TIMEOUT_MILLIS = 5_000;
+    private static final int CLIENT_TIMEOUT_MILLIS = 10_000; // The default deadline of both clients.
 
     @TempDir
     private Path dir;
