@@ -24,8 +24,6 @@ import io.rollcall.systemtests.frameworks.HazelcastFramework.Instance;
 import io.rollcall.systemtests.harness.JvmSetup;
 import io.rollcall.systemtests.harness.Relay;
 import java.io.ByteArrayInputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -140,7 +138,7 @@ class HazelcastIT extends FrameworkScenarios {
     @Test
     @Tag("long")
     void aMember_neverJoinsThroughAnotherKindOfNode() throws Exception {
-        Instance unrelated = start(configWithAddressList(0, List.of()));
+        Instance unrelated = start(configWithoutRollcall());
         registerReady(NodeDescription.of("127.0.0.1", unrelated.port()).capabilities("http"));
 
         assertThatThrownBy(() -> start(config(settings(2)).setProperty("hazelcast.max.join.seconds", "2")))
@@ -156,7 +154,7 @@ class HazelcastIT extends FrameworkScenarios {
     @Test
     @Tag("long")
     void aMemberThatJoinsAnUnlistedCluster_leavesItAndFails() throws Exception {
-        Instance unrelated = start(configWithAddressList(0, List.of()));
+        Instance unrelated = start(configWithoutRollcall());
         registerReady(NodeDescription.of("localhost", unrelated.port()).capabilities("hazelcast"));
 
         assertThatThrownBy(() -> start(config(settings(2)))).hasMessage("Node failed to start!");
@@ -298,49 +296,10 @@ class HazelcastIT extends FrameworkScenarios {
         assertThat(startClient("").getMap("data").get("key")).isEqualTo("value");
     }
 
-    /** Prints a figure for the guide. The figure depends on timing, so the test does not assert it. */
-    @Test
-    @Tag("long")
-    void forComparison_reportsTheSplitsWithASharedAddressList() throws Exception {
-        int rounds = Integer.getInteger("rollcall.rounds", 20);
-        int splits = 0;
-        for (int round = 0; round < rounds; round++) {
-            List<Integer> ports = freePorts(5);
-            List<Framework.Member> members = awaitStarted(startAsync(ports.stream()
-                    .map(port -> configWithAddressList(port, ports))
-                    .toList()));
-            if (members.stream().map(Framework.Member::clusterId).distinct().count() > 1) {
-                splits++;
-            } else {
-                assertOneCluster(members);
-            }
-            for (Framework.Member member : members) {
-                member.close();
-            }
-        }
-        System.out.println("Hazelcast with a shared address list split in " + splits + " of " + rounds + " rounds");
-    }
-
-    private static Config configWithAddressList(int port, List<Integer> ports) {
+    private static Config configWithoutRollcall() {
         Config config = HazelcastFramework.configWithoutDiscovery();
-        config.getNetworkConfig()
-                .setPort(port)
-                .getJoin()
-                .getTcpIpConfig()
-                .setEnabled(true)
-                .setMembers(ports.stream().map(member -> "127.0.0.1:" + member).toList());
+        config.getNetworkConfig().setPort(0).getJoin().getTcpIpConfig().setEnabled(true);
         return config;
-    }
-
-    private static List<Integer> freePorts(int count) throws Exception {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return sockets.stream().map(ServerSocket::getLocalPort).toList();
     }
 
     @Override

@@ -20,7 +20,7 @@ import org.jgroups.View;
 final class JGroups implements Framework {
     private static final String STACK = """
             <config xmlns="urn:org:jgroups">
-              <TCP bind_addr="127.0.0.1" bind_port="%d" port_range="0" diag.enabled="false"
+              <TCP bind_addr="127.0.0.1" bind_port="0" port_range="0" diag.enabled="false"
                    enable_suspect_events="true"/>
               <DISCARD use_gui="false"/>
               %s
@@ -39,7 +39,7 @@ final class JGroups implements Framework {
 
     @Override
     public ChannelMember start(int id, Map<String, String> settings, Path storage) throws Exception {
-        return new ChannelMember(0, rollcallPing(settings, "")).connect();
+        return new ChannelMember(rollcallPing(settings, "")).connect();
     }
 
     static String rollcallPing(Map<String, String> settings, String attributes) {
@@ -56,9 +56,9 @@ final class JGroups implements Framework {
          * @param port the port to bind, or 0 for a free one
          * @param discovery the XML element of the discovery protocol
          */
-        ChannelMember(int port, String discovery) throws Exception {
+        ChannelMember(String discovery) throws Exception {
             channel = new JChannel(
-                    new ByteArrayInputStream(STACK.formatted(port, discovery).getBytes(UTF_8)));
+                    new ByteArrayInputStream(STACK.formatted(discovery).getBytes(UTF_8)));
         }
 
         ChannelMember connect() throws Exception {

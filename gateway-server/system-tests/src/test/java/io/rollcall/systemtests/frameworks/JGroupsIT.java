@@ -7,16 +7,12 @@ import io.rollcall.client.Node;
 import io.rollcall.jgroups.ROLLCALL_PING;
 import io.rollcall.systemtests.frameworks.JGroups.ChannelMember;
 import io.rollcall.systemtests.harness.Relay;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import org.jgroups.Event;
 import org.jgroups.Message;
 import org.jgroups.protocols.DISCARD;
@@ -164,44 +160,6 @@ class JGroupsIT extends FrameworkScenarios {
         assertThat(operator.nodes().nodes()).extracting(Node::id).containsExactly(1);
     }
 
-    /** Reports a figure for the guide. A plain address list promises nothing, so there is nothing to assert. */
-    @Test
-    @Tag("long")
-    void forComparison_fiveMembersWithASharedAddressList() throws Exception {
-        int rounds = Integer.getInteger("rollcall.rounds", 20);
-        int splits = 0;
-        for (int round = 0; round < rounds; round++) {
-            List<Integer> ports = freePorts(5);
-            String hosts = ports.stream().map(port -> "127.0.0.1[" + port + "]").collect(Collectors.joining(","));
-            List<Future<ChannelMember>> starts = new ArrayList<>();
-            for (int port : ports) {
-                starts.add(inBackground(
-                        () -> closedAfterTest(new ChannelMember(port, "<TCPPING initial_hosts=\"" + hosts + "\"/>"))
-                                .connect()));
-            }
-            List<ChannelMember> members = new ArrayList<>();
-            for (Future<ChannelMember> start : starts) {
-                members.add(result(start));
-            }
-            splits += members.stream().map(ChannelMember::clusterId).distinct().count() > 1 ? 1 : 0;
-            members.forEach(ChannelMember::close);
-        }
-        System.out.println(
-                "JGroupsIT: TCPPING formed more than one cluster in " + splits + " of " + rounds + " rounds");
-    }
-
-    private static List<Integer> freePorts(int count) throws Exception {
-        List<ServerSocket> sockets = new ArrayList<>();
-        while (sockets.size() < count) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return sockets.stream().map(ServerSocket::getLocalPort).toList();
-    }
-
-    /** Drops all traffic between the members, and reports the failure to both instead of waiting for a timeout. */
     @Override
     Framework.Member startWithoutCleanup() throws Exception {
         ChannelMember member = member(settings(1), "");
@@ -209,6 +167,7 @@ class JGroupsIT extends FrameworkScenarios {
         return member;
     }
 
+    /** Drops all traffic between the members, and reports the failure to both instead of waiting for a timeout. */
     private static void partition(ChannelMember first, ChannelMember second) {
         discard(second).discardAll(true);
         suspect(first, second);
@@ -226,7 +185,7 @@ class JGroupsIT extends FrameworkScenarios {
     }
 
     private ChannelMember member(Map<String, String> settings, String attributes) throws Exception {
-        return closedAfterTest(new ChannelMember(0, JGroups.rollcallPing(settings, attributes)));
+        return closedAfterTest(new ChannelMember(JGroups.rollcallPing(settings, attributes)));
     }
 
     private Map<String, String> through(Relay relay, int id) {
