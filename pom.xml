@@ -288,7 +288,13 @@
       <dependency>
         <groupId>org.conscrypt</groupId>
         <artifactId>conscrypt-openjdk-uber</artifactId>
-        <version>2.5.2</version>
+        <version>2.9.0</version>
+      </dependency>
+      <dependency>
+        <!-- gRPC would select the flavor for Android. -->
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>33.8.0-jre</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>
@@ -314,6 +320,18 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>1.17.2</version>
+        <exclusions>
+          <!-- This library adds the protobuf format. The gateway serves only text. -->
+          <exclusion>
+            <groupId>io.prometheus</groupId>
+            <artifactId>prometheus-metrics-exposition-formats</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>1.7.0</version>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
@@ -328,7 +346,7 @@
       <dependency>
         <groupId>com.bucket4j</groupId>
         <artifactId>bucket4j_jdk17-core</artifactId>
-        <version>8.19.0</version>
+        <version>8.21.0</version>
       </dependency>
       <dependency>
         <groupId>org.xerial</groupId>
@@ -358,12 +376,19 @@
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
-        <version>3.2.4</version>
+        <version>3.3.1</version>
       </dependency>
       <dependency>
         <groupId>io.javalin</groupId>
         <artifactId>javalin</artifactId>
         <version>${javalin.version}</version>
+        <exclusions>
+          <!-- Only the deployment of web application archives needs this library and its dependencies. -->
+          <exclusion>
+            <groupId>org.eclipse.jetty.ee10</groupId>
+            <artifactId>jetty-ee10-annotations</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>gg.jte</groupId>
@@ -412,7 +437,7 @@
         <version>1.7.0</version>
       </dependency>
 
-      <!-- Javalin and Jetty need Kotlin and ASM at run time, and so does the test library Lincheck. Pin the versions,
+      <!-- The console needs Kotlin and ASM at run time, and so does the test library Lincheck. Pin the versions,
            so that a test dependency does not determine which versions are shipped. -->
       <dependency>
         <groupId>org.jetbrains.kotlin</groupId>
@@ -777,8 +802,8 @@
       </build>
     </profile>
     <profile>
-      <!-- Adds the relocated classes to rollcall-client-shaded and rollcall-client-xds. This is slow, and the programs
-           and tests in a checkout use the plain client, so the scripts pass -DskipShading. Never install such a build. -->
+      <!-- Adds library classes to rollcall-client-shaded, rollcall-client-xds and rollcall-xds. This is slow, and the
+           programs in a checkout use the plain jars, so the scripts pass -DskipShading. Never install such a build. -->
       <id>shading</id>
       <activation>
         <property>

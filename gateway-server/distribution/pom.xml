@@ -109,6 +109,40 @@
 
   <profiles>
     <profile>
+      <id>shading</id>
+      <activation>
+        <property>
+          <name>!skipShading</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.rollcall</groupId>
+          <artifactId>rollcall-xds</artifactId>
+          <exclusions>
+            <exclusion>
+              <groupId>io.envoyproxy.controlplane</groupId>
+              <artifactId>api</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <!-- The shaded rollcall-xds contains the classes that it uses. This scope takes the library off the class
+               path, but keeps it in the SBOM and the attributions. -->
+          <groupId>io.envoyproxy.controlplane</groupId>
+          <artifactId>api</artifactId>
+          <scope>provided</scope>
+          <exclusions>
+            <!-- The gateway has these libraries already. -->
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <!-- Builds the other files of a release. scripts/package activates this profile. -->
       <id>release</id>
       <dependencies>

@@ -31,6 +31,38 @@
           <includeGroupIds>io.envoyproxy.controlplane</includeGroupIds>
         </configuration>
       </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration>
+              <forceCreation>${shading}</forceCreation>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- Adds the reachable sixth of the Envoy API to this jar, so that a release can omit the rest. -->
+        <artifactId>maven-shade-plugin</artifactId>
+        <configuration>
+          <minimizeJar>true</minimizeJar>
+          <artifactSet>
+            <includes>
+              <include>io.envoyproxy.controlplane:api</include>
+            </includes>
+          </artifactSet>
+          <filters combine.self="override">
+            <filter>
+              <artifact>io.envoyproxy.controlplane:api</artifact>
+              <excludes>
+                <exclude>**/*.proto</exclude>
+                <exclude>com/google/**</exclude>
+              </excludes>
+            </filter>
+          </filters>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 

@@ -72,6 +72,7 @@
       <useProjectArtifact>false</useProjectArtifact>
       <excludes>
         <exclude>io.rollcall:rollcall-cli</exclude>
+        <exclude>io.envoyproxy.controlplane:api</exclude>
       </excludes>
       <fileMode>0644</fileMode>
     </dependencySet>

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class AdsClient implements StreamObserver<DiscoveryResponse>, AutoCloseable {
     public static final String CLUSTERS = "type.googleapis.com/envoy.config.cluster.v3.Cluster";
     static final String ENDPOINTS = "type.googleapis.com/envoy.config.endpoint.v3.ClusterLoadAssignment";
-    static final String LISTENERS = "type.googleapis.com/envoy.config.listener.v3.Listener";
+    public static final String LISTENERS = "type.googleapis.com/envoy.config.listener.v3.Listener";
     static final String ROUTES = "type.googleapis.com/envoy.config.route.v3.RouteConfiguration";
     static final List<String> TYPES = List.of(CLUSTERS, ENDPOINTS, LISTENERS, ROUTES);
 

@@ -83,6 +83,9 @@ class ImageIT {
             try (AdsClient xds = new AdsClient(gateway, certs.namespace("alpha").node(1))) {
                 assertThat(xds.subscribe(AdsClient.CLUSTERS).next().getResourcesList())
                         .isNotEmpty();
+                // A release has only a part of the Envoy API, and listeners use the most of it.
+                assertThat(xds.subscribe(AdsClient.LISTENERS, "alpha").next().getResourcesList())
+                        .isNotEmpty();
             }
             ConsoleHttp console = new ConsoleHttp(gateway);
             assertThat(console.signIn("admin", gateway.consolePassword())).isEqualTo(303);

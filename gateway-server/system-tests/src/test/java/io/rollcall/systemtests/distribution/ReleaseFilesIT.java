@@ -28,6 +28,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks the archives, the SBOM and the checksums that {@code scripts/package} has built. */
 @Tag("long")
 class ReleaseFilesIT {
+    private static final String ENVOY = "io.envoyproxy.controlplane";
+
     @TempDir
     private static Path dir;
 
@@ -113,7 +115,12 @@ class ReleaseFilesIT {
     @Test
     void theSbom_listsExactlyTheJarsInLib() throws Exception {
         List<String> listed = new ArrayList<>();
+        // The used part of the Envoy API is inside rollcall-xds.
+        assertThat(components().findValuesAsText("group")).contains(ENVOY);
         for (JsonNode component : components()) {
+            if (component.get("group").asText().equals(ENVOY)) {
+                continue;
+            }
             for (JsonNode hash : component.get("hashes")) {
                 if (hash.get("alg").asText().equals("SHA-256")) {
                     listed.add(hash.get("content").asText());

@@ -61,7 +61,7 @@ public final class SignatureProviders {
 
         /**
          * The algorithms that Conscrypt verifies. RSASSA-PSS is excluded because it has a different name in Conscrypt.
-         * Ed25519 is excluded because Conscrypt does not support that algorithm.
+         * The JDK also verifies Ed25519.
          */
         static final Set<String> ALGORITHMS = Set.of(
                 "SHA256withECDSA",
