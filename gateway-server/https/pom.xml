@@ -9,7 +9,7 @@
   </parent>
   <artifactId>rollcall-https</artifactId>
   <name>Rollcall HTTPS server</name>
-  <description>The HTTPS server and its client limits, for the console port and the http_sd port.</description>
+  <description>The HTTPS server and its client limits, for the console port and the enrollment port.</description>
 
   <dependencies>
     <dependency>

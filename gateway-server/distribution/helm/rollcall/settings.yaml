@@ -4,7 +4,6 @@ dev: reload
 host: restart
 port: restart
 console-port: restart
-sd-port: restart
 proxy-protocol-from: restart
 proxy-protocol-ports: restart
 data-dir: restart

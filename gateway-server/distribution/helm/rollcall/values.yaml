@@ -122,7 +122,7 @@ networkPolicy:
   # The clients that may connect, in the format of a NetworkPolicy's "from". An empty list admits every client.
   # Also applies to the enrollment port.
   nodePortFrom: []
-  # Also applies to sd-port. Include Prometheus and any ingress controller.
+  # Include Prometheus and any ingress controller.
   consolePortFrom: []
 
 # On OpenShift, which assigns these IDs, set all three to null.

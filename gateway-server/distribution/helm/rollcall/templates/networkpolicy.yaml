@@ -23,9 +23,6 @@ spec:
       {{- end }}
     - ports:
         - port: 8443
-        {{- with get .Values.config "sd-port" }}
-        - port: {{ int . }}
-        {{- end }}
       {{- with .Values.networkPolicy.consolePortFrom }}
       from:
         {{- toYaml . | nindent 8 }}

@@ -45,9 +45,6 @@ spec:
     {{- include "rollcall.selectorLabels" . | nindent 4 }}
   ports:
     - {name: console, port: {{ int .Values.service.ports.console }}, targetPort: console, appProtocol: https}
-    {{- with get .Values.config "sd-port" }}
-    - {name: sd, port: {{ int . }}, targetPort: sd, appProtocol: https}
-    {{- end }}
 ---
 # Gives each pod a DNS name. Prometheus must also scrape a gateway that is not ready.
 apiVersion: v1

@@ -83,9 +83,6 @@ spec:
             - {name: enroll, containerPort: 8091}
             {{- end }}
             - {name: console, containerPort: 8443}
-            {{- with get .Values.config "sd-port" }}
-            - {name: sd, containerPort: {{ int . }}}
-            {{- end }}
             {{- if $onEtcd }}
             - {name: peer, containerPort: 8092}
             {{- end }}

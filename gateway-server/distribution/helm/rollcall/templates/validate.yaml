@@ -33,9 +33,6 @@
     {{- $errors = append $errors "etcd.tlsSecret and peerTlsSecret require etcd.endpoints." -}}
   {{- end -}}
 {{- end -}}
-{{- if has (get $config "sd-port" | int) (list (int 8090) (int 8091) (int 8092) (int 8443)) -}}
-  {{- $errors = append $errors "config.sd-port must not be 8090, 8091, 8092 or 8443, which are the gateway's other ports." -}}
-{{- end -}}
 {{- range .Values.extraEnv -}}
   {{- if has .name (list "JAVA_OPTS" "POD_IP") -}}
     {{- $errors = append $errors (printf "extraEnv must not set %s, which the chart manages. For JVM options, use javaOptions." .name) -}}

@@ -33,6 +33,12 @@ public interface ConsoleBackend extends StateFreshness {
     Optional<NamespaceDetail> namespace(String name);
 
     /**
+     * Returns whether {@link #namespace} lists all running nodes, and includes every write that this gateway has
+     * answered (R1). Returns false if the namespace does not exist.
+     */
+    boolean hasCompleteNodeList(String name);
+
+    /**
      * Returns the data source for the fleet map (a grid with one cell per node) and for the charts of the last hour.
      */
     OverviewBackend overview();

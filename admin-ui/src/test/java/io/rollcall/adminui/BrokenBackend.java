@@ -23,6 +23,11 @@ final class BrokenBackend implements ConsoleBackend {
     }
 
     @Override
+    public boolean hasCompleteNodeList(String name) {
+        return true;
+    }
+
+    @Override
     public boolean isBehind() {
         return false;
     }

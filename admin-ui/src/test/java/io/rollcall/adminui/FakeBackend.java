@@ -43,6 +43,7 @@ public final class FakeBackend implements ConsoleBackend {
     private final FakeEnrollment enrollment = new FakeEnrollment();
     public volatile Duration stateAge = Duration.ZERO;
     public volatile boolean isBehind;
+    public volatile boolean hasCompleteNodeLists = true;
     public volatile Instant startedAt = Instant.now().minusSeconds(3_725);
 
     @Override
@@ -59,6 +60,11 @@ public final class FakeBackend implements ConsoleBackend {
     @Override
     public Duration stateAge() {
         return stateAge;
+    }
+
+    @Override
+    public boolean hasCompleteNodeList(String name) {
+        return hasCompleteNodeLists;
     }
 
     @Override

@@ -71,6 +71,14 @@ class SignedInClientsTest extends ConsoleTest {
     }
 
     @Test
+    void i4_unreadTargetLists_countAsDownloads() throws IOException {
+        fillAlpha(1_000, 15);
+        String targets = "/api/v1/namespaces/alpha/targets";
+        assertThat(served(stalled.get(targets, cookie(ann), 10))).isEqualTo(2);
+        assertThat(ann.get(targets).body()).contains("too_many_requests", "downloads");
+    }
+
+    @Test
     void i4_pages_haveABoundedSize_andUnreadPagesAreLimited() throws IOException {
         fillAlpha(1_000, 15);
         String largest = "/namespaces/alpha?size=1000";

@@ -163,6 +163,7 @@ class TenantIsolationTest extends ConsoleTest {
                 "/connect?namespace=%s&token=" + NODE,
                 "/api/v1/namespaces/%s",
                 "/api/v1/namespaces/%s/nodes",
+                "/api/v1/namespaces/%s/targets",
                 "/api/v1/namespaces/%s/events")) {
             var hidden = tenantAdmin.get(path.formatted(OTHER));
             var missing = tenantAdmin.get(path.formatted("nobody"));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
+import io.javalin.http.ServiceUnavailableResponse;
 import io.rollcall.adminui.ConsoleBackend.NamespaceDetail;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
 import io.rollcall.adminui.ConsoleDeletion.UnservedNamespace;
@@ -17,6 +18,7 @@ import io.rollcall.adminui.nodes.NodeSelection;
 import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.viewer.Viewer;
 import io.rollcall.https.StreamedBody;
+import io.rollcall.net.HostPort;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -93,6 +95,27 @@ public final class NamespaceApi {
             List<NodeView> nodes = nodes(ctx, selectNodes(ctx, detail));
             StreamedBody.respond(ctx, NodeCsv.lines(nodes), bytes(nodes));
         });
+        routes.get("/api/v1/namespaces/{name}/targets", NamespaceApi::targets);
+    }
+
+    /**
+     * Serves Prometheus HTTP service discovery (http_sd). Prometheus replaces its targets with every list that it
+     * receives, even an empty one, but keeps them after an error. A list that may be incomplete is therefore refused.
+     */
+    private static void targets(Context ctx) {
+        String name = ctx.pathParam("name");
+        // The check precedes the read, because a list that was read first could be older than the result.
+        boolean isComplete = Viewer.of(ctx).backend().hasCompleteNodeList(name);
+        NamespaceDetail detail = requestedNamespace(ctx);
+        TargetQuery query = TargetQuery.of(ctx.queryParamMap());
+        if (!isComplete) {
+            throw new ServiceUnavailableResponse(
+                    "The node list may be incomplete. Keep your current targets and retry later.");
+        }
+        List<NodeView> nodes = detail.nodes().stream()
+                .filter(node -> query.portOf(node).isPresent())
+                .toList();
+        JsonLists.respond(ctx, nodes, node -> TargetGroup.of(name, node, query), bytes(nodes));
     }
 
     private static NodeSelection selectNodes(Context ctx, NamespaceDetail detail) {
@@ -153,4 +176,12 @@ public final class NamespaceApi {
 
     /** @param matched the total number of nodes that match the filter, before pagination */
     record Nodes(String namespace, long revision, int matched, List<NodeJson> nodes) {}
+
+    /** Any further field would make Prometheus reject the whole list. */
+    record TargetGroup(List<String> targets, Map<String, String> labels) {
+        static TargetGroup of(String namespace, NodeView node, TargetQuery query) {
+            String address = HostPort.text(node.host(), query.portOf(node).orElseThrow());
+            return new TargetGroup(List.of(address), TargetLabels.of(namespace, node));
+        }
+    }
 }

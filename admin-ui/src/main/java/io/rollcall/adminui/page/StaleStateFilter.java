@@ -57,6 +57,8 @@ public final class StaleStateFilter {
     private void refuse(Context ctx) {
         HttpStatus status = HttpStatus.SERVICE_UNAVAILABLE;
         ctx.status(status).header(Header.RETRY_AFTER, RETRY_SECONDS).skipRemainingHandlers();
+        // Prometheus retries on the same connection, so a load balancer would never send it to another gateway.
+        ctx.header(Header.CONNECTION, "close");
         if (Problem.isJson(ctx)) {
             Problem.json(ctx, status, BEHIND_MESSAGE);
         } else if (RefreshHandler.isRefresh(ctx)) {

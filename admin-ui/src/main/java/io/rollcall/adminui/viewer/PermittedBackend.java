@@ -59,6 +59,11 @@ final class PermittedBackend implements ConsoleBackend {
     }
 
     @Override
+    public boolean hasCompleteNodeList(String name) {
+        return access.canView(name) && gateway.hasCompleteNodeList(name);
+    }
+
+    @Override
     public boolean isBehind() {
         return gateway.isBehind();
     }

@@ -355,6 +355,29 @@ paths:
           content: {text/csv: {schema: {type: string}}}
         default: {$ref: "#/components/responses/Error"}
 
+  /namespaces/{name}/targets:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    get:
+      operationId: listTargets
+      tags: [nodes]
+      summary: List the ready nodes for Prometheus HTTP service discovery
+      description: Requires the viewer role in the namespace. Returns 503 if the list may be incomplete.
+      parameters:
+        - name: port
+          in: query
+          schema: {type: string}
+          description: A port number, or the NAME of the metadata key port.NAME. Omit this to get the registered port.
+        - name: capability
+          in: query
+          schema: {type: array, maxItems: 64, items: {type: string}}
+          description: A node is listed only if it has all of these capabilities.
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/TargetGroup"}}}}
+        default: {$ref: "#/components/responses/Error"}
+
   /namespaces/{name}/nodes/{id}:
     parameters:
       - $ref: "#/components/parameters/namespace"
@@ -702,7 +725,7 @@ components:
           type: string
           enum: [both, certificate]
           description: >-
-            Whether xDS and http_sd clients need both a certificate and a token, as they do initially, or only a
+            Whether xDS clients need both a certificate and a token, as they do initially, or only a
             certificate.
         bootstrap_policy: {$ref: "#/components/schemas/BootstrapPolicy"}
         kubernetes:
@@ -721,7 +744,7 @@ components:
           type: string
           enum: [both, certificate]
           description: >-
-            Whether xDS and http_sd clients need both a certificate and a token, as they do initially, or only a
+            Whether xDS clients need both a certificate and a token, as they do initially, or only a
             certificate.
         bootstrap_policy: {$ref: "#/components/schemas/BootstrapPolicy"}
         kubernetes:
@@ -1084,6 +1107,12 @@ components:
         by: {type: string}
         at: {type: string, format: date-time}
         reason: {type: string}
+    TargetGroup:
+      type: object
+      required: [targets, labels]
+      properties:
+        targets: {type: array, items: {type: string}, description: "The node's address, as host:port."}
+        labels: {type: object, additionalProperties: {type: string}}
     NodeList:
       type: object
       required: [namespace, revision, matched, nodes]

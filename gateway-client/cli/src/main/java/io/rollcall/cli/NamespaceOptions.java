@@ -41,7 +41,7 @@ final class NamespaceOptions {
             names = "--discovery-credentials",
             paramLabel = "KIND",
             description =
-                    "What xDS and http_sd clients need: 'both' a certificate and a token, or only a 'certificate'. Initially both.")
+                    "What xDS clients need: 'both' a certificate and a token, or only a 'certificate'. Initially both.")
     private @Nullable String discovery;
 
     @Option(

@@ -6,7 +6,6 @@ import io.rollcall.net.HostPort;
 import io.rollcall.server.api.GatewayService;
 import io.rollcall.server.api.NodePort;
 import io.rollcall.server.api.enroll.EnrollPort;
-import io.rollcall.server.api.httpsd.HttpSdPort;
 import io.rollcall.server.api.xds.XdsApi;
 import io.rollcall.server.api.xds.XdsContext;
 import io.rollcall.server.audit.Audit;
@@ -130,7 +129,6 @@ public final class Gateway implements AutoCloseable {
     private final RegistryActions actions;
     private final EnrollmentConsole enrollmentConsole;
     private final ConsoleServer console;
-    private final HttpSdPort httpSd;
     private final EnrollPort enrollPort;
     private final Reloader reloader;
 
@@ -364,17 +362,6 @@ public final class Gateway implements AutoCloseable {
         enrollmentConsole = new EnrollmentConsole(enrollment, deletion.deleter()::requireUnused, actions);
         console = lifecycle.register(new ConsoleServer(config, reports, clock));
         console.start(cluster, consoleBackend(), audit, readiness, metrics);
-        httpSd = lifecycle.register(new HttpSdPort(
-                config,
-                auth,
-                nodePort.admission(),
-                nodePort.refusals(),
-                registry,
-                readiness,
-                audit,
-                threads.lists,
-                console.threads()::requestFailed,
-                ticker));
         enrollPort = lifecycle.register(new EnrollPort(config, enrollment, console.threads()::requestFailed));
 
         reloader = new Reloader(config, reports, reloadables(ownCertificates, certificateFiles, fileExpiry, reports));
@@ -484,6 +471,7 @@ public final class Gateway implements AutoCloseable {
                 cluster);
         return new RegistryConsole(
                 registry,
+                readiness,
                 new GatewaySummary(
                         registry,
                         alarms,
@@ -534,7 +522,6 @@ public final class Gateway implements AutoCloseable {
     private void installCertificate(Path certificate, Path key) throws IOException {
         Runnable applyToNodePort = nodePort.endpoint().prepareCertificate(certificate, key);
         console.reloadCertificate(certificate, key);
-        httpSd.reloadCertificate(certificate, key);
         enrollPort.reloadCertificate(certificate, key);
         applyToNodePort.run();
     }
@@ -568,11 +555,6 @@ public final class Gateway implements AutoCloseable {
 
     public String consoleUrl() {
         return console.url();
-    }
-
-    /** Returns the URL for Prometheus HTTP service discovery, or empty if {@code sd-port} is not set. */
-    public Optional<String> discoveryUrl() {
-        return httpSd.url();
     }
 
     /** Returns the address of the enrollment port as {@code host:port}, or empty if the gateway has no master key. */

@@ -94,7 +94,6 @@ class ArchitectureTest {
             "api.registry",
             "api.heartbeat",
             "api.watch",
-            "api.httpsd",
             "api.enroll",
             "api",
             "console.history",
@@ -208,7 +207,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyHttpEndpoints_dependOnTheWebServer = noClasses()
             .that()
-            .resideOutsideOfPackages("..api.httpsd", "..api.enroll", "..ops.health", "..ops.metrics")
+            .resideOutsideOfPackages("..api.enroll", "..ops.health", "..ops.metrics")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.javalin..", "org.eclipse.jetty..", "gg.jte..");

@@ -34,7 +34,7 @@ class CaughtErrorsTest {
      */
     private static final Pattern OUTERMOST =
             Pattern.compile(".*/(server/\\w+|watchdog/\\w+|RefusalInterceptor|Replies|Watcher|RemoteJwks"
-                    + "|HttpSdService|TargetsHandler|command/(Main|Subcommand|ServeCommand))\\.java");
+                    + "|command/(Main|Subcommand|ServeCommand))\\.java");
 
     /** Matches a catch block that checks for an {@code OutOfMemoryError}, or calls a method that performs the check. */
     private static final Pattern CHECKS =

@@ -182,16 +182,6 @@ class GatewayStartTest {
         assertNoLeaks();
     }
 
-    @Test
-    void httpSdPortInUse_releasesAllResources() throws Exception {
-        try (ServerSocket occupied = new ServerSocket(0, 1, InetAddress.getByName("localhost"))) {
-            assertThatThrownBy(() -> Gateway.start(config("sd-port", Integer.toString(occupied.getLocalPort()))))
-                    .hasMessageContaining("http_sd server cannot listen on localhost:" + occupied.getLocalPort())
-                    .hasMessageContaining("--sd-port");
-        }
-        assertNoLeaks();
-    }
-
     /**
      * A clock that throws an error on its n-th read, where n is {@code failurePoint}. Only reads by the thread that
      * starts the gateway are counted.

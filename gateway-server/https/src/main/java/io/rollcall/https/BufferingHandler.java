@@ -110,7 +110,7 @@ final class BufferingHandler extends Handler.Wrapper {
     }
 
     /** Returns the TLS connection on which the request arrived. */
-    static SslConnection connectionOf(Request request) {
+    private static SslConnection connectionOf(Request request) {
         var decrypted = request.getConnectionMetaData().getConnection().getEndPoint();
         return ((SslConnection.SslEndPoint) decrypted).getSslConnection();
     }

@@ -3,13 +3,9 @@ package io.rollcall.https;
 import io.rollcall.net.Network;
 import java.io.IOException;
 import java.security.KeyStore;
-import java.security.cert.CRL;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.http2.server.HTTP2ServerConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -18,7 +14,6 @@ import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Builds Jetty connectors that use TLS 1.2/1.3 and negotiate HTTP/2 or HTTP/1.1 with ALPN. There is no plaintext port.
@@ -64,17 +59,7 @@ public final class HttpsConnector {
 
     /** Returns a TLS configuration whose certificate and key can be replaced with {@link #reload}. */
     public static SslContextFactory.Server tls(KeyStore identity) {
-        return tls(identity, new HardenedSslContextFactory(null));
-    }
-
-    /** Same as {@link #tls}, but requires a client certificate that {@code trust} accepts. */
-    public static SslContextFactory.Server mutualTls(KeyStore identity, X509ExtendedTrustManager trust) {
-        SslContextFactory.Server tls = tls(identity, new HardenedSslContextFactory(trust));
-        tls.setNeedClientAuth(true);
-        return tls;
-    }
-
-    private static SslContextFactory.Server tls(KeyStore identity, SslContextFactory.Server tls) {
+        SslContextFactory.Server tls = new HardenedSslContextFactory();
         tls.setKeyStore(identity);
         tls.setKeyStorePassword(PemIdentity.KEY_STORE_PASSWORD);
         tls.setIncludeProtocols("TLSv1.3", "TLSv1.2");
@@ -82,33 +67,13 @@ public final class HttpsConnector {
         return tls;
     }
 
-    /**
-     * A TLS configuration that rejects SHA-1 and MD5 signatures. If the constructor is given a trust manager, that
-     * trust manager verifies client certificates and Jetty's trust store is not used.
-     */
+    /** A TLS configuration that rejects SHA-1 and MD5 signatures. */
     private static final class HardenedSslContextFactory extends SslContextFactory.Server {
-        private final @Nullable X509ExtendedTrustManager clientTrustManager;
-
-        /**
-         * @param clientTrustManager the trust manager for client certificates, or null if clients do not present any
-         */
-        HardenedSslContextFactory(@Nullable X509ExtendedTrustManager clientTrustManager) {
-            this.clientTrustManager = clientTrustManager;
-        }
-
         @Override
         public SSLParameters customize(SSLParameters parameters) {
             SSLParameters customized = super.customize(parameters);
             customized.setAlgorithmConstraints(new StrongSignatureConstraints());
             return customized;
-        }
-
-        @Override
-        protected TrustManager[] getTrustManagers(KeyStore trustStore, Collection<? extends CRL> crls)
-                throws Exception {
-            return clientTrustManager == null
-                    ? super.getTrustManagers(trustStore, crls)
-                    : new TrustManager[] {clientTrustManager};
         }
     }
 

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http.HttpVersion;
-import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Server;
@@ -81,8 +80,6 @@ public final class HttpsServer {
     /**
      * Creates, but does not start, a server that passes all requests to one non-blocking handler. Requests must not
      * have a body.
-     *
-     * @param listener an additional listener that is notified of each connection
      */
     public static Server create(
             String host,
@@ -90,7 +87,6 @@ public final class HttpsServer {
             List<Network> balancers,
             SslContextFactory.Server tls,
             Handler handler,
-            Connection.Listener listener,
             CallerIdentifier callers,
             ClientLimits limits,
             Ticker ticker) {
@@ -104,7 +100,6 @@ public final class HttpsServer {
         prepare(server, bufferingHandler, connections);
         ServerConnector connector = HttpsConnector.create(
                 server, new HttpConfiguration(), host, port, balancers, tls, HttpVersion.HTTP_2, connections);
-        connector.addBean(listener);
         server.addConnector(connector);
         return server;
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param credentialLifetime the lifetime of the certificates and tokens that the gateway issues, in whole seconds from
  *     30 s to 7 days
- * @param certificateOnlyDiscovery whether xDS and http_sd accept a client certificate without a token
+ * @param certificateOnlyDiscovery whether xDS accepts a client certificate without a token
  * @param kubernetes the rule by which pods enroll, or null if they cannot
  * @param bootstrapPolicy {@link #ONCE} or {@link #WHEN_EMPTY}, as in the setting {@code bootstrap-policy}
  */

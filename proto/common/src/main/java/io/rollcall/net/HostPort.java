@@ -1,6 +1,7 @@
 package io.rollcall.net;
 
 import java.net.InetSocketAddress;
+import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -13,6 +14,7 @@ import java.util.regex.Pattern;
  */
 public record HostPort(String host, int port) {
     private static final int MAX_PORT = 65535;
+    private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
     private static final Pattern PATTERN = Pattern.compile("(?<host>\\[[^]]*]|[^:\\[\\]]*)(:(?<port>[0-9]{1,5}))?");
 
     /** @throws BadAddressException if host or port is invalid */
@@ -37,6 +39,12 @@ public record HostPort(String host, int port) {
         }
         String port = parts.group("port");
         return new HostPort(parts.group("host"), port == null ? defaultPort : Integer.parseInt(port));
+    }
+
+    /** Parses a decimal port number from 1 to 65535. Returns empty if the text is not a valid port. */
+    public static OptionalInt parsePort(String text) {
+        int port = PORT.matcher(text).matches() ? Integer.parseInt(text) : 0;
+        return port >= 1 && port <= MAX_PORT ? OptionalInt.of(port) : OptionalInt.empty();
     }
 
     /**

@@ -45,7 +45,6 @@ public final class NodePort implements AutoCloseable {
 
     private final Connections connections;
     private final AdmissionInterceptor admission;
-    private final RefusalThrottle refusals;
     private final SocketTracker sockets;
     private final Interceptors interceptors;
     private final GrpcEndpoint endpoint;
@@ -77,7 +76,7 @@ public final class NodePort implements AutoCloseable {
         connections = auth.connections();
         admission = new AdmissionInterceptor(
                 new MethodTraffic(), quotas, ticker, random, config.get(Setting.MAX_HEADER_SIZE));
-        refusals = new RefusalThrottle(NodePort::tenant, ticker, threads.timers);
+        RefusalThrottle refusals = new RefusalThrottle(NodePort::tenant, ticker, threads.timers);
         sockets = SocketTracker.forNodes(
                 config.get(Setting.MAX_CONNECTIONS), config.balancersOf("node"), audit.access(), ticker);
         try {
@@ -138,11 +137,6 @@ public final class NodePort implements AutoCloseable {
     /** Returns the rate and memory limits, which the other APIs share. */
     public AdmissionInterceptor admission() {
         return admission;
-    }
-
-    /** Returns the throttle for refusals, which the other APIs share. */
-    public RefusalThrottle refusals() {
-        return refusals;
     }
 
     public EventLoops eventLoops() {

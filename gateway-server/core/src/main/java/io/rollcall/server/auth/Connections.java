@@ -239,7 +239,7 @@ public final class Connections {
     void requireNotBehind(Connection connection, RequiredCredentials required) {
         if (required != RequiredCredentials.CERTIFICATE && freshness.isBehind()) {
             if (required == RequiredCredentials.DISCOVERY) {
-                // xDS clients and Prometheus retry on the same connection, so they would never reach another gateway.
+                // xDS clients retry on the same connection, so they would never reach another gateway.
                 connection.disconnect();
             }
             throw RefusedException.gatewayBehind();

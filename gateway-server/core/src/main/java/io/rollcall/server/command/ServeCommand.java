@@ -127,7 +127,6 @@ final class ServeCommand extends Subcommand {
      */
     static String readyLine(Gateway gateway) {
         return "Gateway ready: nodes " + gateway.address() + ", console " + gateway.consoleUrl()
-                + gateway.discoveryUrl().map(address -> ", http_sd " + address).orElse("")
                 + gateway.enrollAddress()
                         .map(address -> ", enrollment " + address)
                         .orElse("");

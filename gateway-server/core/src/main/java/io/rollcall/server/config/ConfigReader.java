@@ -140,8 +140,7 @@ public final class ConfigReader {
 
     private void checkPorts() {
         Map<Object, Setting<?>> users = new HashMap<>();
-        List<Setting<?>> ports =
-                new ArrayList<>(List.of(Setting.PORT, Setting.CONSOLE_PORT, Setting.SD_PORT, Setting.PEER_PORT));
+        List<Setting<?>> ports = new ArrayList<>(List.of(Setting.PORT, Setting.CONSOLE_PORT, Setting.PEER_PORT));
         if (hasMasterKey()) {
             ports.add(Setting.ENROLL_PORT);
         }

@@ -76,15 +76,6 @@ public final class Setting<T> {
             65535,
             "HTTPS port for the web console, its API, metrics and health probes. Use 0 to pick a free port.");
     /** The value is empty if HTTP service discovery is disabled. */
-    public static final Setting<Optional<Integer>> SD_PORT = new Setting<>(
-            "sd-port",
-            ReloadMode.AT_START,
-            "",
-            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(number(text, 0, 65535)),
-            "HTTPS port for Prometheus HTTP service discovery (http_sd). Use 0 to pick a free port."
-                    + " Disabled if not set.",
-            "N");
-
     public static final Setting<List<Network>> PROXY_PROTOCOL_FROM = new Setting<>(
             "proxy-protocol-from",
             ReloadMode.AT_START,
@@ -98,8 +89,8 @@ public final class Setting<T> {
             "proxy-protocol-ports",
             ReloadMode.AT_START,
             "node",
-            (text, directory) -> list(text, port -> oneOf(port, List.of("node", "console", "sd", "enroll"))),
-            "Comma-separated ports to which proxy-protocol-from applies: node, console, sd and enroll. List a port only"
+            (text, directory) -> list(text, port -> oneOf(port, List.of("node", "console", "enroll"))),
+            "Comma-separated ports to which proxy-protocol-from applies: node, console and enroll. List a port only"
                     + " if the load balancers add a header to every client connection that they forward to it.",
             "LIST");
 

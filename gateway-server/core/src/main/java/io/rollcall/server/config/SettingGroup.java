@@ -14,7 +14,6 @@ public enum SettingGroup {
             Setting.HOST,
             Setting.PORT,
             Setting.CONSOLE_PORT,
-            Setting.SD_PORT,
             Setting.PROXY_PROTOCOL_FROM,
             Setting.PROXY_PROTOCOL_PORTS),
     AUTHENTICATION(

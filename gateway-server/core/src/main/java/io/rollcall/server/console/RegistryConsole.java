@@ -13,6 +13,7 @@ import io.rollcall.adminui.ConsoleEnrollment;
 import io.rollcall.adminui.ConsoleReports;
 import io.rollcall.adminui.OverviewBackend;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.ops.health.Readiness;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
@@ -29,6 +30,7 @@ import java.util.function.Consumer;
  */
 public record RegistryConsole(
         Registry registry,
+        Readiness readiness,
         GatewaySummary gatewaySummary,
         NodeViews views,
         NamespaceAttention attention,
@@ -49,6 +51,14 @@ public record RegistryConsole(
     @Override
     public Duration stateAge() {
         return registry.freshness().age();
+    }
+
+    @Override
+    public boolean hasCompleteNodeList(String name) {
+        return find(name)
+                .filter(found -> readiness.hasCompleteNodeList(found.name())
+                        && found.barrier().hasAnsweredWrites())
+                .isPresent();
     }
 
     @Override

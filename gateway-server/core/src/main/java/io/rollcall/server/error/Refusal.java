@@ -181,25 +181,14 @@ public enum Refusal {
 
     /** The canonical status codes ({@code google.rpc.Code}) that refusals use. */
     public enum Code {
-        INVALID_ARGUMENT(400),
-        PERMISSION_DENIED(403),
-        RESOURCE_EXHAUSTED(429),
-        FAILED_PRECONDITION(400),
-        UNIMPLEMENTED(501),
-        INTERNAL(500),
-        UNAVAILABLE(503),
-        UNAUTHENTICATED(401);
-
-        private final int httpStatus;
-
-        Code(int httpStatus) {
-            this.httpStatus = httpStatus;
-        }
-
-        /** Returns the HTTP status that {@code google.rpc.Code} specifies for this code. */
-        public int httpStatus() {
-            return httpStatus;
-        }
+        INVALID_ARGUMENT,
+        PERMISSION_DENIED,
+        RESOURCE_EXHAUSTED,
+        FAILED_PRECONDITION,
+        UNIMPLEMENTED,
+        INTERNAL,
+        UNAVAILABLE,
+        UNAUTHENTICATED
     }
 
     private final Code code;

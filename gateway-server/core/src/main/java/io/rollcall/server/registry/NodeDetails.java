@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.regex.Pattern;
 
 /**
  * The details that a node sends when it registers.
@@ -17,9 +16,6 @@ import java.util.regex.Pattern;
 public record NodeDetails(String host, int port, List<String> capabilities, Map<String, String> metadata) {
     /** The prefix of metadata keys that declare a node's additional ports, such as {@code port.metrics}. */
     public static final String PORT_PREFIX = "port.";
-
-    private static final int MAX_PORT = 65_535;
-    private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
 
     /** The memory overhead of a string and a reference to it, on a 64-bit JVM. */
     private static final int STRING_OVERHEAD_BYTES = 56;
@@ -85,13 +81,7 @@ public record NodeDetails(String host, int port, List<String> capabilities, Map<
      * @param use the purpose of the port. For example, "metrics" selects the metadata key {@code port.metrics}
      */
     public OptionalInt port(String use) {
-        return parsePort(metadata.getOrDefault(PORT_PREFIX + use, ""));
-    }
-
-    /** Parses a decimal port number from 1 to 65535. Returns empty if the text is not a valid port. */
-    public static OptionalInt parsePort(String text) {
-        int port = PORT.matcher(text).matches() ? Integer.parseInt(text) : 0;
-        return port >= 1 && port <= MAX_PORT ? OptionalInt.of(port) : OptionalInt.empty();
+        return HostPort.parsePort(metadata.getOrDefault(PORT_PREFIX + use, ""));
     }
 
     /** Returns the total size of the metadata, capabilities and host, in UTF-8 bytes. */

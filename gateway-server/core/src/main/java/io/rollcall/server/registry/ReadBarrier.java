@@ -81,6 +81,11 @@ public final class ReadBarrier {
                 : await(required, seenRevision > answered, () -> refusal(Refusal.GATEWAY_BEHIND, required));
     }
 
+    /** Returns whether the state includes every write that this gateway has answered. */
+    public boolean hasAnsweredWrites() {
+        return hasReached(answeredRevision.get());
+    }
+
     /**
      * Returns the state for a read that cannot wait.
      *

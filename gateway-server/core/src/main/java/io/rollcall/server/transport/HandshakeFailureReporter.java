@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -72,16 +71,6 @@ final class HandshakeFailureReporter {
         BORINGSSL_REASONS.put("SSLV3_ALERT_", Reason.PEER_ALERT);
         BORINGSSL_REASONS.put("TLSV1_ALERT_", Reason.PEER_ALERT);
     }
-
-    /** Maps fragments of the JDK's TLS error messages to reasons. The HTTPS ports use the JDK's TLS implementation. */
-    private static final Map<String, Reason> JDK_REASONS = Map.of(
-            "Empty client certificate chain", Reason.CERTIFICATE_MISSING,
-            "Unsupported or unrecognized SSL message", Reason.PLAINTEXT,
-            "Client requested protocol", Reason.PROTOCOL_VERSION,
-            "no cipher suites in common", Reason.NO_SHARED_CIPHER,
-            "fatal alert: certificate_unknown", Reason.GATEWAY_UNTRUSTED,
-            "fatal alert: unknown_ca", Reason.GATEWAY_UNTRUSTED,
-            "fatal alert: bad_certificate", Reason.GATEWAY_UNTRUSTED);
 
     private final String prefix;
     private final IdentityListener listener;
@@ -166,16 +155,6 @@ final class HandshakeFailureReporter {
                 Reason reason = reason(errorText);
                 return new HandshakeFailure(
                         reason, address, "TLS: " + errorText.toLowerCase(Locale.ROOT) + hint(errorText, reason), null);
-            }
-        }
-        for (Throwable throwable : causes) {
-            String errorText = String.valueOf(throwable.getMessage());
-            Optional<Reason> reason = JDK_REASONS.entrySet().stream()
-                    .filter(entry -> errorText.contains(entry.getKey()))
-                    .map(Map.Entry::getValue)
-                    .findFirst();
-            if (reason.isPresent()) {
-                return new HandshakeFailure(reason.get(), address, "TLS: " + errorText, null);
             }
         }
         if (closedLocally) {

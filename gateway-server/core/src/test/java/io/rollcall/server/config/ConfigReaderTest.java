@@ -442,7 +442,7 @@ class ConfigReaderTest {
         String balanced = MINIMAL + "proxy-protocol-from: 10.0.0.2\n";
         assertThat(read(balanced).balancersOf("node")).hasSize(1);
         assertThat(read(balanced).balancersOf("console")).isEmpty();
-        assertThat(read(balanced + "proxy-protocol-ports: console, sd\n").balancersOf("node"))
+        assertThat(read(balanced + "proxy-protocol-ports: console, enroll\n").balancersOf("node"))
                 .isEmpty();
         assertThatThrownBy(() -> read(balanced + "proxy-protocol-ports: 8443\n"))
                 .hasMessageContainingAll("proxy-protocol-ports", "console");

@@ -2,6 +2,7 @@ package io.rollcall.server.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.net.HostPort;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -32,7 +33,7 @@ class NodeDetailsTest {
     @ParameterizedTest
     @CsvSource({"1,1", "65535,65535", "0,0", "65536,0", "-1,0", "+80,0", "08,8", "port,0", "'',0"})
     void aPort_isADecimalNumberFrom1To65535(String text, int port) {
-        assertThat(NodeDetails.parsePort(text).orElse(0)).isEqualTo(port);
+        assertThat(HostPort.parsePort(text).orElse(0)).isEqualTo(port);
     }
 
     /** Returns details made of new string instances, as if the strings had been parsed from a request. */

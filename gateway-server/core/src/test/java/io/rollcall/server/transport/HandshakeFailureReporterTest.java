@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
-/** Tests how handshake failures from Netty's and the JDK's TLS implementations are classified and logged. */
+/** Tests how handshake failures from Netty's TLS implementation are classified and logged. */
 class HandshakeFailureReporterTest {
     private final RecordingIdentityListener listener = new RecordingIdentityListener();
     private final TestTicker ticker = new TestTicker();
@@ -65,9 +65,6 @@ class HandshakeFailureReporterTest {
                 Arguments.of(boringSslError("NO_SHARED_CIPHER"), "NO_SHARED_CIPHER"),
                 Arguments.of(boringSslError("UNSUPPORTED_PROTOCOL"), "PROTOCOL_VERSION"),
                 Arguments.of(boringSslError("SOME_FUTURE_ERROR_CODE"), "OTHER"),
-                Arguments.of(new SSLHandshakeException("Empty client certificate chain"), "CERTIFICATE_MISSING"),
-                Arguments.of(
-                        new SSLHandshakeException("Received fatal alert: certificate_unknown"), "GATEWAY_UNTRUSTED"),
                 Arguments.of(suppressing(boringSslError("NO_SHARED_CIPHER")), "NO_SHARED_CIPHER"),
                 Arguments.of(new SSLException("x", boringSslError("NO_SHARED_CIPHER")), "NO_SHARED_CIPHER"),
                 Arguments.of(new NotSslRecordException("not an SSL/TLS record: 00"), "PLAINTEXT"),

@@ -13,7 +13,6 @@ import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
-import io.rollcall.systemtests.harness.TargetsClient;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetNodesResponse;
 import io.rollcall.v1.GetStatsRequest;
@@ -33,8 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("etcd")
 class NodeZeroAndReaderIT {
     @RegisterExtension
-    static final GatewayExtension EXTENSION =
-            GatewayExtension.with("--node-timeout", "1d", "--suspect-after", "1d", "--sd-port", "0");
+    static final GatewayExtension EXTENSION = GatewayExtension.with("--node-timeout", "1d", "--suspect-after", "1d");
 
     private static InProcessGateway gateway;
     private static DevNamespace alpha;
@@ -127,8 +125,7 @@ class NodeZeroAndReaderIT {
     }
 
     @Test
-    void aReader_discoversNodeZero_throughHttpSdAndXds() throws Exception {
-        assertThat(new TargetsClient(gateway, alpha.reader()).get("").body()).contains("10.0.0.0:5000");
+    void aReader_discoversNodeZero_throughXds() throws Exception {
         try (AdsClient xds = new AdsClient(gateway, alpha.reader())) {
             assertThat(xds.subscribe(AdsClient.ENDPOINTS, "all")
                             .next()

@@ -55,7 +55,7 @@ final class GatewayUsers implements AutoCloseable {
     private final AdsClient xds;
     private final TargetsClient prometheus;
     private final ConsoleHttp script;
-    private final String token;
+    final String token;
     private volatile long watchAgeMillis = -1;
 
     /** @param admin an administrator who is signed in at the same gateway */
@@ -68,7 +68,7 @@ final class GatewayUsers implements AutoCloseable {
         assertThat(console.signIn(ACCOUNT, admin.addAccount(ACCOUNT, "operator", "alpha")))
                 .isEqualTo(303);
         streams = new LongLivedClient(gateway, credentials, 1);
-        prometheus = new TargetsClient(gateway, credentials);
+        prometheus = new TargetsClient(gateway, "alpha", token);
         xds = new AdsClient(gateway, credentials).subscribe(AdsClient.CLUSTERS);
         xds.next();
         node = node(gateway, 1);
@@ -119,7 +119,7 @@ final class GatewayUsers implements AutoCloseable {
                                         .getStats(GetStatsRequest.getDefaultInstance())
                                         .getStateAgeMs()
                                 / 1_000,
-                "http_sd", age(prometheus.get("")),
+                "http_sd", age(prometheus.get()),
                 "console API", age(getWithToken(API)));
     }
 
@@ -176,9 +176,11 @@ final class GatewayUsers implements AutoCloseable {
                         .isNotNull()
                         .extracting(LongLivedClient::reason)
                         .isEqualTo(BEHIND));
-        HttpResponse<String> targets =
-                new TargetsClient(gateway, gateway.certs().namespace("alpha").node(1)).get("");
-        assertThat(targets.statusCode() + " " + targets.body()).startsWith("503 GATEWAY_BEHIND");
+        HttpResponse<String> targets = prometheus.get();
+        assertThat(targets.statusCode() + " " + targets.body())
+                .startsWith("503")
+                .contains("etcd");
+        assertThat(targets.headers().firstValue("Connection")).hasValue("close");
         assertThat(consoleStatuses()).containsOnly(503);
         assertThat(script.signIn(ACCOUNT, ConsoleHttp.PASSWORD)).isEqualTo(503);
 

@@ -199,12 +199,10 @@ class StaleGatewayIT {
                             .getNodes(GetNodesRequest.getDefaultInstance())
                             .getStateAgeMs())
                     .isPositive();
-            assertThat(new TargetsClient(other, other.certs().namespace("alpha").node(2))
-                            .get("")
-                            .headers()
-                            .firstValue("Age"))
+            assertThat(new TargetsClient(other, "alpha", users.token).get())
                     .as("http_sd at the gateway whose write failed")
-                    .isPresent();
+                    .matches(list -> list.statusCode() == 200
+                            && list.headers().firstValue("Age").isPresent());
 
             etcd.members().get(0).start();
             await().until(() -> users.watchAgeMillis() == 0);
@@ -259,14 +257,7 @@ class StaleGatewayIT {
 
     private String[] options(String endpoints) {
         return new String[] {
-            "--peer-port=0",
-            "--sd-port=0",
-            "--store",
-            "etcd",
-            prefix,
-            "--etcd-compact=off",
-            "--etcd-endpoints",
-            endpoints
+            "--peer-port=0", "--store", "etcd", prefix, "--etcd-compact=off", "--etcd-endpoints", endpoints
         };
     }
 

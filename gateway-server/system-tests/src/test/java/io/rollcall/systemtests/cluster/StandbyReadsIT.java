@@ -74,7 +74,7 @@ class StandbyReadsIT {
         owner = first(dir, options)
                 .options("--etcd-endpoints", etcd.endpoints())
                 .start();
-        standby = startFrozen(second(owner, dir, options).options("--sd-port=0", "--etcd-endpoints", relay.target()));
+        standby = startFrozen(second(owner, dir, options).options("--etcd-endpoints", relay.target()));
     }
 
     @AfterEach
@@ -134,20 +134,21 @@ class StandbyReadsIT {
     @Tag("long")
     void r1_afterALaggingStandbyAnsweredAWrite_noReadMissesIt() throws Exception {
         DevCredentials operator = standby.certs().namespace("alpha").operator();
-        TargetsClient prometheus = new TargetsClient(standby, operator.credential(), operator.token());
+        TargetsClient prometheus = new TargetsClient(standby, "alpha", TargetsClient.viewerToken(owner, "alpha"));
+        await().until(() -> prometheus.get().statusCode() == 200);
         try (MemberChannel writer = node(standby, 1);
                 MemberChannel reader = node(standby, 2)) {
             etcdTraffic.acquire();
             long written = register(writer, 1, 11).getRevision();
             concurrently(reads(reader, Position.getDefaultInstance())).forEach(StandbyReadsIT::assertBehind);
-            assertThat(prometheus.get("").body()).contains("GATEWAY_BEHIND");
+            assertThat(prometheus.get().body()).contains("service_unavailable", "may be incomplete");
             try (AdsClient xds = new AdsClient(standby, operator)) {
                 assertThat(xds.subscribe(AdsClient.CLUSTERS).awaitClose()).contains("GATEWAY_BEHIND");
             }
 
             etcdTraffic.release();
             awaitRevision(reader, written);
-            assertThat(prometheus.get("").statusCode()).isEqualTo(200);
+            assertThat(prometheus.get().statusCode()).isEqualTo(200);
         }
     }
 

@@ -20,7 +20,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -54,20 +53,13 @@ public final class ConsoleHttp {
 
     /** Returns a TLS context that trusts only the given CA. */
     public static SSLContext trusting(Path ca) throws IOException, GeneralSecurityException {
-        return trusting(ca, new KeyManager[0]);
-    }
-
-    /**
-     * Returns a TLS context that trusts only the given CA. The client certificate comes from {@code keyManagers}.
-     */
-    public static SSLContext trusting(Path ca, KeyManager[] keyManagers) throws IOException, GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
         trusted.load(null, null);
         trusted.setCertificateEntry("ca", PemFile.certificates("the CA", ca).get(0));
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(trusted);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(keyManagers, trust.getTrustManagers(), null);
+        context.init(null, trust.getTrustManagers(), null);
         return context;
     }
 
@@ -177,6 +169,14 @@ public final class ConsoleHttp {
     /** Creates an API token that has the role in all namespaces, and returns its secret. */
     public String addToken(String name, String role) throws IOException, InterruptedException {
         return secret(submit("/tokens", Map.of("token", name, "days", "1", "role", role, "scope", "all"))
+                .body());
+    }
+
+    /** Creates an API token that has the role in one namespace, and returns its secret. */
+    public String addToken(String name, String role, String namespace) throws IOException, InterruptedException {
+        return secret(submit(
+                        "/tokens",
+                        Map.of("token", name, "days", "1", "role", role, "scope", "named", "namespaces", namespace))
                 .body());
     }
 

@@ -57,6 +57,10 @@ public final class Prometheus implements AutoCloseable {
         return new ObjectMapper().readTree(response.body()).at("/data/result");
     }
 
+    public List<String> log() {
+        return process.lines();
+    }
+
     public boolean isAlive() {
         return process.isAlive();
     }

@@ -31,15 +31,14 @@ public abstract class RunningGateway implements AutoCloseable {
      */
     public static final int SLOTS = 64;
 
-    private static final Pattern READY = Pattern.compile(
-            "Gateway ready: nodes (\\S+:(\\d+)), console (\\S+?)(?:, http_sd (\\S+?))?(?:, enrollment (\\S+))?");
+    private static final Pattern READY =
+            Pattern.compile("Gateway ready: nodes (\\S+:(\\d+)), console (\\S+?)(?:, enrollment (\\S+))?");
 
     private final DevCerts certs;
     private final Path dataDir;
     private final String target;
     private final int port;
     private final String consoleUrl;
-    private final @Nullable String httpSdUrl;
     private final @Nullable String enrollAddress;
 
     RunningGateway(String readyLine, DevCerts certs, Path dataDir) {
@@ -52,8 +51,7 @@ public abstract class RunningGateway implements AutoCloseable {
         this.target = ready.group(1);
         this.port = Integer.parseInt(ready.group(2));
         this.consoleUrl = ready.group(3);
-        this.httpSdUrl = ready.group(4);
-        this.enrollAddress = ready.group(5);
+        this.enrollAddress = ready.group(4);
     }
 
     /** Returns a snapshot of the lines that the gateway has logged. */
@@ -89,14 +87,6 @@ public abstract class RunningGateway implements AutoCloseable {
 
     public String consoleUrl() {
         return consoleUrl;
-    }
-
-    /**
-     * Returns the base URL of the Prometheus HTTP service discovery endpoint. The gateway must have been started with
-     * {@code --sd-port}.
-     */
-    public String httpSdUrl() {
-        return Objects.requireNonNull(httpSdUrl, "the gateway was started without --sd-port");
     }
 
     /** Returns the {@code host:port} of the enrollment port, which {@link GatewayBuilder#enrollment} enables. */

@@ -4,16 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.HaProxy;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
-import io.rollcall.systemtests.harness.TargetsClient;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -51,11 +48,7 @@ class BalancerIT {
     @BeforeAll
     static void start() throws IOException {
         gateway = InProcessGateway.start(
-                dir,
-                "--proxy-protocol-from",
-                "10.0.0.0/8, " + BALANCER,
-                "--proxy-protocol-ports=node,console,sd",
-                "--sd-port=0");
+                dir, "--proxy-protocol-from", "10.0.0.0/8, " + BALANCER, "--proxy-protocol-ports=node,console");
     }
 
     @AfterAll
@@ -103,24 +96,6 @@ class BalancerIT {
                             .path("from")
                             .asText())
                     .isEqualTo("127.0.0.1");
-        }
-    }
-
-    @Test
-    void serviceDiscoveryBehindHaProxy_isServed_andTheAuditLogNamesTheClientsOwnAddress() throws Exception {
-        DevCredentials operator = gateway.certs().namespace("alpha").operator();
-        try (HaProxy haproxy = new HaProxy(dir, gateway.httpSdUrl(), BALANCER, "send-proxy")) {
-            TargetsClient client =
-                    new TargetsClient(gateway, "https://" + haproxy.target(), operator.credential(), operator.token());
-            await().ignoreExceptionsInstanceOf(ConnectException.class)
-                    .until(() -> client.get("").statusCode() == 200);
-            assertThat(new AuditLines(gateway.dataDir())
-                            .await(
-                                    "connection",
-                                    line -> line.path("caller").asText().contains("/operator"))
-                            .path("from")
-                            .asText())
-                    .startsWith("127.0.0.1:");
         }
     }
 

@@ -10,6 +10,7 @@ import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.Prometheus;
+import io.rollcall.systemtests.harness.TargetsClient;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RemoveNodeRequest;
 import java.io.IOException;
@@ -43,7 +44,8 @@ class PrometheusIT {
     private static final Map<String, String> ALL_ARE_UP = Map.of("1", "1", "2", "1", "3", "1");
 
     /** The gateway options. The timeouts are long because the nodes in this test send no heartbeats. */
-    private static final List<String> OPTIONS = List.of("--node-timeout", "1d", "--suspect-after", "1d", "--sd-port");
+    private static final List<String> OPTIONS =
+            List.of("--node-timeout", "1d", "--suspect-after", "1d", "--console-port");
 
     @TempDir
     private Path dir;
@@ -78,9 +80,9 @@ class PrometheusIT {
         }
     }
 
-    private InProcessGateway startGateway(int discoveryPort) throws IOException {
+    private InProcessGateway startGateway(int consolePort) throws IOException {
         String[] options = OPTIONS.toArray(new String[OPTIONS.size() + 1]);
-        options[OPTIONS.size()] = Integer.toString(discoveryPort);
+        options[OPTIONS.size()] = Integer.toString(consolePort);
         return InProcessGateway.start(dir, options);
     }
 
@@ -111,25 +113,27 @@ class PrometheusIT {
     }
 
     /**
-     * Starts Prometheus with the documented configuration and a reader's credentials. The test changes only the
-     * gateway address and the scrape and refresh intervals.
+     * Starts Prometheus with the documented configuration and the token of a viewer of alpha. The test changes only
+     * the gateway address and the intervals. The job "beta" requests the same list with the token of a viewer of beta.
      */
-    private Prometheus startPrometheus(InProcessGateway gateway) throws IOException {
+    private Prometheus startPrometheus(InProcessGateway gateway) throws Exception {
         Path home = Files.createDirectories(dir.resolve("prometheus"));
         Path credentials = Files.createDirectories(home.resolve("rollcall"));
-        Path reader = gateway.certs().namespace("alpha").readerDirectory();
-        for (String file : List.of("cert.pem", "key.pem", "token.jwt")) {
-            Files.copy(reader.resolve(file), credentials.resolve(file));
-        }
+        Files.writeString(credentials.resolve("api-token"), TargetsClient.viewerToken(gateway, "alpha"));
+        Files.writeString(credentials.resolve("beta-token"), TargetsClient.viewerToken(gateway, "beta"));
         Files.copy(gateway.certs().dir().resolve("gateway/ca.pem"), credentials.resolve("ca.pem"));
         Matcher documented = CONFIGURATION.matcher(Files.readString(DOCUMENT));
         assertThat(documented.find()).isTrue();
         String configuration = documented.group(1);
-        assertThat(configuration).contains("https://gateway.example:8444/", "refresh_interval: 30s");
+        assertThat(configuration).contains("https://gateway.example:8443/", "refresh_interval: 30s");
+        String otherTenant = configuration
+                .replace("scrape_configs:", "")
+                .replace("job_name: alpha", "job_name: beta")
+                .replace("api-token", "beta-token");
         return new Prometheus(
                 home,
-                configuration
-                        .replace("https://gateway.example:8444", gateway.httpSdUrl())
+                (configuration + otherTenant)
+                        .replace("https://gateway.example:8443", gateway.consoleUrl())
                         .replace("refresh_interval: 30s", "refresh_interval: 1s"));
     }
 
@@ -153,9 +157,9 @@ class PrometheusIT {
     }
 
     @Test
-    void theDocumentedConfiguration_tracksNodes_andKeepsThemWhileTheGatewayIsDown() throws Exception {
-        int discoveryPort = freePort();
-        try (InProcessGateway gateway = startGateway(discoveryPort)) {
+    void theDocumentedConfiguration_tracksOnlyTheTenantsNodes_andKeepsThemWhileTheGatewayIsDown() throws Exception {
+        int consolePort = freePort();
+        try (InProcessGateway gateway = startGateway(consolePort)) {
             join(gateway, 1, 1);
             join(gateway, 2, 2);
             try (Prometheus prometheus = startPrometheus(gateway)) {
@@ -168,7 +172,7 @@ class PrometheusIT {
                 gateway.close();
                 int before = scrapes.get();
                 await().until(() -> scrapes.get() > before + 4);
-                try (InProcessGateway restarted = startGateway(discoveryPort)) {
+                try (InProcessGateway restarted = startGateway(consolePort)) {
                     join(restarted, 1, 11);
                     awaitUp(prometheus, ALL_ARE_UP);
                 }
@@ -180,6 +184,10 @@ class PrometheusIT {
                         .as("minimum number of targets since the outage began")
                         .isEqualTo(2);
                 assertThat(prometheus.isAlive()).isTrue();
+                assertThat(prometheus.query("count_over_time(up{job=\"beta\"}[1h])", now))
+                        .as("targets that the other tenant has discovered")
+                        .isEmpty();
+                assertThat(prometheus.log()).anyMatch(line -> line.contains("HTTP status 404"));
             }
         }
     }

@@ -106,7 +106,7 @@ class CheckConfigIT {
     static Stream<Arguments> faults() {
         return Stream.of(
                 row(Effect.INVALID_SETTINGS, "audiences", yaml("audience:", "audiences:")),
-                row(Effect.INVALID_SETTINGS, "also the value of port", options("--port=9 --sd-port=9")),
+                row(Effect.INVALID_SETTINGS, "also the value of port", options("--port=9 --console-port=9")),
                 row(
                         Effect.INVALID_SETTINGS,
                         "is reserved",

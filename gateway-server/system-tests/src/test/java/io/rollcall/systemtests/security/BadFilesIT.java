@@ -229,14 +229,7 @@ class BadFilesIT {
         copyFiles(List.of(BETA));
         Files.delete(configDir.resolve(BETA).resolve("ca.pem"));
         try (InProcessGateway gateway = start(
-                "--store",
-                "memory",
-                "--heartbeat-interval",
-                "1s",
-                "--node-timeout",
-                nodeTimeout.toSeconds() + "s",
-                "--sd-port",
-                "0")) {
+                "--store", "memory", "--heartbeat-interval", "1s", "--node-timeout", nodeTimeout.toSeconds() + "s")) {
             assertThat(ConsoleHttp.scrape(gateway))
                     .contains(alarm("no_namespace_served", "gateway"), alarm("trust_policy", BETA));
             gateway.clock().freeze();
@@ -247,12 +240,11 @@ class BadFilesIT {
             await().untilAsserted(() ->
                     assertThat(ConsoleHttp.scrape(gateway)).doesNotContainPattern(ConsoleHttp.ACTIVE_ALARM));
             assertThat(register(gateway, BETA)).isEqualTo("registered");
-            TargetsClient prometheus =
-                    new TargetsClient(gateway, certs.namespace(BETA).node(1));
+            TargetsClient prometheus = new TargetsClient(gateway, BETA, TargetsClient.viewerToken(gateway, BETA));
             gateway.elapse(nodeTimeout.minusSeconds(1));
-            assertThat(prometheus.get("").statusCode()).isEqualTo(503);
+            assertThat(prometheus.get().statusCode()).isEqualTo(503);
             gateway.elapse(Duration.ofSeconds(2));
-            assertThat(prometheus.get("").statusCode()).isEqualTo(200);
+            assertThat(prometheus.get().statusCode()).isEqualTo(200);
         }
     }
 }

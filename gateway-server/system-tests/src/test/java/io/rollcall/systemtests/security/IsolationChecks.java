@@ -1,7 +1,6 @@
 package io.rollcall.systemtests.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Message;
@@ -17,8 +16,6 @@ import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.RunningGateway;
 import io.rollcall.systemtests.harness.ServedMethods;
 import io.rollcall.systemtests.harness.ServedMethods.ServedMethod;
-import io.rollcall.systemtests.harness.TargetsClient;
-import io.rollcall.systemtests.harness.TlsClient;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetNodesRequest;
@@ -28,9 +25,6 @@ import io.rollcall.v1.GetStatsResponse;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.UpdateLeaderRequest;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,8 +36,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests tenant isolation (I1): no gRPC method gives access to another tenant's data, and no method can be called
@@ -80,7 +72,7 @@ abstract class IsolationChecks {
      * which the tests expect to stay the same.
      */
     static String[] options(String... extraOptions) {
-        String[] defaults = {"--node-timeout", "1d", "--suspect-after", "1d", "--sd-port", "0"};
+        String[] defaults = {"--node-timeout", "1d", "--suspect-after", "1d"};
         return Stream.of(defaults, GatewayBuilder.NO_RATE_LIMITS, extraOptions)
                 .flatMap(Stream::of)
                 .toArray(String[]::new);
@@ -381,46 +373,6 @@ abstract class IsolationChecks {
             }
         }
         assertThat(alphaNodes().getRevision()).isEqualTo(before);
-    }
-
-    /**
-     * Requests the Prometheus targets for namespace "alpha" first. If the gateway cached that list and returned it to a
-     * client of another namespace, this test would fail.
-     */
-    @Test
-    void i1_httpSd_listsOnlyTheCallersTargets_andRefusesInvalidCredentials() throws Exception {
-        List<String> secrets = List.of(SECRETS.get(0), "alpha_capability", SECRETS.get(2));
-        assertThat(new TargetsClient(gateway, alpha.node(1)).get("").body()).contains(secrets);
-        for (DevCredentials otherTenant : List.of(beta.node(1), beta.operator())) {
-            TargetsClient client = new TargetsClient(gateway, otherTenant);
-            for (String query :
-                    List.of("", "?capability=" + SECRETS.get(1), "?port=6666", "?port=key", "?namespace=alpha")) {
-                HttpResponse<String> response = client.get(query);
-                assertThat(response.body()).as(query).doesNotContain(secrets);
-                assertThat(response.statusCode()).isEqualTo(query.contains("namespace") ? 400 : 200);
-            }
-        }
-        for (InvalidCredentials invalid : invalidCredentials()) {
-            TargetsClient client = new TargetsClient(gateway, invalid.certificate(), invalid.token());
-            if (invalid.code() == Status.Code.UNAVAILABLE) {
-                assertThatThrownBy(() -> client.get("")).as(invalid.label()).isInstanceOf(IOException.class);
-            } else {
-                assertThat(client.get("").statusCode()).as(invalid.label()).isEqualTo(401);
-            }
-        }
-    }
-
-    /**
-     * Verifies that TLS session resumption is disabled, because a client that resumes a session does not present its
-     * certificate again.
-     */
-    @ParameterizedTest
-    @ValueSource(strings = {"-tls1_2", "-tls1_3"})
-    void theHttpSdPort_doesNotResumeTlsSessions(String protocol) throws Exception {
-        TlsClient client = new TlsClient(URI.create(gateway.httpSdUrl()).getPort(), protocol);
-        Path session = dir.resolve("session" + protocol);
-        assertThat(client.connect(alpha.nodeDirectory(1), session)).contains("New, TLSv1");
-        assertThat(client.resume(session)).doesNotContain("Reused,").contains("alert");
     }
 
     /**

@@ -11,7 +11,6 @@ import io.rollcall.systemtests.harness.LongLivedClient;
 import io.rollcall.systemtests.harness.LongLivedClient.Closure;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.StatsCalls;
-import io.rollcall.systemtests.harness.TargetsClient;
 import io.rollcall.systemtests.harness.TenantFiles;
 import io.rollcall.systemtests.harness.TlsClient;
 import java.nio.file.Files;
@@ -105,8 +104,7 @@ class RevocationIT {
      */
     private Duration revoke(Revocation revocation) throws Exception {
         TenantFiles files = new TenantFiles(dir);
-        try (InProcessGateway gateway =
-                        files.gateway(dir).options("--sd-port", "0").start();
+        try (InProcessGateway gateway = files.gateway(dir).start();
                 LongLivedClient victim = new LongLivedClient(gateway, files.alpha.node(1), 1);
                 LongLivedClient sibling = new LongLivedClient(gateway, files.alpha.node(2), 2);
                 LongLivedClient otherTenant = new LongLivedClient(gateway, files.beta.node(1), 1)) {
@@ -119,9 +117,6 @@ class RevocationIT {
                         .doesNotContain("alert");
             }
 
-            TargetsClient scraper = new TargetsClient(gateway, files.alpha.node(1));
-            assertThat(scraper.isRefused()).isFalse();
-
             revocation.applyTo(files);
             long writtenAtNanos = System.nanoTime();
             String refused = await().until(victim::callRefusal, outcome -> !outcome.isEmpty());
@@ -133,7 +128,6 @@ class RevocationIT {
                     && revocation != Revocation.ONLY_UNSUPPORTED_KEYS_LEFT;
             List<CompletableFuture<Closure>> expectedClosures =
                     isCertificate ? victim.closures() : victim.streamClosures();
-            await().until(scraper::isRefused);
             long last = System.nanoTime();
             for (CompletableFuture<Closure> closure : expectedClosures) {
                 Closure outcome = closure.get(JvmSetup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);

@@ -5,7 +5,6 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.auth.identity.RequiredCredentials;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.v1.GatewayProto;
@@ -51,12 +50,6 @@ public final class MethodPermissions {
             "RemoveNode",
             "GetStats");
 
-    /**
-     * The name that the permission table uses for Prometheus HTTP service discovery (http_sd) requests. These are plain
-     * HTTP requests, so they have no gRPC method name.
-     */
-    public static final String TARGETS = "GET /sd/v1/targets";
-
     private static final Map<String, Permission> STANDARD_METHODS = Map.of(
             "grpc.health.v1.Health/Check",
             Permission.CERTIFICATE_HOLDER,
@@ -69,9 +62,9 @@ public final class MethodPermissions {
             "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo",
             Permission.ANY_IDENTITY);
 
-    /** The discovery APIs (aggregated xDS and http_sd), whose clients may be unable to send a token. */
-    private static final List<String> DISCOVERY_METHODS =
-            List.of("envoy.service.discovery.v3.AggregatedDiscoveryService/StreamAggregatedResources", TARGETS);
+    /** Aggregated xDS, whose clients may be unable to send a token. */
+    private static final String XDS_METHOD =
+            "envoy.service.discovery.v3.AggregatedDiscoveryService/StreamAggregatedResources";
 
     private final Map<String, Rule> byFullName = new HashMap<>();
 
@@ -112,8 +105,7 @@ public final class MethodPermissions {
 
     MethodPermissions(ServiceDescriptor service) {
         STANDARD_METHODS.forEach((name, permission) -> byFullName.put(name, new Rule(permission, null)));
-        DISCOVERY_METHODS.forEach(
-                name -> byFullName.put(name, new Rule(Permission.ANY_IDENTITY, null, RequiredCredentials.DISCOVERY)));
+        byFullName.put(XDS_METHOD, new Rule(Permission.ANY_IDENTITY, null, RequiredCredentials.DISCOVERY));
         for (MethodDescriptor method : service.getMethods()) {
             Permission permission = method.getOptions().getExtension(GatewayProto.permission);
             if (permission == Permission.PERMISSION_UNSPECIFIED) {
@@ -178,32 +170,12 @@ public final class MethodPermissions {
         return rule(method).credentials();
     }
 
-    /**
-     * Returns the credentials required for a non-gRPC request, such as {@link #TARGETS}.
-     */
-    public RequiredCredentials credentials(String request) {
-        return rule(request).credentials();
-    }
-
-    /**
-     * Checks that the caller may make a non-gRPC request, such as {@link #TARGETS}.
-     *
-     * @throws io.rollcall.server.error.RefusedException NOT_PERMITTED if the caller may not make the request
-     */
-    public void requireMayCall(String request, Caller caller) {
-        Access.requireMayCall(rule(request).permission(), caller, request);
-    }
-
     Permission of(io.grpc.MethodDescriptor<?, ?> method) {
         return rule(method).permission();
     }
 
     Rule rule(io.grpc.MethodDescriptor<?, ?> method) {
-        return rule(method.getFullMethodName());
-    }
-
-    private Rule rule(String name) {
-        Rule rule = byFullName.get(name);
+        Rule rule = byFullName.get(method.getFullMethodName());
         if (rule == null) {
             throw Refusal.METHOD_UNKNOWN.because("this gateway has no such method");
         }

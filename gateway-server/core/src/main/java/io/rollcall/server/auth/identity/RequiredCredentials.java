@@ -8,7 +8,7 @@ public enum RequiredCredentials {
     CERTIFICATE_AND_TOKEN,
     /**
      * The client certificate and a token, unless the namespace's {@code discovery-credentials} setting makes the token
-     * optional. This requirement applies to the discovery APIs: xDS and Prometheus HTTP service discovery (http_sd).
+     * optional. This requirement applies to xDS.
      */
     DISCOVERY
 }

@@ -14,7 +14,7 @@ import java.util.Optional;
  * The rules for authenticating the callers of one namespace: its trust anchors, CRLs and token verifier. The policy is
  * immutable, so readers never see a partial update.
  *
- * @param allowsDiscoveryWithoutToken whether xDS and http_sd accept a client certificate without a token
+ * @param allowsDiscoveryWithoutToken whether xDS accepts a client certificate without a token
  * @param enrolledKeys present if and only if the namespace is managed
  * @param generation a version number that changes whenever any part of the policy changes, including signing keys
  *     fetched over HTTPS

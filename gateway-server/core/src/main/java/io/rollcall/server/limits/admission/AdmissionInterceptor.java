@@ -92,19 +92,6 @@ public final class AdmissionInterceptor implements ServerInterceptor {
     }
 
     /**
-     * Applies the namespace's quotas to a read request that arrives over a protocol other than gRPC, such as HTTP. The
-     * caller must close the returned object when the request is finished.
-     *
-     * @throws io.rollcall.server.error.RefusedException if the namespace has reached one of its limits
-     */
-    public CountedRead admitRead(NamespaceName namespace) {
-        Quotas limits = quotas.of(namespace);
-        NamespaceRateLimiter limiter = rateLimiterOf(namespace, limits);
-        limiter.admitRead();
-        return new CountedRead(openCallsOf(namespace), limits, maxHeaderBytes, new ReadCost(limiter));
-    }
-
-    /**
      * Starts counting a heartbeat call or stream against the quotas. For a unary heartbeat, the headers are assumed to
      * have the maximum allowed size, because measuring them would slow the call down by about 10%.
      */

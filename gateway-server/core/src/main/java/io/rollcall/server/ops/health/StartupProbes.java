@@ -11,7 +11,6 @@ import io.rollcall.server.config.Setting;
 import java.io.IOException;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
-import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
@@ -36,7 +35,6 @@ final class StartupProbes implements AutoCloseable {
                 config.balancersOf("console"),
                 HttpsConnector.tls(PemIdentity.read(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY))),
                 new ProbeHandler(),
-                new Connection.Listener() {},
                 request -> Caller.PROBE,
                 ClientLimits.defaults(),
                 Ticker.systemTicker());

@@ -15,10 +15,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.rollcall.server.auth.identity.Caller;
 import io.rollcall.server.auth.identity.RequiredCredentials;
-import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.testing.EchoService;
 import io.rollcall.v1.GatewayProto;
 import io.rollcall.v1.GatewayServiceGrpc;
@@ -144,16 +141,7 @@ class MethodPermissionsTest {
                         .isEqualTo(RequiredCredentials.CERTIFICATE_AND_TOKEN));
         assertThat(permissions.credentials(
                         method("envoy.service.discovery.v3.AggregatedDiscoveryService/StreamAggregatedResources")))
-                .isEqualTo(permissions.credentials(MethodPermissions.TARGETS))
                 .isEqualTo(RequiredCredentials.DISCOVERY);
-    }
-
-    @Test
-    void aNonGrpcRequest_isCheckedAgainstItsPermission() {
-        Caller operator = new Caller.OperatorCaller(new NamespaceName("alpha"), "admin");
-        permissions.requireMayCall(MethodPermissions.TARGETS, operator);
-        assertThatThrownBy(() -> permissions.requireMayCall("rollcall.v1.GatewayService/RegisterNode", operator))
-                .isInstanceOf(RefusedException.class);
     }
 
     @Test

@@ -67,7 +67,6 @@ class ChartIT {
             {config: {advertise-host: a}}                  | config.advertise-host is managed by the chart
             {config: {node-timeot: 60s}}                   | config.node-timeot is not a setting
             {config: {master-key: a}}                      | config.master-key is managed by the chart
-            {config: {sd-port: 8443}}                      | config.sd-port must not be
             {service: {ports: {node: 0}}}                  | /service/ports/node
             {extraEnv: [{name: JAVA_OPTS, value: a}]}      | extraEnv must not set JAVA_OPTS
             {commonLabels: {app.kubernetes.io/component: a}} | commonLabels must not set
@@ -108,12 +107,12 @@ class ChartIT {
 
     @Test
     void networkPolicy_admitsOnlyGatewaysToThePeerPort() throws Exception {
-        String values = "{config: {sd-port: 9443}, networkPolicy: {enabled: true, consolePortFrom: [podSelector: {}]}}";
+        String values = "{networkPolicy: {enabled: true, consolePortFrom: [podSelector: {}]}}";
         JsonNode gateways = render("StatefulSet", ETCD).at("/spec/selector");
         assertThat(render("NetworkPolicy", ETCD, values).at("/spec/ingress"))
                 .isEqualTo(new YAMLMapper().readTree("""
                         - {ports: [port: 8090]}
-                        - {ports: [port: 8443, port: 9443], from: [podSelector: {}]}
+                        - {ports: [port: 8443], from: [podSelector: {}]}
                         - {ports: [port: 8092], from: [podSelector: %s]}
                         """.formatted(gateways)));
     }

@@ -112,7 +112,7 @@ class KubernetesGuideIT {
                         .replace("replicas: 3", "replicas: 2")
                         .replaceFirst("\\[.*]", "[" + endpoint + "]")
                 + OTHER_VALUES
-                + values.replace("config:\n", "config:\n  sd-port: 9443\n  cluster-grace: 1s\n");
+                + values.replace("config:\n", "config:\n  cluster-grace: 1s\n");
         assertThatTheRestrictedLevelIsEnforced();
         follow("Install", 3);
         Node node = credentials.node("alpha", "alpha", 1);

@@ -1,7 +1,7 @@
-package io.rollcall.server.api.httpsd;
+package io.rollcall.adminui.api;
 
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.registry.Node;
+import io.rollcall.adminui.ConsoleBackend.NodeView;
+import io.rollcall.adminui.page.Parameters;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,16 +28,16 @@ final class TargetLabels {
 
     private TargetLabels() {}
 
-    static Map<String, String> of(NamespaceName namespace, Node node, boolean isLeader) {
+    static Map<String, String> of(String namespace, NodeView node) {
         Map<String, String> labels = new LinkedHashMap<>();
-        labels.put(PREFIX + "namespace", namespace.value());
-        labels.put(PREFIX + "node_id", node.id().toString());
-        labels.put(PREFIX + "status", node.status().wireName());
-        labels.put(PREFIX + "leader", Boolean.toString(isLeader));
-        for (String capability : node.details().capabilities()) {
+        labels.put(PREFIX + "namespace", namespace);
+        labels.put(PREFIX + "node_id", Integer.toString(node.id()));
+        labels.put(PREFIX + "status", Parameters.enumValue(node.state()));
+        labels.put(PREFIX + "leader", Boolean.toString(node.leader()));
+        for (String capability : node.capabilities()) {
             labels.put(PREFIX + "capability_" + sanitize(capability), "true");
         }
-        Map<String, String> metadata = node.details().metadata();
+        Map<String, String> metadata = node.metadata();
         for (String key : keysByPrecedence(metadata)) {
             labels.putIfAbsent(PREFIX + "metadata_" + sanitize(key), metadata.get(key));
         }

@@ -1,15 +1,13 @@
-package io.rollcall.server.api.httpsd;
+package io.rollcall.adminui.api;
 
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.registry.Node;
-import io.rollcall.server.registry.NodeDetails;
+import io.javalin.http.BadRequestResponse;
+import io.rollcall.adminui.ConsoleBackend.NodeView;
+import io.rollcall.net.HostPort;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The query parameters of an http_sd request, which select the nodes to list and the port to scrape.
@@ -33,24 +31,22 @@ record TargetQuery(Set<String> capabilities, String portName, int port) {
     /** The maximum number of capabilities that a node can have. */
     private static final int MAX_CAPABILITIES = 64;
 
-    /** The estimated memory overhead of one string and the references to it, on a 64-bit JVM. */
-    private static final int STRING_OVERHEAD_BYTES = 56;
-
     /**
      * Parses the query parameters.
      *
-     * @throws RefusedException with BAD_FIELD if a parameter is unknown or invalid
+     * @throws BadRequestResponse if a parameter is unknown or invalid
      */
     static TargetQuery of(Map<String, List<String>> parameters) {
         if (!Set.of(CAPABILITY, PORT).containsAll(parameters.keySet())) {
-            throw badField("the query has an unknown parameter (expected: " + CAPABILITY + ", " + PORT + ")");
+            throw new BadRequestResponse(
+                    "the query has an unknown parameter (expected: " + CAPABILITY + ", " + PORT + ")");
         }
         List<String> capabilities = parameters.getOrDefault(CAPABILITY, List.of());
         if (capabilities.contains("")) {
-            throw badField(CAPABILITY + ": empty value (expected: a capability name)");
+            throw new BadRequestResponse(CAPABILITY + ": empty value (expected: a capability name)");
         }
         if (capabilities.size() > MAX_CAPABILITIES) {
-            throw badField(
+            throw new BadRequestResponse(
                     CAPABILITY + ": " + capabilities.size() + " values (expected: at most " + MAX_CAPABILITIES + ")");
         }
         List<String> ports = parameters.getOrDefault(PORT, List.of());
@@ -59,33 +55,23 @@ record TargetQuery(Set<String> capabilities, String portName, int port) {
         }
         String port = ports.get(0);
         boolean isNumber = NUMBER.matcher(port).matches();
-        OptionalInt portNumber = NodeDetails.parsePort(port);
+        OptionalInt portNumber = HostPort.parsePort(port);
         if (ports.size() > 1 || port.isEmpty() || (isNumber && portNumber.isEmpty())) {
-            throw badField(PORT + ": invalid value (expected: one port number from 1 to 65535, or a port name,"
-                    + " which is looked up in each node's metadata under the key port.<name>)");
+            throw new BadRequestResponse(
+                    PORT + ": invalid value (expected: one port number from 1 to 65535, or a port name,"
+                            + " which is looked up in each node's metadata under the key port.<name>)");
         }
         return new TargetQuery(Set.copyOf(capabilities), isNumber ? "" : port, portNumber.orElse(0));
     }
 
-    private static RefusedException badField(String message) {
-        return Refusal.BAD_FIELD.because(message);
-    }
-
-    /** Returns the approximate memory use in bytes, including the overhead of each string. */
-    int retainedBytes() {
-        return Stream.concat(capabilities.stream(), Stream.of(portName))
-                .mapToInt(text -> STRING_OVERHEAD_BYTES + Character.BYTES * text.length())
-                .sum();
-    }
-
-    /** Returns the port at which to scrape the node, or empty if the node does not match this query. */
-    OptionalInt portOf(Node node) {
-        if (!node.isLive() || !node.details().capabilities().containsAll(capabilities)) {
+    /** Returns the port at which to scrape the node, or empty if the node is not ready or does not match. */
+    OptionalInt portOf(NodeView node) {
+        if (!node.readiness().ready() || !node.capabilities().containsAll(capabilities)) {
             return OptionalInt.empty();
         }
         if (!portName.isEmpty()) {
-            return node.details().port(portName);
+            return HostPort.parsePort(node.metadata().getOrDefault("port." + portName, ""));
         }
-        return OptionalInt.of(port == 0 ? node.details().port() : port);
+        return OptionalInt.of(port == 0 ? node.port() : port);
     }
 }
