@@ -91,20 +91,12 @@ class FirstAdministratorTest extends ConsoleTest {
     }
 
     @Test
-    void emptyPasswordFile_resetsTheAdminPassword_andKeepsOtherAccounts() throws Exception {
+    void emptyPasswordFile_doesNotResetThePassword() throws Exception {
         fixture.signedIn().choosePassword(NEW_PASSWORD);
-        Browser admin = fixture.newBrowser();
-        admin.signIn(NEW_PASSWORD);
-        String oneTimePassword = ConsoleFixture.issue(admin, "/accounts", Map.of("user", "anna"), "viewer");
-        restart();
-        assertThat(passwordFile()).doesNotExist();
-
         Files.createFile(passwordFile());
         restart();
-        assertThat(fixture.newBrowser().signIn(NEW_PASSWORD).statusCode()).isEqualTo(401);
-        assertThat(fixture.signedIn().choosePassword(NEW_PASSWORD).statusCode()).isEqualTo(303);
-        assertThat(fixture.newBrowser().signInAs("anna", oneTimePassword).statusCode())
-                .isEqualTo(303);
+        assertThat(passwordFile()).doesNotExist();
+        assertThat(fixture.newBrowser().signIn(NEW_PASSWORD).statusCode()).isEqualTo(303);
     }
 
     @Test
@@ -135,7 +127,7 @@ class FirstAdministratorTest extends ConsoleTest {
     }
 
     @Test
-    void oneTimePassword_expiresAfterADay_andARestartReplacesIt() throws Exception {
+    void oneTimePassword_expiresAfterADay_andARestartDoesNotReplaceIt() throws Exception {
         String expired = fixture.password();
         fixture.advanceTime(Duration.ofHours(23));
         restart();
@@ -146,8 +138,7 @@ class FirstAdministratorTest extends ConsoleTest {
         assertThat(refused.body()).contains("has expired", "rollcall-gateway reset-admin-password");
 
         restart();
-        assertThat(fixture.password()).isNotEqualTo(expired);
-        assertThat(fixture.signedIn().get("/password").statusCode()).isEqualTo(200);
+        assertThat(fixture.newBrowser().signIn(expired).body()).contains("has expired");
     }
 
     @Test

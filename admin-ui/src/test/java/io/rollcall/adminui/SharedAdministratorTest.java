@@ -39,11 +39,6 @@ class SharedAdministratorTest {
         return dir.resolve(gateway).resolve("console-admin-password");
     }
 
-    private void requestReset(String gateway) throws IOException {
-        Files.createDirectories(dir.resolve(gateway));
-        Files.writeString(file(gateway), "");
-    }
-
     private void assertOnlyPasswordFileIsAt(String gateway, String other) throws IOException {
         String password = Files.readString(file(gateway)).strip();
         assertThat(start("reader").isOneTimePassword("admin", password)).isTrue();
@@ -94,33 +89,11 @@ class SharedAdministratorTest {
     }
 
     @Test
-    void aResetThatIsInterruptedByACrash_isRepeatedAfterTheRestart() throws IOException {
-        start("a");
-        requestReset("b");
-        crashDuringCommit("b", () -> {});
-        start("b");
-        store.notifyListeners();
-        assertOnlyPasswordFileIsAt("b", "a");
-    }
-
-    @Test
-    void concurrentResets_letBothGatewaysStart() throws IOException {
-        start("a");
-        requestReset("a");
-        requestReset("b");
-        store.beforeNextCommit(() -> start("a"));
-        start("b");
-        assertOnlyPasswordFileIsAt("a", "b");
-    }
-
-    @Test
-    void aPasswordChangeAtAnotherGateway_deletesThePasswordFile_butKeepsARequestForAReset() throws IOException {
+    void aPasswordChangeAtAnotherGateway_deletesThePasswordFile() throws IOException {
         start("a");
         Accounts other = start("b");
-        requestReset("b");
         other.choosePassword("admin", other.find("admin").orElseThrow().version(), "correct horse battery");
         store.notifyListeners();
         assertThat(file("a")).doesNotExist();
-        assertThat(file("b")).isEmptyFile();
     }
 }

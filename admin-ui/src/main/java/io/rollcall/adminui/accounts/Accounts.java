@@ -204,14 +204,12 @@ public final class Accounts {
     /** Gives an account a new one-time password, and returns that password. */
     String resetPassword(Account account, List<Change> conditions) throws IOException {
         String password = OneTimePassword.generate(random);
-        reset(account, account.access(), OneTimePassword.hash(password), null, conditions);
+        reset(account, account.access(), OneTimePassword.hash(password), conditions);
         return password;
     }
 
-    /** @param location see {@link Account#passwordLocation} */
-    void reset(Account account, Access access, String hash, @Nullable String location, List<Change> conditions)
-            throws IOException {
-        edit(account, old -> edited(old.name(), access, hash, expiry(hash), location), conditions);
+    void reset(Account account, Access access, String hash, List<Change> conditions) throws IOException {
+        edit(account, old -> edited(old.name(), access, hash, expiry(hash), null), conditions);
     }
 
     void setAccess(Account account, Access access, List<Change> conditions) throws IOException {

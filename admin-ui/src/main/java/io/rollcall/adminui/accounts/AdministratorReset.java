@@ -71,7 +71,7 @@ public final class AdministratorReset {
         try {
             Optional<Account> admin = accounts.find(USER);
             if (admin.isPresent()) {
-                accounts.reset(admin.get(), FULL_ACCESS, hash, null, List.of());
+                accounts.reset(admin.get(), FULL_ACCESS, hash, List.of());
             } else {
                 accounts.create(USER, FULL_ACCESS, hash, null, List.of());
             }

@@ -23,8 +23,6 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * console-admin-password           Holds the one-time password until that password is replaced at any gateway.
- *                                  If the file is empty at startup, or its password has expired, the gateway writes
- *                                  a new one-time password to the file.
  * .console-admin-password.pending  Holds a new password until the store has accepted or refused it.
  * console-admin.json               The account file of earlier versions. It is deleted after migration to the store.
  * </pre>
@@ -59,7 +57,7 @@ final class FirstAdministrator {
     }
 
     /**
-     * Creates, migrates or resets the {@value #USER} account at startup. Then deletes the legacy account file. Also
+     * Creates or migrates the {@value #USER} account at startup. Then deletes the legacy account file. Also
      * deletes the password file if the one-time password in it is no longer valid.
      *
      * @throws IOException if the files cannot be read or written, or are corrupt
@@ -68,7 +66,9 @@ final class FirstAdministrator {
         Files.createDirectories(dataDir);
         settlePendingFile(accounts);
         try {
-            createOrReset(accounts, random);
+            if (accounts.all().isEmpty()) {
+                create(accounts, PrivateFiles.read(passwordFile), random);
+            }
         } catch (WriteConflictException e) {
             log.info("Another gateway has just set the password of console user {}", USER);
         }
@@ -84,19 +84,6 @@ final class FirstAdministrator {
         }
     }
 
-    private void createOrReset(Accounts accounts, SecureRandom random) throws IOException {
-        String password = PrivateFiles.read(passwordFile);
-        Optional<Account> admin = accounts.find(USER);
-        if (accounts.all().isEmpty()) {
-            create(accounts, password, random);
-        } else if (Files.exists(passwordFile) && password.isEmpty()) {
-            issuePassword(accounts, admin, FULL_ACCESS, random);
-        } else if (admin.filter(accounts::isPasswordExpired).isPresent()
-                && accounts.isOneTimePassword(USER, password)) {
-            issuePassword(accounts, admin, admin.orElseThrow().access(), random);
-        }
-    }
-
     private void create(Accounts accounts, String password, SecureRandom random) throws IOException {
         if (Files.exists(legacyAccountFile)) {
             accounts.create(USER, FULL_ACCESS, readLegacyHash(), null, List.of());
@@ -107,19 +94,14 @@ final class FirstAdministrator {
             accounts.create(
                     USER, FULL_ACCESS, OneTimePassword.hash(requireValidFormat(password)), location(), List.of());
         } else {
-            issuePassword(accounts, Optional.empty(), FULL_ACCESS, random);
+            issuePassword(accounts, random);
         }
     }
 
-    private void issuePassword(Accounts accounts, Optional<Account> existing, Access access, SecureRandom random)
-            throws IOException {
+    private void issuePassword(Accounts accounts, SecureRandom random) throws IOException {
         String password = OneTimePassword.generate(random);
         PrivateFiles.write(pendingFile, password + "\n");
-        if (existing.isPresent()) {
-            accounts.reset(existing.get(), access, OneTimePassword.hash(password), location(), List.of());
-        } else {
-            accounts.create(USER, access, OneTimePassword.hash(password), location(), List.of());
-        }
+        accounts.create(USER, FULL_ACCESS, OneTimePassword.hash(password), location(), List.of());
     }
 
     /** Makes the pending file the password file if the store has accepted its password, and deletes it otherwise. */
@@ -150,18 +132,14 @@ final class FirstAdministrator {
         return Files.exists(passwordFile) ? Optional.of(passwordFile) : Optional.empty();
     }
 
-    /**
-     * Deletes the password file if a change at any gateway has made it obsolete. An empty file is kept, because it
-     * requests a reset at the next start.
-     */
+    /** Deletes the password file if a change at any gateway has made it obsolete. */
     void accountChanged(Account changed) {
         Accounts accounts = prepared;
         if (accounts == null || !changed.name().equals(USER)) {
             return;
         }
         try {
-            String password = PrivateFiles.read(passwordFile);
-            if (!password.isEmpty() && !accounts.isOneTimePassword(USER, password)) {
+            if (!accounts.isOneTimePassword(USER, PrivateFiles.read(passwordFile))) {
                 Files.deleteIfExists(passwordFile);
             }
         } catch (IOException e) {

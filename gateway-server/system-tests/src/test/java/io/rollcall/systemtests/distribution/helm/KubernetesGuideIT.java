@@ -98,6 +98,10 @@ class KubernetesGuideIT {
 
         pod = backUpAndRestore(node, credentials.node("alpha", "alpha-next", 9));
         assertThat(pod.log()).as("a start with three namespaces").noneMatch(KubernetesGuideIT::isWarning);
+
+        run("kubectl -n rollcall exec rollcall-0 -- rollcall-gateway reset-admin-password"
+                + " --config /etc/rollcall/gateway.yaml > new-password");
+        assertThat(Https.signIn(pod, "localhost", read("new-password"))).startsWith("HTTP/1.1 303");
     }
 
     @Test
