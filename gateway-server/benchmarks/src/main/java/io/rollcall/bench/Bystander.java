@@ -5,7 +5,6 @@ import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.HeartbeatRequest;
-import io.rollcall.v1.HeartbeatResponse;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,7 +22,6 @@ final class Bystander implements Closeable {
     private final ManagedChannel channel;
     private final GatewayServiceBlockingStub stub;
     private long incarnation;
-    private boolean hasExpired;
 
     Bystander(Path certs, int port) throws IOException {
         channel = Channels.open(certs, NAMESPACE, 1, port);
@@ -34,17 +32,11 @@ final class Bystander implements Closeable {
     void register() {
         var unused = stub.registerNode(
                 Nodes.registration(1).setIncarnation(++incarnation).build());
-        hasExpired = false;
     }
 
     /** Returns the namespace's revision, which increases if the node is suspected or expires. */
     long revision() {
         return stub.getLeader(GetLeaderRequest.getDefaultInstance()).getRevision();
-    }
-
-    /** Returns whether a heartbeat of the current session was not acknowledged. */
-    boolean hasExpired() {
-        return hasExpired;
     }
 
     List<Double> sendHeartbeats(Duration time) {
@@ -66,9 +58,8 @@ final class Bystander implements Closeable {
             while (System.nanoTime() - due < 0) {
                 LockSupport.parkNanos(due - System.nanoTime());
             }
-            HeartbeatResponse reply = stub.heartbeat(request);
+            var unused = stub.heartbeat(request);
             millis.add((System.nanoTime() - due) / 1e6);
-            hasExpired |= !reply.getStatus().equals("acknowledged");
         }
         millis.sort(null);
         return millis;

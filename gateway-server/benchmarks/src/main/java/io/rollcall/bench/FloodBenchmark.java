@@ -1,47 +1,62 @@
 package io.rollcall.bench;
 
-import static io.rollcall.bench.Bystander.percentile;
-
 import com.google.common.io.Closer;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Measures the heartbeat latency of one tenant while another tenant floods the gateway with requests. Phases with and
- * without the flood alternate within one run.
- *
- * <p>A real flood would come from another machine and would not compete with the gateway for CPU time. To approximate
- * such a flood, the flooding process ({@link Flooder}) runs under the scheduler's idle policy (see chrt(1)). That
- * policy gives the process only the CPU time that other processes leave unused.
+ * Measures how a flood of requests ({@link Flooder}) or of TLS handshakes ({@link HandshakeBurst}) affects another
+ * tenant: its heartbeats, a connection that it opens during the flood, and the console's port.
  */
 final class FloodBenchmark {
-    private static final Duration WARM_UP = Duration.ofSeconds(15);
-    private static final Duration MEASUREMENT_TIME = Duration.ofSeconds(4);
+    private static final List<String> TIMEOUTS = List.of("--node-timeout", "6s", "--heartbeat-interval", "1s");
 
-    /**
-     * The time allowed for the flooding process to open its connections. Heartbeat latency is not measured during this
-     * time.
-     */
-    private static final Duration CONNECT_TIME = Duration.ofSeconds(5);
+    /** The time between two requests to the console's port, and between two new connections. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /**
-     * The number of nodes in the flooding tenant's namespace. The number equals the default node quota, so that the
-     * node lists are as large as possible.
-     */
+    /** The default node quota, so that the lists of the flooding tenant are as large as possible. */
     private static final int NODES = 10_000;
-
-    /** The suffix that is added to a server's name in the results to mark measurements taken without a flood. */
-    private static final String QUIET = ", no flood";
 
     private final List<Build> builds;
     private final Path certs;
     private final Path scratch;
+    private final Comparison quietP99 = new Comparison();
+    private final Comparison p50 = new Comparison();
+    private final Comparison p99 = new Comparison();
+    private final Comparison connection = new Comparison();
+    private final Comparison console = new Comparison();
+    private final Comparison seconds = new Comparison();
+    private final Comparison answered = new Comparison();
+    private final Map<String, Integer> suspicions = new LinkedHashMap<>();
+
+    /** A program that prints an empty line when its flood starts, and the number of replies when it is over. */
+    private record Flood(String name, Class<?> program, String argument) {
+        boolean sendsRequests() {
+            return program == Flooder.class;
+        }
+    }
+
+    /** A gateway under test, with the clients of the other tenant. */
+    private record Target(ServerProcess gateway, Bystander node, HttpClient browser, long initialHeapBytes) {}
 
     FloodBenchmark(List<Build> builds, Path certs, Path scratch) {
         this.builds = builds;
@@ -50,89 +65,160 @@ final class FloodBenchmark {
     }
 
     Table measure() throws Exception {
-        Path filled = Files.createTempDirectory(scratch, "floods");
-        PrefilledStore.create(filled, NODES);
-        Comparison p50 = new Comparison();
-        Comparison p99 = new Comparison();
-        try (Closer closer = Closer.create()) {
-            Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
-            for (Build build : builds) {
-                Path dataDir = PrefilledStore.copyAsSchemaV1(filled, scratch);
-                ServerProcess gateway =
-                        closer.register(ServerProcess.gateway(build, certs, dataDir, Nodes.LONG_TIMEOUTS));
-                Bystander node = closer.register(new Bystander(certs, gateway.port()));
-                node.register();
-                runFlood(gateway, node, WARM_UP);
-                measurements.put(build.name(), () -> {
-                    List<Double> quiet = node.sendHeartbeats(MEASUREMENT_TIME);
-                    p50.add(build.name() + QUIET, percentile(quiet, 50));
-                    p99.add(build.name() + QUIET, percentile(quiet, 99));
-                    FloodResult flooded = runFlood(gateway, node, MEASUREMENT_TIME);
-                    p50.add(build.name(), percentile(flooded.millis, 50));
-                    p99.add(build.name(), percentile(flooded.millis, 99));
-                    return flooded.repliesPerSecond;
-                });
-            }
-            return table(Comparison.of(measurements), p50, p99);
-        }
-    }
-
-    private Table table(Comparison replies, Comparison p50, Comparison p99) {
         Table table = new Table(
-                "Heartbeat latency in one namespace while " + NODES + " nodes in another namespace flood the gateway"
-                        + Comparison.TITLE_SUFFIX,
-                "server",
-                "replies per second to the flooding nodes",
-                "p50 latency, ms",
-                "p99 latency, ms",
-                "p99 with flood / p99 without flood",
-                "p99 ratio (gateway / row)");
-        for (Build build : builds) {
-            String name = build.name();
-            table.row(name + QUIET, "", p50.median(name + QUIET), p99.median(name + QUIET));
-            table.row(
-                    name,
-                    Math.round(replies.median(name)),
-                    p50.median(name),
-                    p99.median(name),
-                    p99.ratio(name, name + QUIET),
-                    p99.gatewayRatio(name));
+                "Another tenant during a flood" + Comparison.TITLE_SUFFIX,
+                "server and flood",
+                "answered",
+                "duration, s",
+                "heartbeat p50, ms",
+                "heartbeat p99, ms",
+                "p99 without the flood, ms",
+                "slowest heartbeat, ms",
+                "ratio (gateway / row)",
+                "slowest new connection, ms",
+                "slowest console or probe, ms",
+                "rounds with a suspected node",
+                "live heap before and after, MiB");
+        measure(new Flood("lists and registrations", Flooder.class, "8"), table);
+        for (HandshakeBurst.Kind kind : HandshakeBurst.Kind.values()) {
+            String name = kind.connections + " " + kind.name().toLowerCase(Locale.ROOT) + " handshakes";
+            measure(new Flood(name, HandshakeBurst.class, kind.name()), table);
         }
         return table;
     }
 
-    private record FloodResult(List<Double> millis, double repliesPerSecond) {}
+    private void measure(Flood flood, Table table) throws Exception {
+        try (Closer closer = Closer.create()) {
+            Map<String, Target> targets = new LinkedHashMap<>();
+            Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
+            for (Build build : builds) {
+                Target target = start(build, flood, closer);
+                if (flood.sendsRequests()) {
+                    run(flood, target, "warm-up");
+                }
+                targets.put(build.name(), target);
+                measurements.put(build.name(), () -> run(flood, target, build.name() + ", " + flood.name));
+            }
+            Comparison slowest = Comparison.of(measurements);
+            for (Map.Entry<String, Target> target : targets.entrySet()) {
+                String name = target.getKey();
+                String label = name + ", " + flood.name;
+                table.row(
+                        label,
+                        Math.round(answered.median(label)),
+                        seconds.median(label),
+                        p50.median(label),
+                        p99.median(label),
+                        quietP99.median(label),
+                        slowest.median(name),
+                        slowest.gatewayRatio(name),
+                        connection.median(label),
+                        console.median(label),
+                        suspicions.getOrDefault(label, 0),
+                        (target.getValue().initialHeapBytes >> 20) + ", "
+                                + (target.getValue().gateway.liveHeapBytes() >> 20));
+            }
+        }
+    }
 
-    private FloodResult runFlood(ServerProcess gateway, Bystander node, Duration time)
-            throws IOException, InterruptedException {
-        long seconds = CONNECT_TIME.plus(time).toSeconds();
-        Process flooder = new ProcessBuilder(
-                        "chrt",
-                        "--idle",
-                        "0",
-                        ServerProcess.JAVA,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Flooder.class.getName(),
-                        certs.toString(),
-                        Integer.toString(gateway.port()),
-                        Long.toString(seconds))
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        try (BufferedReader output = flooder.inputReader()) {
-            node.sendHeartbeats(CONNECT_TIME);
-            List<Double> millis = node.sendHeartbeats(time);
-            String replyCount = output.readLine();
-            flooder.waitFor();
-            if (replyCount == null) {
+    private Target start(Build build, Flood flood, Closer closer) throws IOException, InterruptedException {
+        Path dataDir = Files.createTempDirectory(scratch, "floods");
+        if (flood.sendsRequests()) {
+            PrefilledStore.create(dataDir, NODES);
+        }
+        // The prefilled nodes send no heartbeats, and must not expire.
+        List<String> timeouts = flood.sendsRequests() ? Nodes.LONG_TIMEOUTS : TIMEOUTS;
+        ServerProcess gateway = closer.register(ServerProcess.gateway(build, certs, dataDir, timeouts));
+        JdkSslContext tls = (JdkSslContext) SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .trustManager(certs.resolve("gateway/ca.pem").toFile())
+                .build();
+        HttpClient browser = HttpClient.newBuilder().sslContext(tls.context()).build();
+        Bystander node = closer.register(new Bystander(certs, gateway.port()));
+        // The first requests load classes, which must not count as delay or as growth of the heap.
+        node.register();
+        requestConsoleAndProbe(gateway, browser);
+        return new Target(gateway, node, browser, gateway.liveHeapBytes());
+    }
+
+    /** Returns the latency of the slowest heartbeat in milliseconds. */
+    private double run(Flood flood, Target target, String label) throws Exception {
+        target.node.register();
+        quietP99.add(label, Bystander.percentile(target.node.sendHeartbeats(Duration.ofSeconds(4)), 99));
+        Process process = launch(flood, target.gateway);
+        ExecutorService pollers = Executors.newFixedThreadPool(2);
+        try (BufferedReader output = process.inputReader()) {
+            long revision = target.node.revision();
+            var unused = output.readLine();
+            long start = System.nanoTime();
+            Future<Double> slowestConnection = pollers.submit(() -> slowest(process, () -> connect(target)));
+            Future<Double> slowestConsole = pollers.submit(
+                    () -> slowest(process, () -> requestConsoleAndProbe(target.gateway, target.browser)));
+            List<Double> millis = new ArrayList<>(target.node.sendHeartbeatsWhile(process::isAlive));
+            seconds.add(label, (System.nanoTime() - start) / 1e9);
+            // All sockets of the flood close when its process exits, which also causes work.
+            millis.addAll(target.node.sendHeartbeats(Duration.ofSeconds(2)));
+            millis.sort(null);
+            if (process.waitFor() != 0) {
                 throw new IOException("the process that floods the gateway failed (see its output above)");
             }
-            if (node.hasExpired()) {
-                throw new IOException("a heartbeat was not acknowledged, so the node has lost its lease");
-            }
-            return new FloodResult(millis, Double.parseDouble(replyCount) / seconds);
+            suspicions.merge(label, target.node.revision() == revision ? 0 : 1, Integer::sum);
+            answered.add(label, Double.parseDouble(output.readLine()));
+            connection.add(label, slowestConnection.get());
+            console.add(label, slowestConsole.get());
+            p50.add(label, Bystander.percentile(millis, 50));
+            p99.add(label, Bystander.percentile(millis, 99));
+            return Bystander.percentile(millis, 100);
         } finally {
-            flooder.destroyForcibly();
+            pollers.shutdownNow();
+            process.destroyForcibly();
+        }
+    }
+
+    private Process launch(Flood flood, ServerProcess gateway) throws IOException {
+        List<String> command = new ArrayList<>();
+        if (flood.sendsRequests()) {
+            // A real flood comes from another machine, so this one gets only unused CPU time (see chrt(1)).
+            command.addAll(List.of("chrt", "--idle", "0"));
+        }
+        command.addAll(List.of(ServerProcess.JAVA, "-cp", System.getProperty("java.class.path")));
+        command.addAll(
+                List.of(flood.program.getName(), certs.toString(), Integer.toString(gateway.port()), flood.argument));
+        return new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+    }
+
+    private interface Request {
+        void send() throws IOException, InterruptedException;
+    }
+
+    /** Repeats a request until the flood is over, and returns the longest latency in milliseconds. */
+    private static double slowest(Process process, Request request) throws IOException, InterruptedException {
+        double slowest = 0;
+        do {
+            long start = System.nanoTime();
+            request.send();
+            slowest = Math.max(slowest, (System.nanoTime() - start) / 1e6);
+        } while (!process.waitFor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+        return slowest;
+    }
+
+    private void connect(Target target) throws IOException {
+        try (Bystander newcomer = new Bystander(certs, target.gateway.port())) {
+            var unused = newcomer.revision();
+        }
+    }
+
+    private static void requestConsoleAndProbe(ServerProcess gateway, HttpClient browser)
+            throws IOException, InterruptedException {
+        for (String path : List.of("/", "/readyz")) {
+            URI uri = URI.create("https://localhost:" + gateway.consolePort() + path);
+            int status = browser.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.discarding())
+                    .statusCode();
+            if (status != 200 && status != 401) { // The console's pages require a sign-in.
+                throw new IOException(uri + " returned the status " + status);
+            }
         }
     }
 }

@@ -5,6 +5,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.ManagedChannel;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceFutureStub;
+import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.RegisterNodeRequest;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * A program that floods the gateway with requests, as a misbehaving tenant would. It opens 64 connections, and keeps 16
  * calls (GetNodes or RegisterNode) in flight on each. A new call starts as soon as an earlier call succeeds or fails.
- * On exit, the program prints the number of replies.
+ * The program prints an empty line when all connections are open, and the number of replies on exit.
  */
 final class Flooder {
     private static final int CONNECTIONS = 64;
@@ -42,6 +43,10 @@ final class Flooder {
         for (int node = 1; node <= CONNECTIONS; node++) {
             channels.add(Channels.open(Path.of(arguments[0]), Nodes.NAMESPACE, node, Integer.parseInt(arguments[1])));
         }
+        for (ManagedChannel channel : channels) {
+            var unused = GatewayServiceGrpc.newBlockingStub(channel).getLeader(GetLeaderRequest.getDefaultInstance());
+        }
+        System.out.println();
         Flooder flooder = new Flooder(Duration.ofSeconds(Long.parseLong(arguments[2])));
         for (int node = 1; node <= CONNECTIONS; node++) {
             for (int callIndex = 0; callIndex < IN_FLIGHT; callIndex++) {

@@ -92,7 +92,6 @@ public final class Main {
             case "scale" -> new ScaleBenchmark(builds.get(0), certs, scratch).measure();
             case "failover" -> new FailoverBenchmark(builds.get(0), certs, scratch).measure();
             case "floods" -> new FloodBenchmark(builds, certs, scratch).measure();
-            case "bursts" -> new BurstBenchmark(builds, certs, scratch).measure();
             case "renewals" -> new RenewalBenchmark(builds.get(0), certs, scratch).measure();
             default -> throw new IllegalArgumentException("unknown benchmark " + name);
         };
