@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.EmptyHttp2Headers;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.rollcall.devcerts.DevCredentials;
@@ -32,6 +33,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A minimal HTTP/2 client (RFC 9113) over TLS that writes raw bytes, so that tests can send frames that no real client
@@ -52,7 +54,7 @@ public final class RawHttp2 implements AutoCloseable {
     public static final int END_HEADERS = 4;
     public static final int ACK = 1;
 
-    private static final int READ_TIMEOUT_MILLIS = 20_000;
+    private static final int READ_TIMEOUT_MILLIS = 40_000;
     private static final char[] NO_PASSWORD = {};
 
     private final SSLSocket socket;
@@ -60,6 +62,8 @@ public final class RawHttp2 implements AutoCloseable {
     private final DataInputStream in;
     private final DefaultHttp2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(false);
     private final StringBuilder received = new StringBuilder();
+
+    private @Nullable Http2Error error;
 
     public record Frame(int type, int flags, int stream, byte[] payload) {}
 
@@ -204,6 +208,9 @@ public final class RawHttp2 implements AutoCloseable {
         int stream = in.readInt();
         byte[] payload = new byte[length];
         in.readFully(payload);
+        if (type == GO_AWAY || type == RST_STREAM) {
+            error = Http2Error.valueOf(ByteBuffer.wrap(payload).getInt(type == GO_AWAY ? 4 : 0));
+        }
         return new Frame(type, flags, stream, payload);
     }
 
@@ -279,6 +286,11 @@ public final class RawHttp2 implements AutoCloseable {
                         .getDetails(0)
                         .unpack(ErrorInfo.class)
                         .getReason();
+    }
+
+    /** Returns the error code of the last GOAWAY or RST_STREAM frame that was read, or null if there was none. */
+    public @Nullable Http2Error error() {
+        return error;
     }
 
     /** Returns all headers and data that {@link #awaitOutcome} has received, as text. */

@@ -1,8 +1,12 @@
 package io.rollcall.systemtests.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import io.netty.handler.codec.http2.Http2Error;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -17,6 +21,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -97,17 +102,23 @@ class HostileHttp2IT {
     /** Runs the Rapid Reset attack (CVE-2023-44487), in which the client opens streams and cancels them immediately. */
     @Test
     void rapidReset_closesTheConnection() throws Exception {
+        try (RawHttp2 connection = connect()) {
+            cancelCalls(connection, 1, 500);
+            assertThat(call(connection, 1_001, RawHttp2.call(STATS, token()))).isEqualTo("OK");
+            // One more would be enough, unless a new window has begun.
+            runUntilDisconnected(connection, attacker -> cancelCalls(attacker, 1_003, 501));
+            assertClosedDuringFlood(connection, Http2Error.ENHANCE_YOUR_CALM);
+        }
+    }
+
+    private static void cancelCalls(RawHttp2 connection, int firstStream, int count) throws IOException {
         byte[] call = RawHttp2.call(STATS, token());
         byte[] cancel = {0, 0, 0, 8};
-        try (RawHttp2 connection = connect()) {
-            runUntilDisconnected(connection, attacker -> {
-                for (int stream = 1; stream < 2 * FLOOD_SIZE; stream += 2) {
-                    attacker.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, stream, call)
-                            .frame(RawHttp2.RST_STREAM, 0, stream, cancel)
-                            .flush();
-                }
-            });
-            connection.awaitDisconnect();
+        for (int stream = firstStream; stream < firstStream + 2 * count; stream += 2) {
+            connection
+                    .frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, stream, call)
+                    .frame(RawHttp2.RST_STREAM, 0, stream, cancel)
+                    .flush();
         }
     }
 
@@ -147,7 +158,7 @@ class HostileHttp2IT {
                             .flush();
                 }
             });
-            connection.awaitDisconnect();
+            assertClosedDuringFlood(connection, Http2Error.ENHANCE_YOUR_CALM);
         }
     }
 
@@ -222,7 +233,10 @@ class HostileHttp2IT {
             runUntilDisconnected(connection, attacker -> attacker.frame(
                             RawHttp2.HEADERS, RawHttp2.END_HEADERS | RawHttp2.END_STREAM, 1, block)
                     .flush());
-            assertThat(connection.awaitOutcome(1)).isIn("HTTP 431", "reset", "disconnected");
+            assertThat(connection.awaitOutcome(1)).isEqualTo("disconnected");
+            boolean isWellFormed = label.startsWith("a large header");
+            assertThat(connection.error())
+                    .isEqualTo(isWellFormed ? Http2Error.PROTOCOL_ERROR : Http2Error.COMPRESSION_ERROR);
         }
     }
 
@@ -236,13 +250,22 @@ class HostileHttp2IT {
         byte[] partialPrefix = {0, 0, 0, 0};
         int maxStreams = 100;
         try (RawHttp2 connection = connect()) {
-            for (int i = 0; i <= maxStreams; i++) {
+            for (int i = 0; i < maxStreams; i++) {
                 connection
                         .frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1 + 2 * i, call)
                         .frame(RawHttp2.DATA, 0, 1 + 2 * i, partialPrefix);
             }
-            connection.flush();
-            assertThat(connection.awaitOutcome(1 + 2 * maxStreams)).isIn("reset", "disconnected");
+            connection
+                    .frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1 + 2 * maxStreams, call)
+                    .flush();
+            assertThat(connection.awaitOutcome(1 + 2 * maxStreams)).isEqualTo("reset");
+            assertThat(connection.error()).isEqualTo(Http2Error.REFUSED_STREAM);
+
+            int lastAdmitted = 2 * maxStreams - 1;
+            connection
+                    .frame(RawHttp2.DATA, RawHttp2.END_STREAM, lastAdmitted, new byte[1])
+                    .flush();
+            assertThat(connection.awaitOutcome(lastAdmitted)).isEqualTo("OK");
         }
     }
 
@@ -251,15 +274,16 @@ class HostileHttp2IT {
      */
     @Test
     void aContinuationFlood_closesTheConnection() throws Exception {
-        assertContinuationFloodIsStopped(RawHttp2.call(STATS, Map.of("x-more", "x".repeat(8_000))));
+        assertContinuationFloodIsStopped(
+                RawHttp2.call(STATS, Map.of("x-more", "x".repeat(8_000))), Http2Error.PROTOCOL_ERROR);
     }
 
     @Test
     void anEmptyContinuationFlood_closesTheConnection() throws Exception {
-        assertContinuationFloodIsStopped(new byte[0]);
+        assertContinuationFloodIsStopped(new byte[0], Http2Error.ENHANCE_YOUR_CALM);
     }
 
-    private static void assertContinuationFloodIsStopped(byte[] fragment) throws Exception {
+    private static void assertContinuationFloodIsStopped(byte[] fragment, Http2Error reason) throws Exception {
         byte[] call = RawHttp2.call(STATS, Map.of());
         try (RawHttp2 connection = connect()) {
             runUntilDisconnected(connection, attacker -> {
@@ -268,7 +292,7 @@ class HostileHttp2IT {
                     attacker.frame(RawHttp2.CONTINUATION, 0, 1, fragment).flush();
                 }
             });
-            connection.awaitDisconnect();
+            assertClosedDuringFlood(connection, reason);
         }
     }
 
@@ -281,8 +305,7 @@ class HostileHttp2IT {
                     attacker.frame(RawHttp2.PING, 0, 0, ping).flush();
                 }
             });
-            int enhanceYourCalm = 11;
-            assertThat(connection.awaitDisconnect()).isIn(enhanceYourCalm, -1);
+            assertClosedDuringFlood(connection, Http2Error.ENHANCE_YOUR_CALM);
         }
     }
 
@@ -305,18 +328,40 @@ class HostileHttp2IT {
                 }
                 attacker.flush();
             });
-            connection.awaitDisconnect();
+            assertClosedDuringFlood(connection, Http2Error.ENHANCE_YOUR_CALM);
         }
     }
 
     @Test
     void headersThatAreTooLarge_areRefused() throws Exception {
-        byte[] call = RawHttp2.call(STATS, Map.of("x-large", "x".repeat(12_000)));
         try (RawHttp2 connection = connect()) {
-            connection.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1, call).flush();
-            assertThat(firstResponseFrameType(connection, 1))
-                    .isIn(RawHttp2.HEADERS, RawHttp2.RST_STREAM, RawHttp2.GO_AWAY);
+            assertThat(call(connection, 1, paddedHeaders(6_000))).isEqualTo("OK");
+            assertThat(call(connection, 3, paddedHeaders(8_192))).isEqualTo("HTTP 431");
         }
+    }
+
+    private static byte[] paddedHeaders(int bytes) {
+        return RawHttp2.call(
+                STATS, Map.of("authorization", token().get("authorization"), "x-large", "x".repeat(bytes)));
+    }
+
+    @Test
+    void aMessage_mayHave64KiB() {
+        var stub = GatewayServiceGrpc.newBlockingStub(bystander.channel());
+        assertThat(stub.getStats(requestOfSize(65_536)).getTotalNodes()).isZero();
+        assertThatThrownBy(() -> stub.getStats(requestOfSize(65_537)))
+                .hasMessageContainingAll("RESOURCE_EXHAUSTED", "65536");
+    }
+
+    private static GetStatsRequest requestOfSize(int bytes) {
+        int tagAndLengthBytes = 5;
+        var padding = UnknownFieldSet.Field.newBuilder()
+                .addLengthDelimited(ByteString.copyFrom(new byte[bytes - tagAndLengthBytes]))
+                .build();
+        return GetStatsRequest.newBuilder()
+                .setUnknownFields(
+                        UnknownFieldSet.newBuilder().addField(100, padding).build())
+                .build();
     }
 
     @Test
@@ -328,7 +373,9 @@ class HostileHttp2IT {
                     .frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1, call)
                     .frame(RawHttp2.DATA, 0, 1, gigabyte)
                     .flush();
-            assertThat(firstResponseFrameType(connection, 1)).isIn(RawHttp2.HEADERS, RawHttp2.RST_STREAM);
+            assertThat(connection.awaitOutcome(1)).startsWith("RESOURCE_EXHAUSTED");
+            assertThat(connection.received()).contains("65536");
+            assertThat(call(connection, 3, call)).isEqualTo("OK");
         }
     }
 
@@ -385,6 +432,7 @@ class HostileHttp2IT {
                 new RawHttp2(gateway, gateway.certs().namespace("alpha").node(1))) {
             connection.frame(77, 255, -1, new byte[9_000]).flush();
             connection.awaitDisconnect();
+            assertThat(connection.error()).isEqualTo(Http2Error.PROTOCOL_ERROR);
         }
     }
 
@@ -395,14 +443,13 @@ class HostileHttp2IT {
      * disconnects that client when a ping times out.
      */
     @Test
-    @Tag("long") // Waits 10 s for the handshake timeout and the keepalive ping.
+    @Tag("long") // Waits 10 s for the keepalive ping, and 20 s for its timeout.
     void stalledClients_areDisconnected(@TempDir Path testDir) throws Exception {
         DevCredentials credentials = gateway.certs().namespace("alpha").node(1);
         byte[] partialClientHello = {22, 3, 1, 2, 0, 1};
         // The second gateway sends keepalive pings every 10 s, which is gRPC's minimum interval. Start that gateway
         // before opening the connections, so that they cannot time out while the gateway is starting.
-        try (InProcessGateway pinging =
-                        InProcessGateway.start(testDir, "--keepalive-interval", "10s", "--keepalive-timeout", "1s");
+        try (InProcessGateway pinging = InProcessGateway.start(testDir, "--keepalive-interval", "10s");
                 Socket idle = new Socket("localhost", gateway.port());
                 Socket slow = new Socket("localhost", gateway.port());
                 RawHttp2 idleAfterTls = new RawHttp2(gateway, credentials);
@@ -410,6 +457,7 @@ class HostileHttp2IT {
                 RawHttp2 noSettings = new RawHttp2(gateway, credentials);
                 RawHttp2 halfHeaders =
                         new RawHttp2(pinging, pinging.certs().namespace("alpha").node(1)).begin()) {
+            long start = System.nanoTime();
             slow.getOutputStream().write(partialClientHello);
             halfPreface.raw(Arrays.copyOf(RawHttp2.PREFACE, 10)).flush();
             noSettings.raw(RawHttp2.PREFACE).flush();
@@ -424,16 +472,23 @@ class HostileHttp2IT {
             halfPreface.awaitDisconnect();
             noSettings.awaitDisconnect();
             halfHeaders.awaitDisconnect();
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofSeconds(25));
         }
     }
 
-    /** Reads until a GOAWAY frame or any frame for the given stream arrives, and returns that frame's type. */
-    private static int firstResponseFrameType(RawHttp2 connection, int stream) throws IOException {
-        while (true) {
-            RawHttp2.Frame frame = connection.read();
-            if (frame.stream() == stream || frame.type() == RawHttp2.GO_AWAY) {
-                return frame.type();
-            }
-        }
+    /** Sends a complete call with an empty request, and returns its outcome. */
+    private static String call(RawHttp2 connection, int stream, byte[] headers) throws IOException {
+        connection.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, stream, headers);
+        return connection
+                .frame(RawHttp2.DATA, RawHttp2.END_STREAM, stream, new byte[5])
+                .flush()
+                .awaitOutcome(stream);
+    }
+
+    /** The GOAWAY frame can be lost, because closing a socket that has unread data resets the connection. */
+    private static void assertClosedDuringFlood(RawHttp2 connection, Http2Error reason) throws IOException {
+        assertThat(connection.awaitDisconnect())
+                .as("the code of the GOAWAY frame")
+                .isIn((int) reason.code(), -1);
     }
 }
