@@ -121,8 +121,8 @@ class OutageTest(GatewayCase):
 
     @long_form
     def test_max_connection_age_loses_no_heartbeat_and_leaks_nothing(self):
-        age, seconds = 5, 60
-        gateway = self.start(*self.OPTIONS, "--max-connection-age", f"{age}s", "--max-connection-age-grace", "1s")
+        age, grace, seconds = 5, 10, 60
+        gateway = self.start(*self.OPTIONS, "--max-connection-age", f"{age}s")
         relay = self.relay(gateway)
         statuses = []
         watch = self.client(2, gateway.target).watch()
@@ -139,7 +139,7 @@ class OutageTest(GatewayCase):
         )
         before = _resource_counts()
         time.sleep(seconds)
-        self.assertGreaterEqual(relay.accepted, seconds // (age + 1) - 1, "the gateway closed old connections")
+        self.assertGreaterEqual(relay.accepted, seconds // (age + grace) - 1, "the gateway closed old connections")
         self.assertEqual((["registered"], ["active"]), (self.listener.events, statuses), "no heartbeat is lost")
         self.assertIs(SessionState.REGISTERED, session.state)
         description = f"no more threads, files and channels than {before}"

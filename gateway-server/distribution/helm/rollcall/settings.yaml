@@ -27,7 +27,6 @@ peer-crl: restart
 audit-retention: restart
 audit-max-size: restart
 audit-stdout: restart
-history-memory: restart
 log-level: reload
 log-format: restart
 heartbeat-interval: restart
@@ -44,19 +43,13 @@ max-token-lifetime: reload
 jwks-refresh: reload
 jwks-outage-tolerance: reload
 max-connection-age: restart
-max-connection-age-grace: restart
 max-connections: restart
 tls-min-version: restart
 handshake-timeout: restart
 max-certificate-chain-size: restart
-max-calls-per-connection: restart
 max-header-size: restart
-max-message-size: restart
-max-resets: restart
-reset-window: restart
 keepalive-min-time: restart
 keepalive-interval: restart
-keepalive-timeout: restart
 master-key: restart
 enroll-port: restart
 public-addresses: reload

@@ -3,7 +3,7 @@
 @param NamespaceModel model
 !{var summary = model.summary();}
 @if(model.hour().isEmpty())
-<p class="foot">No charts are available for this namespace because the gateway has used all the memory allowed for chart history. To get charts, increase the <code>history-memory</code> setting.</p>
+<p class="foot">No charts are available for this namespace because the gateway has used all the memory allowed for chart history.</p>
 @elseif(model.hour().get().hasNodes())
 !{var hour = model.hour().get();}
 !{var axis = hour.axis();}

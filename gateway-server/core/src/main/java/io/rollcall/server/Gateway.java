@@ -272,7 +272,7 @@ public final class Gateway implements AutoCloseable {
         // The registry, and the listeners that follow its changes
         leases = new Leases(ticker);
         feed = new Feed(namespace -> quotas.of(namespace).watchers(), threads.watchers, ticker);
-        lastHour = new LastHour(config.get(Setting.HISTORY_MEMORY), clock);
+        lastHour = new LastHour(clock);
         replicatedEvents = new ReplicatedEvents(audit, cluster::status, consoleChanges::reported, clock);
         DuplicateNodeDetector duplicates =
                 new DuplicateNodeDetector(alarms, config.get(Setting.HEARTBEAT_INTERVAL), ticker);

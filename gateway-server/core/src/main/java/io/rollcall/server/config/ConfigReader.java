@@ -108,11 +108,6 @@ public final class ConfigReader {
 
     /** Checks the rules that a single setting's parser does not enforce, such as constraints between two settings. */
     private void checkConstraints() {
-        checkIfParsed(Setting.RESET_WINDOW, Setting.RESET_WINDOW, (window, same) -> {
-            if (!window.equals(window.truncatedTo(ChronoUnit.SECONDS))) {
-                problems.add("reset-window: " + Durations.format(window) + " (expected: whole seconds)");
-            }
-        });
         checkIfParsed(Setting.HEARTBEAT_INTERVAL, Setting.NODE_TIMEOUT, (interval, timeout) -> {
             if (timeout.compareTo(interval) <= 0) {
                 problems.add("node-timeout: " + Durations.format(timeout)

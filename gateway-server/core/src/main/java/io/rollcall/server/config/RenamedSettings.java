@@ -17,7 +17,6 @@ public final class RenamedSettings {
             Map.entry("key", "tls-key"),
             Map.entry("mesh-credentials", "discovery-credentials"),
             Map.entry("ping-interval", "keepalive-interval"),
-            Map.entry("ping-timeout", "keepalive-timeout"),
             Map.entry("quota-changes", "quota-write-rate"),
             Map.entry("quota-member-changes", "quota-node-write-rate"),
             Map.entry("quota-reads", "quota-read-rate"),

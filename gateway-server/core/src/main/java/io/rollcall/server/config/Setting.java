@@ -223,13 +223,6 @@ public final class Setting<T> {
             "audit-stdout",
             ReloadMode.AT_START,
             "Also write each audit record to standard output as a line of JSON, for log collectors.");
-    public static final Setting<Long> HISTORY_MEMORY = size(
-            "history-memory",
-            ReloadMode.AT_START,
-            "64MiB",
-            "0B",
-            "16GiB",
-            "Maximum memory for the console's charts of the last hour. Each namespace needs about 30 KiB.");
     public static final Setting<String> LOG_LEVEL = new Setting<>(
             "log-level",
             ReloadMode.LIVE,
@@ -352,13 +345,6 @@ public final class Setting<T> {
             "30d",
             "Maximum age of a node connection, after which the client must reconnect. A random jitter of up"
                     + " to 10 percent is added or subtracted.");
-    public static final Setting<Duration> MAX_CONNECTION_AGE_GRACE = duration(
-            "max-connection-age-grace",
-            ReloadMode.AT_START,
-            "10s",
-            "0s",
-            "1h",
-            "Time that in-flight calls have to complete after their connection reaches max-connection-age.");
 
     public static final Setting<Integer> MAX_CONNECTIONS = number(
             "max-connections",
@@ -389,13 +375,6 @@ public final class Setting<T> {
             "16KiB",
             "100KiB",
             "Maximum total size of a client's certificate chain.");
-    public static final Setting<Integer> MAX_CALLS = number(
-            "max-calls-per-connection",
-            ReloadMode.AT_START,
-            "100",
-            1,
-            10_000,
-            "Maximum number of concurrent calls on one connection.");
     public static final Setting<Integer> MAX_HEADER_SIZE = intSize(
             "max-header-size",
             ReloadMode.AT_START,
@@ -403,18 +382,6 @@ public final class Setting<T> {
             "5KiB",
             "64KiB",
             "Maximum total size of the headers of one call, including the token.");
-    public static final Setting<Integer> MAX_MESSAGE_SIZE = intSize(
-            "max-message-size", ReloadMode.AT_START, "64KiB", "32KiB", "4MiB", "Maximum size of one request message.");
-    public static final Setting<Integer> MAX_RESETS = number(
-            "max-resets",
-            ReloadMode.AT_START,
-            "500",
-            10,
-            1_000_000,
-            "Maximum number of calls that a client may cancel on one connection within reset-window. Protects"
-                    + " against HTTP/2 rapid reset attacks.");
-    public static final Setting<Duration> RESET_WINDOW = duration(
-            "reset-window", ReloadMode.AT_START, "10s", "1s", "1h", "Time window for max-resets, in whole seconds.");
     public static final Setting<Duration> KEEPALIVE_MIN_TIME = duration(
             "keepalive-min-time",
             ReloadMode.AT_START,
@@ -432,13 +399,6 @@ public final class Setting<T> {
                     "10s",
                     "1h",
                     "Idle time after which the gateway sends a keepalive ping on a connection.");
-    public static final Setting<Duration> KEEPALIVE_TIMEOUT = duration(
-            "keepalive-timeout",
-            ReloadMode.AT_START,
-            "20s",
-            "1s",
-            "10m",
-            "Time to wait for the response to a keepalive ping before closing the connection.");
 
     /** The value is empty if the gateway issues no credentials. */
     public static final Setting<Optional<Path>> MASTER_KEY = optionalPath(

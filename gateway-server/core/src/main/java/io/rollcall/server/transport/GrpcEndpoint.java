@@ -30,6 +30,18 @@ public final class GrpcEndpoint implements AutoCloseable {
      */
     private static final int WINDOW_BYTES = 65_535;
 
+    private static final int MAX_MESSAGE_BYTES = 64 << 10;
+    private static final int MAX_CALLS_PER_CONNECTION = 100;
+
+    /** The calls that a client may cancel on one connection in each window, which bounds a rapid reset attack. */
+    private static final int MAX_RESETS = 500;
+
+    private static final int RESET_WINDOW_SECONDS = 10;
+    private static final int KEEPALIVE_TIMEOUT_SECONDS = 20;
+
+    /** The time that open calls have to complete after their connection has reached its maximum age. */
+    private static final int CONNECTION_AGE_GRACE_SECONDS = 10;
+
     private final TransportSettings settings;
     private final Duration drainTimeout;
     private final ClientTrustManager trust;
@@ -76,18 +88,16 @@ public final class GrpcEndpoint implements AutoCloseable {
                 .sslContext(tls)
                 .handshakeTimeout(settings.handshakeTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .maxInboundMetadataSize(settings.maxHeaderSize())
-                .maxInboundMessageSize(settings.maxMessageSize())
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .flowControlWindow(WINDOW_BYTES)
-                .maxConcurrentCallsPerConnection(settings.maxCalls())
-                .maxRstFramesPerWindow(
-                        settings.maxResets(),
-                        Math.toIntExact(settings.resetWindow().toSeconds()))
+                .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
+                .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS)
                 .permitKeepAliveTime(settings.keepaliveMinTime().toMillis(), TimeUnit.MILLISECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(settings.keepaliveInterval().toMillis(), TimeUnit.MILLISECONDS)
-                .keepAliveTimeout(settings.keepaliveTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .maxConnectionAge(settings.maxConnectionAge().toMillis(), TimeUnit.MILLISECONDS)
-                .maxConnectionAgeGrace(settings.maxConnectionAgeGrace().toMillis(), TimeUnit.MILLISECONDS)
+                .maxConnectionAgeGrace(CONNECTION_AGE_GRACE_SECONDS, TimeUnit.SECONDS)
                 .fallbackHandlerRegistry(new UnknownMethodRegistry())
                 .decompressorRegistry(LazyGzipDecompressor.REGISTRY);
         tracers.forEach(factory -> builder.addStreamTracerFactory(OutOfMemoryGuard.around(factory)));

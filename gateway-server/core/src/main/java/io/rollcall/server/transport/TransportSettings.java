@@ -18,15 +18,9 @@ public record TransportSettings(
         int maxCertificateChainSize,
         Duration handshakeTimeout,
         int maxHeaderSize,
-        int maxMessageSize,
-        int maxCalls,
-        int maxResets,
-        Duration resetWindow,
         Duration keepaliveMinTime,
         Duration keepaliveInterval,
-        Duration keepaliveTimeout,
-        Duration maxConnectionAge,
-        Duration maxConnectionAgeGrace) {
+        Duration maxConnectionAge) {
 
     /** Reads the values from the gateway-wide settings. */
     public static TransportSettings from(Settings settings) {
@@ -39,14 +33,8 @@ public record TransportSettings(
                 settings.get(Setting.MAX_CERTIFICATE_CHAIN_SIZE),
                 settings.get(Setting.HANDSHAKE_TIMEOUT),
                 settings.get(Setting.MAX_HEADER_SIZE),
-                settings.get(Setting.MAX_MESSAGE_SIZE),
-                settings.get(Setting.MAX_CALLS),
-                settings.get(Setting.MAX_RESETS),
-                settings.get(Setting.RESET_WINDOW),
                 settings.get(Setting.KEEPALIVE_MIN_TIME),
                 settings.get(Setting.KEEPALIVE_INTERVAL),
-                settings.get(Setting.KEEPALIVE_TIMEOUT),
-                settings.get(Setting.MAX_CONNECTION_AGE),
-                settings.get(Setting.MAX_CONNECTION_AGE_GRACE));
+                settings.get(Setting.MAX_CONNECTION_AGE));
     }
 }

@@ -89,18 +89,12 @@ class ConfigReaderTest {
         assertThat(config.identity().namespaces().get(0).allowsCertificateOnlyDiscovery())
                 .isFalse();
         assertThat(config.get(Setting.MAX_CONNECTION_AGE)).isEqualTo(Duration.ofHours(1));
-        assertThat(config.get(Setting.MAX_CONNECTION_AGE_GRACE)).isEqualTo(Duration.ofSeconds(10));
         assertThat(config.get(Setting.TLS_MIN_VERSION)).isEqualTo("1.2");
         assertThat(config.get(Setting.HANDSHAKE_TIMEOUT)).isEqualTo(Duration.ofSeconds(10));
         assertThat(config.get(Setting.MAX_CERTIFICATE_CHAIN_SIZE)).isEqualTo(16_384);
-        assertThat(config.get(Setting.MAX_CALLS)).isEqualTo(100);
         assertThat(config.get(Setting.MAX_HEADER_SIZE)).isEqualTo(8_192);
-        assertThat(config.get(Setting.MAX_MESSAGE_SIZE)).isEqualTo(65_536);
-        assertThat(config.get(Setting.MAX_RESETS)).isEqualTo(500);
-        assertThat(config.get(Setting.RESET_WINDOW)).isEqualTo(Duration.ofSeconds(10));
         assertThat(config.get(Setting.KEEPALIVE_MIN_TIME)).isEqualTo(Duration.ofSeconds(10));
         assertThat(config.get(Setting.KEEPALIVE_INTERVAL)).isEqualTo(Duration.ofSeconds(60));
-        assertThat(config.get(Setting.KEEPALIVE_TIMEOUT)).isEqualTo(Duration.ofSeconds(20));
     }
 
     @Test
@@ -126,13 +120,6 @@ class ConfigReaderTest {
 
         assertThat(before.settingsRequiringRestart(after)).containsExactly("port", "node-timeout");
         assertThat(before.settingsRequiringRestart(before)).isEmpty();
-    }
-
-    @Test
-    void resetWindow_mustBeWholeSeconds() {
-        assertThatThrownBy(() -> read(MINIMAL + "reset-window: 1500ms\n"))
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("reset-window: 1500ms (expected: whole seconds)");
     }
 
     @Test
@@ -162,19 +149,13 @@ class ConfigReaderTest {
                 jwks-refresh: 5s
                 jwks-outage-tolerance: 10m
                 max-connection-age: 2h
-                max-connection-age-grace: 1m
                 max-connections: 7
                 tls-min-version: 1.3
                 handshake-timeout: 3s
                 max-certificate-chain-size: 20KiB
-                max-calls-per-connection: 8
                 max-header-size: 5KiB
-                max-message-size: 128KiB
-                max-resets: 9000
-                reset-window: 11s
                 keepalive-min-time: 12s
                 keepalive-interval: 13s
-                keepalive-timeout: 14s
                 """);
         assertThat(config.get(Setting.HOST)).isEqualTo("0.0.0.0");
         assertThat(config.get(Setting.PORT)).isEqualTo(1);
@@ -190,18 +171,12 @@ class ConfigReaderTest {
         assertThat(config.get(Setting.STREAM_GRACE)).isEqualTo(Duration.ofSeconds(3));
         assertThat(config.get(Setting.MAX_CONNECTIONS)).isEqualTo(7);
         assertThat(config.get(Setting.MAX_CONNECTION_AGE)).isEqualTo(Duration.ofHours(2));
-        assertThat(config.get(Setting.MAX_CONNECTION_AGE_GRACE)).isEqualTo(Duration.ofMinutes(1));
         assertThat(config.get(Setting.TLS_MIN_VERSION)).isEqualTo("1.3");
         assertThat(config.get(Setting.HANDSHAKE_TIMEOUT)).isEqualTo(Duration.ofSeconds(3));
         assertThat(config.get(Setting.MAX_CERTIFICATE_CHAIN_SIZE)).isEqualTo(20_480);
-        assertThat(config.get(Setting.MAX_CALLS)).isEqualTo(8);
         assertThat(config.get(Setting.MAX_HEADER_SIZE)).isEqualTo(5_120);
-        assertThat(config.get(Setting.MAX_MESSAGE_SIZE)).isEqualTo(131_072);
-        assertThat(config.get(Setting.MAX_RESETS)).isEqualTo(9_000);
-        assertThat(config.get(Setting.RESET_WINDOW)).isEqualTo(Duration.ofSeconds(11));
         assertThat(config.get(Setting.KEEPALIVE_MIN_TIME)).isEqualTo(Duration.ofSeconds(12));
         assertThat(config.get(Setting.KEEPALIVE_INTERVAL)).isEqualTo(Duration.ofSeconds(13));
-        assertThat(config.get(Setting.KEEPALIVE_TIMEOUT)).isEqualTo(Duration.ofSeconds(14));
         assertThat(config.get(Setting.DEV)).isTrue();
         assertThat(config.get(Setting.TRUST_DOMAIN)).isEqualTo("example.org");
         assertThat(config.get(Setting.AUDIENCE)).isEqualTo("other");

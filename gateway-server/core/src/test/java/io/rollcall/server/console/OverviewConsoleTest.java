@@ -21,7 +21,7 @@ class OverviewConsoleTest {
 
     @Test
     void cells_areCachedPerState_andRebuiltAfterAChange() throws Exception {
-        LastHour lastHour = new LastHour(1 << 20, Clock.systemUTC());
+        LastHour lastHour = new LastHour(Clock.systemUTC());
         try (Registry registry = Registry.open(
                 new InMemoryStore(new SecureRandom()),
                 new DiscardingAuditSink(),

@@ -293,7 +293,7 @@ class AdsIT {
         try (AdsClient client = new AdsClient(gateway, files.beta.node(2))) {
             assertThat(client.subscribe(AdsClient.ENDPOINTS, names(10_000, "service-"))
                             .awaitClose())
-                    .as("the status of a request that exceeds max-message-size")
+                    .as("the status of a request that exceeds 64 KiB")
                     .isEqualTo("RESOURCE_EXHAUSTED");
         }
         try (AdsClient client = new AdsClient(gateway, files.beta.node(2))) {

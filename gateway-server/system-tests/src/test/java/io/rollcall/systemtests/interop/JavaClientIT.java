@@ -217,20 +217,25 @@ class JavaClientIT {
 
     /**
      * Configures a gateway that sends GOAWAY when a connection reaches the given age, and closes the connection's
-     * streams 200 ms later.
+     * streams 10 s later.
      */
     private GatewayBuilder gatewayWithConnectionAge(String heartbeatInterval, String age) {
-        return gateway(heartbeatInterval, "--max-connection-age", age, "--max-connection-age-grace", "200ms");
+        return gateway(heartbeatInterval, "--max-connection-age", age);
     }
 
     @Test
+    @Tag("long") // Waits twice for the grace period of 10 s.
     void reachingMaxConnectionAge_losesNoHeartbeat_andLeaksNothing() throws Exception {
         ClientResources resources = new ClientResources();
         try (InProcessGateway gateway = gatewayWithConnectionAge("200ms", "1s").start();
                 Relay relay = new Relay(gateway.port());
                 GatewayClient observer = newObserver(gateway);
                 MemberNode node = new MemberNode(List.of(relay.target()), credentials(gateway, 1))) {
+            long start = System.nanoTime();
             await("two connections to be replaced").until(() -> relay.accepted() > 2);
+            assertThat(Duration.ofNanos(System.nanoTime() - start))
+                    .as("the grace period")
+                    .isGreaterThan(Duration.ofSeconds(10));
             node.awaitHeartbeat(observer);
             assertThat(node.failedHeartbeats()).isEmpty();
             assertThat(node.registrations()).hasSize(1);
@@ -242,7 +247,7 @@ class JavaClientIT {
     @Test
     @Tag("long")
     @Tag("alone")
-    void reconnectingEveryFiveSecondsForAMinute_losesNoHeartbeat_andLeaksNothing() throws Exception {
+    void reconnectingForAMinute_losesNoHeartbeat_andLeaksNothing() throws Exception {
         ClientResources resources = new ClientResources();
         try (GatewayProcess gateway = gatewayWithConnectionAge("2s", "5s").startProcess();
                 GatewayClient observer = newObserver(gateway);

@@ -33,7 +33,9 @@ public final class LastHour implements RegistryListener {
 
     static final Duration HOUR = INTERVAL.multipliedBy(SampleRing.CAPACITY);
 
-    private final long maxBytes;
+    /** The memory that the histories of all namespaces may use together. */
+    private static final long MAX_BYTES = 64 << 20;
+
     private final Clock clock;
     private final Map<NamespaceName, NamespaceHour> hours = new ConcurrentHashMap<>();
     private final Set<NamespaceName> excluded = ConcurrentHashMap.newKeySet();
@@ -44,15 +46,13 @@ public final class LastHour implements RegistryListener {
      */
     private final SampleRing latencySamples = new SampleRing();
 
-    /** @param maxBytes the maximum memory, in bytes, that the histories of all namespaces may use together */
-    public LastHour(long maxBytes, Clock clock) {
-        this.maxBytes = maxBytes;
+    public LastHour(Clock clock) {
         this.clock = clock;
     }
 
     @Override
     public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
-        if (bytes() + NamespaceHour.BYTES > maxBytes) {
+        if (bytes() + NamespaceHour.BYTES > MAX_BYTES) {
             excluded.add(namespace);
         } else {
             hours.put(namespace, new NamespaceHour(state, history, clock.instant()));
@@ -111,7 +111,7 @@ public final class LastHour implements RegistryListener {
 
     public GatewayHistory ofGateway() {
         synchronized (latencySamples) {
-            return new GatewayHistory(INTERVAL, latencySamples.samples(), bytes(), maxBytes, excluded.size());
+            return new GatewayHistory(INTERVAL, latencySamples.samples(), bytes(), MAX_BYTES, excluded.size());
         }
     }
 

@@ -25,7 +25,7 @@ class LastHourTest {
     private static final Instant START = Instant.parse("2026-11-01T12:00:00Z");
 
     private final TestClock clock = new TestClock(START);
-    private final LastHour hour = new LastHour(1 << 20, clock);
+    private final LastHour hour = new LastHour(clock);
 
     @Test
     void samples_countHeartbeatsOfTheInterval_andNodesByState() {
@@ -147,20 +147,24 @@ class LastHourTest {
 
     @Test
     void memoryIsBounded_andExcludedNamespacesAreCounted() {
-        LastHour small = new LastHour(NamespaceHour.BYTES, clock);
-        small.begin(ALPHA, stateWithLeader(0, 0, START), List.of());
-        small.begin(BETA, stateWithLeader(0, 0, START), List.of());
-        small.sample(namespace -> 1, namespace -> 0, () -> 0);
-        assertThat(small.of(ALPHA)).isPresent();
-        assertThat(small.of(BETA)).isEmpty();
-        assertThat(small.ofGateway().excludedNamespaces()).isOne();
-        assertThat(small.ofGateway().bytes()).isEqualTo(small.ofGateway().maxBytes());
+        LastHour full = new LastHour(clock);
+        long capacity = (64 << 20) / NamespaceHour.BYTES;
+        for (int i = 1; i < capacity; i++) {
+            full.begin(new NamespaceName("other-" + i), stateWithLeader(0, 0, START), List.of());
+        }
+        full.begin(ALPHA, stateWithLeader(0, 0, START), List.of());
+        full.begin(BETA, stateWithLeader(0, 0, START), List.of());
+        full.sample(namespace -> 1, namespace -> 0, () -> 0);
+        assertThat(full.of(ALPHA)).isPresent();
+        assertThat(full.of(BETA)).isEmpty();
+        assertThat(full.ofGateway().excludedNamespaces()).isOne();
+        assertThat(full.ofGateway().bytes()).isEqualTo(capacity * NamespaceHour.BYTES);
 
-        small.end(ALPHA);
-        small.end(BETA);
-        small.begin(BETA, stateWithLeader(0, 0, START), List.of());
-        assertThat(small.of(BETA)).isPresent();
-        assertThat(small.ofGateway().excludedNamespaces()).isZero();
+        full.end(ALPHA);
+        full.end(BETA);
+        full.begin(BETA, stateWithLeader(0, 0, START), List.of());
+        assertThat(full.of(BETA)).isPresent();
+        assertThat(full.ofGateway().excludedNamespaces()).isZero();
     }
 
     private void change(int node, long term, long second) {
