@@ -18,7 +18,6 @@ import io.rollcall.server.ops.watchdog.SharedTimer;
 import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
 import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.RegistryListener;
-import io.rollcall.server.registry.RosterListener;
 import io.rollcall.server.store.sqlite.AuditDatabase;
 import io.rollcall.server.store.sqlite.Database;
 import io.rollcall.server.store.sqlite.SqliteStore;
@@ -69,7 +68,6 @@ public final class Audit implements AutoCloseable {
     private final AuditRetention retention;
     private final ChangeAudit changes;
     private final AccessAudit access;
-    private final RosterAudit roster;
     private final Clock clock;
     private final FlushMonitor flushes = new FlushMonitor(WRITE_TIMEOUT);
     private final SharedTimer writer = new SharedTimer("audit-writer");
@@ -94,7 +92,6 @@ public final class Audit implements AutoCloseable {
         this.retention = new AuditRetention(settings, trail, reader, checkpoints, alarms, clock);
         this.changes = new ChangeAudit(trail, limiter, clock, store != null);
         this.access = new AccessAudit(trail, limiter, clock);
-        this.roster = new RosterAudit(trail, changes, settings.retention(), clock);
         this.clock = clock;
         if (store != null) {
             store.commitThrough(changes::commit);
@@ -224,11 +221,6 @@ public final class Audit implements AutoCloseable {
     /** Returns the listener that records when the gateway starts and stops serving a namespace. */
     public RegistryListener namespaces() {
         return changes;
-    }
-
-    /** Returns the listener that records the gateways of a gateway cluster. */
-    public RosterListener roster() {
-        return roster;
     }
 
     /** Returns the listener that records new connections and accepted tokens. */

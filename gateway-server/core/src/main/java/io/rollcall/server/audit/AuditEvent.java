@@ -51,10 +51,6 @@ public final class AuditEvent {
         GATEWAY_STOPPED,
         /** A backup was restored. */
         RESTORED,
-        /** The gateway connected to a shared registry. The event has the ids of the gateway and the registry. */
-        CLUSTER_JOINED,
-        /** A gateway, possibly this one, uses the shared registry or has used it recently. */
-        CLUSTER_MEMBER,
         /** The gateway started to serve a namespace. The event records the namespace's revision at that time. */
         NAMESPACE_OPENED,
         /** A namespace is no longer served. */
@@ -77,11 +73,6 @@ public final class AuditEvent {
          * that describe those changes.
          */
         NOT_COMMITTED,
-        /**
-         * From here until the namespace is opened again, some repeated registrations are recorded only in summaries,
-         * which a crash can lose. Written only if the registry is shared.
-         */
-        SUMMARIZING,
         /** Nodes were suspected or have failed, probably because their credentials had expired or were refused. */
         LIKELY_CAUSE,
         REFUSAL,
@@ -210,7 +201,7 @@ public final class AuditEvent {
     Optional<Category> category() {
         return Optional.ofNullable(
                 switch (kind) {
-                    case CHANGE, NOT_COMMITTED, SUMMARIZING, LIKELY_CAUSE -> Category.CHANGE;
+                    case CHANGE, NOT_COMMITTED, LIKELY_CAUSE -> Category.CHANGE;
                     case CONNECTION, TOKEN, ENROLLMENT ->
                         fields.containsKey("reason") ? Category.REFUSAL : Category.ACCESS;
                     case REFUSAL, CERTIFICATE_REFUSED, DISCONNECTED, NACK -> Category.REFUSAL;
@@ -222,8 +213,6 @@ public final class AuditEvent {
                     case SIGN_IN, SIGN_OUT, CONSOLE_ACTION ->
                         chain.equals(Chain.ACCOUNTS) ? Category.ACCOUNT : Category.CONSOLE;
                     case GATEWAY_STARTED,
-                            CLUSTER_JOINED,
-                            CLUSTER_MEMBER,
                             GATEWAY_STOPPED,
                             RESTORED,
                             NAMESPACE_OPENED,

@@ -73,8 +73,8 @@ final class ChainVerifier {
         private long lastDeletionSeq;
     }
 
-    /** Verifies the next record. Returns the record, or empty if it or an earlier record is invalid. */
-    Optional<AuditRecord> accept(String text) {
+    /** Verifies the next record. {@link #fault} returns the result. */
+    void accept(String text) {
         AuditRecord record = AuditRecord.parse(text).orElse(null);
         if (record == null) {
             fail("the entry after " + lastRecord + " is not a valid audit record");
@@ -87,7 +87,6 @@ final class ChainVerifier {
                 fail(record + " is not valid JSON");
             }
         }
-        return fault == null ? Optional.ofNullable(record) : Optional.empty();
     }
 
     private void accept(AuditRecord record) throws IOException {

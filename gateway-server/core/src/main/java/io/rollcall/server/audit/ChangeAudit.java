@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -60,11 +59,6 @@ final class ChangeAudit implements AuditSink, RegistryListener {
      * commit succeeds, they are passed to {@link RegistrationSummarizer}, which logs them later as a summary.
      */
     private final Map<NamespaceName, List<CommandOutcome>> summarized = new ConcurrentHashMap<>();
-    /** The namespaces that have had a {@code summarizing} event since they were last opened. */
-    private final Set<NamespaceName> summarizing = ConcurrentHashMap.newKeySet();
-    /** The id of the registry, or an empty string if no other gateway can share the registry. */
-    private volatile String sharedRegistry = "";
-
     /** @param isInStoreTransaction whether the store commits its changes through {@link #commit} */
     ChangeAudit(AuditTrail trail, AuditRateLimiter limiter, Clock clock, boolean isInStoreTransaction) {
         this.isInStoreTransaction = isInStoreTransaction;
@@ -76,23 +70,16 @@ final class ChangeAudit implements AuditSink, RegistryListener {
     /** The numbers of the first and last records that one commit has added to a namespace's chain. */
     private record SeqRange(long first, long last) {}
 
-    /** Starts to record the details that {@link CrossLogVerifier} needs. Call this method before any promotion. */
-    void shareRegistry(String registryId) {
-        sharedRegistry = registryId;
-    }
-
     @Override
     public void promoted(NamespaceName namespace, NamespaceState state, Ownership ownership) {
-        summarizing.remove(namespace);
         // Use enqueueGuaranteed(). If many namespaces open at the same time, the ordinary queue could drop this event,
         // or write it after the namespace's first change.
         AuditEvent opened = AuditEvent.of(clock.instant(), Kind.NAMESPACE_OPENED)
                 .in(namespace)
                 .with("revision", state.revision())
                 .with("epoch", state.bootstrap().epoch())
-                .with("term", state.leader().term())
-                .with("registry", sharedRegistry);
-        trail.enqueueGuaranteed(List.of(ownership.number() == 0 ? opened : opened.with("claim", ownership.number())));
+                .with("term", state.leader().term());
+        trail.enqueueGuaranteed(List.of(opened));
     }
 
     @Override
@@ -120,7 +107,6 @@ final class ChangeAudit implements AuditSink, RegistryListener {
         uncommitted.clear();
         for (CommandOutcome outcome : outcomes) {
             if (outcome.isAggregated() && !limiter.registrations().needsOwnRecord(outcome)) {
-                announceSummaries(outcome.namespace());
                 withoutRecord
                         .computeIfAbsent(outcome.namespace(), first -> new ArrayList<>())
                         .add(outcome);
@@ -141,14 +127,6 @@ final class ChangeAudit implements AuditSink, RegistryListener {
         summarized.putAll(withoutRecord);
     }
 
-    /** Records, before the commit, that the namespace's revisions are no longer all recorded in advance. */
-    private void announceSummaries(NamespaceName namespace) throws IOException {
-        if (!sharedRegistry.isEmpty() && !summarizing.contains(namespace)) {
-            trail.record(AuditEvent.of(clock.instant(), Kind.SUMMARIZING).in(namespace));
-            summarizing.add(namespace);
-        }
-    }
-
     /** Commits the embedded store's changes together with the records from the last {@link #recordIntent} call. */
     void commit(Work changes) throws IOException {
         List<AuditEvent> events = staged;
@@ -159,7 +137,7 @@ final class ChangeAudit implements AuditSink, RegistryListener {
     private void addEvents(CommandOutcome outcome, List<AuditEvent> events) {
         List<LogEntry> entries = outcome.entries();
         if (entries.isEmpty()) {
-            events.add(event(Kind.NAMESPACE_ERASED, outcome).with("registry", sharedRegistry));
+            events.add(event(Kind.NAMESPACE_ERASED, outcome));
         }
         for (int from = 0; from < entries.size(); from += MAX_CHANGES_PER_RECORD) {
             List<LogEntry> part = entries.subList(from, Math.min(entries.size(), from + MAX_CHANGES_PER_RECORD));

@@ -20,7 +20,6 @@ import io.rollcall.server.cluster.membership.LocalNetwork;
 import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
 import io.rollcall.server.cluster.membership.PeerFailureDetector;
-import io.rollcall.server.cluster.membership.Roster;
 import io.rollcall.server.cluster.membership.WriteHealth;
 import io.rollcall.server.cluster.ownership.FitnessReporter;
 import io.rollcall.server.cluster.ownership.OwnershipLoop;
@@ -152,9 +151,7 @@ final class EtcdCluster implements Cluster {
         UnfitOwnerAlarm unfitOwners = new UnfitOwnerAlarm(membership, slots, alarms, ticker);
         fitness =
                 new FitnessReporter(membership, publisher, audit, new WriteHealth(ticker), unfitOwners, ownershipTimer);
-        audit.roster().joined(self, store.registryId());
-        Roster roster = new Roster(etcd, keys, self, config.get(Setting.AUDIT_RETENTION), clock, audit.roster());
-        loop = new OwnershipLoop(rules, store, slots, membership, lease, publisher, roster, ownershipTimer);
+        loop = new OwnershipLoop(rules, store, slots, membership, lease, publisher, ownershipTimer);
 
         // The addresses. They are chosen only now that etcd has responded, because they may depend on the route to
         // etcd.

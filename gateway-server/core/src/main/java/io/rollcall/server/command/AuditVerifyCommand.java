@@ -4,10 +4,8 @@ import io.rollcall.server.audit.AuditSource;
 import io.rollcall.server.audit.ChainHead;
 import io.rollcall.server.audit.LogVerification;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,9 +24,7 @@ import picocli.CommandLine.Parameters;
                     + " saved elsewhere. A head is the sequence number and hash of a checkpoint. The gateway logs the"
                     + " current head, as 'audit log: head SEQ:HASH', at startup, every five minutes and at shutdown.",
             "",
-            "Given the logs of all gateways in a gateway cluster, the command also checks that no gateway's log is"
-                    + " missing, and that each committed revision of a namespace is in the log of the gateway that"
-                    + " owned the namespace."
+            "In a gateway cluster, each gateway has its own log. Verify each log separately."
         },
         exitCodeList = {
             "0:the log is intact",
@@ -39,7 +35,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "  rollcall-gateway audit verify /var/lib/rollcall",
             "  rollcall-gateway audit verify /var/lib/rollcall --head \"$(cat saved-head)\"",
-            "  rollcall-gateway audit verify gateway-1.jsonl gateway-2.jsonl gateway-3.jsonl"
+            "  rollcall-gateway audit verify audit-backup.jsonl"
         })
 final class AuditVerifyCommand extends Subcommand {
     /** The exit code if the command could not check the log. Exit code 1 would wrongly indicate tampering. */
@@ -47,28 +43,15 @@ final class AuditVerifyCommand extends Subcommand {
 
     @Parameters(
             paramLabel = "LOG",
-            arity = "1..*",
             description = "A gateway's data directory, a database (*.db), or a file written by 'audit export'.")
-    private List<AuditSource> logs = new ArrayList<>();
+    private @Nullable AuditSource log;
 
-    @Option(
-            names = "--head",
-            paramLabel = "SEQ:HASH",
-            description = "A head that the gateway logged earlier. Works with only one LOG.")
+    @Option(names = "--head", paramLabel = "SEQ:HASH", description = "A head that the gateway logged earlier.")
     private @Nullable String head;
 
-    @Option(
-            names = "--without",
-            paramLabel = "GATEWAY",
-            split = ",",
-            hideParamSyntax = true,
-            description = "The ID of a gateway whose log is known to be lost. May be repeated.")
-    private List<String> lostGateways = new ArrayList<>();
-
     @Override
-    void run() throws IOException, InterruptedException {
-        Optional<String> failure =
-                new LogVerification(logs, parseHead(), Set.copyOf(lostGateways), out()::println).run();
+    void run() throws IOException {
+        Optional<String> failure = LogVerification.run(Objects.requireNonNull(log), parseHead(), out()::println);
         if (failure.isPresent()) {
             throw new CommandFailure(ExitCode.FAILED, failure.get(), null);
         }
@@ -82,9 +65,6 @@ final class AuditVerifyCommand extends Subcommand {
     private @Nullable ChainHead parseHead() {
         if (head == null) {
             return null;
-        }
-        if (logs.size() > 1) {
-            throw usageError("--head works with only one LOG");
         }
         return ChainHead.parse(head)
                 .orElseThrow(() -> usageError(head + " is not a valid value for --head"

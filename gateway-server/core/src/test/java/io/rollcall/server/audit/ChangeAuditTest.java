@@ -219,20 +219,17 @@ class ChangeAuditTest extends AuditTrailFixture {
     }
 
     @Test
-    void inASharedRegistry_summariesAreAnnouncedInAdvance_andIncludeACommitInDoubtAtShutdown() throws Exception {
-        audit.shareRegistry("shared");
+    void summaries_includeACommitInDoubtAtShutdown() throws Exception {
         Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
         Registrations.register(registry.of(ALPHA), NODE_1, 2, 21);
         Registrations.registerRateLimited(registry.of(ALPHA), NODE_1, 2, 22);
         Registrations.registerRateLimited(registry.of(ALPHA), NODE_1, 2, 23);
-        assertThat(eventsAtCommit.get(3)).endsWith("change", "summarizing");
         isInDoubt = true;
         assertRefused(
                 Refusal.STORE_UNAVAILABLE, () -> Registrations.registerRateLimited(registry.of(ALPHA), NODE_1, 2, 24));
         registry.close();
         audit.finishSummaries();
         trail.flush();
-        assertThat(lines("summarizing")).hasSize(1);
         assertThat(lines("summary").get(0).get("last_incarnation").asLong()).isEqualTo(24);
     }
 

@@ -67,7 +67,7 @@ class MainTest {
             audit verfy                     | did you mean 'verify'?
             audit verify                    | rollcall-gateway audit verify: Missing required parameter: 'LOG'
             audit verify nowhere            | LOG: 'nowhere' (the path does not exist
-            audit verify . . --head 1:a     | --head works with only one LOG
+            audit verify . --head 1:a       | 1:a is not a valid value for --head
             audit export . --since tuesday  | --since: tuesday (expected: a time like
             restore --replace x             | specify the store with --config FILE
             adopt-restore --confg x         | --confg: unknown option; did you mean '--config'?
@@ -125,7 +125,7 @@ class MainTest {
 
         assertThat(complete(script, "res")).containsExactly("restore", "reset-admin-password");
         assertThat(complete(script, "audit v")).containsExactly("verify");
-        assertThat(complete(script, "audit verify --wi")).containsExactly("--without");
+        assertThat(complete(script, "audit verify --hea")).containsExactly("--head");
         assertThat(complete(script, "serve --node-t")).containsExactly("--node-timeout");
     }
 

@@ -1,5 +1,7 @@
 package io.rollcall.server.audit;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,13 @@ public record AuditVerification(String fault, long lines, String head) {
      */
     public static AuditVerification of(Path dataDir, String head) throws IOException {
         return verify(dataDir, ChainHead.parse(head).orElseThrow());
+    }
+
+    /** Asserts that the audit log in each data directory is intact. */
+    public static void assertIntact(Path... dataDirs) throws IOException {
+        for (Path dataDir : dataDirs) {
+            assertThat(of(dataDir).fault()).as("the fault in %s", dataDir).isEmpty();
+        }
     }
 
     private static AuditVerification verify(Path dataDir, @Nullable ChainHead head) throws IOException {

@@ -15,7 +15,6 @@ import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.RunningGateway;
-import io.rollcall.systemtests.harness.Script;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,7 +64,7 @@ class AbsentGatewayIT {
     }
 
     @Test
-    void aKilledGateway_isLostAtEveryGateway_untilItIsDismissed_andItsAuditLogIsStillRequired() throws Exception {
+    void aKilledGateway_isLostAtEveryGateway_untilItIsDismissed() throws Exception {
         try (GatewayProcess killed = first(dir, PEER_PORT).startProcess()) {
             JsonNode lost;
             try (InProcessGateway survivor = second(killed, dir, PEER_PORT).start()) {
@@ -99,17 +98,6 @@ class AbsentGatewayIT {
                 assertThat(row(console, killed)).isEmpty();
                 awaitAlarm(restarted, false);
                 assertThat(new AuditLines(third.dataDir()).text()).contains("dismiss-gateway", "retired");
-
-                try (InProcessGateway fourth =
-                        second(killed, dir.resolve("fourth"), PEER_PORT).start()) {
-                    new AuditLines(fourth.dataDir()).await("cluster-member", record -> record.path("member")
-                            .asText()
-                            .equals(id));
-                    Script.Result verified = Script.run(
-                            "rollcall-gateway audit verify", restarted.dataDir(), third.dataDir(), fourth.dataDir());
-                    assertThat(verified.output()).contains("the log of gateway " + id);
-                    assertThat(verified.exit()).isOne();
-                }
             }
         }
     }

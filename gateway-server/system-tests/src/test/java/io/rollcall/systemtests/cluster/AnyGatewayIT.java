@@ -24,6 +24,7 @@ import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.issuer.CertificateIssuer;
 import io.rollcall.issuer.Credential;
+import io.rollcall.server.audit.AuditVerification;
 import io.rollcall.server.auth.cert.PemFile;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.testing.SharedEtcd;
@@ -36,7 +37,6 @@ import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.MemberNode;
 import io.rollcall.systemtests.harness.Relay;
 import io.rollcall.systemtests.harness.RunningGateway;
-import io.rollcall.systemtests.harness.Script;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetNodesRequest;
@@ -231,11 +231,7 @@ class AnyGatewayIT {
             assertThat(Metrics.value(other, Metrics.HANDOVERS)).isZero();
 
             other.shutDown();
-            assertThat(Script.output("rollcall-gateway audit verify", first.dataDir(), other.dataDir()))
-                    .as("each change is in the audit log of the gateway that owned the namespace at the time")
-                    .contains("The audit logs are consistent with each other.")
-                    .contains("verify this directory separately with --head")
-                    .doesNotContain("pass --head");
+            AuditVerification.assertIntact(first.dataDir(), other.dataDir());
         }
     }
 

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.StatusRuntimeException;
+import io.rollcall.server.audit.AuditVerification;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -17,7 +18,6 @@ import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.Relay;
 import io.rollcall.systemtests.harness.RunningGateway;
-import io.rollcall.systemtests.harness.Script;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -159,15 +159,14 @@ class CopiedDataDirectoryIT {
                 original.awaitReadiness(503);
                 awaitRegistered(copy, 2);
                 assertThat(etcd.ctl("get", "--prefix", "/", "--print-value-only"))
-                        .as("the membership record and the roster")
+                        .as("the membership record")
                         .contains(":" + copy.port() + "\"")
                         .doesNotContain(":" + original.port() + "\"");
             }
 
             awaitRegistered(original, 3);
             assertThat(listed(atOriginal)).containsExactly(1, 2, 3);
-            assertThat(Script.output("rollcall-gateway audit verify", original.dataDir(), copied))
-                    .contains("The audit logs are consistent with each other.");
+            AuditVerification.assertIntact(original.dataDir(), copied);
         }
     }
 }

@@ -18,13 +18,13 @@ import io.grpc.health.v1.HealthGrpc;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.server.audit.AuditVerification;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.RunningGateway;
-import io.rollcall.systemtests.harness.Script;
 import io.rollcall.systemtests.harness.SmallDisk;
 import io.rollcall.systemtests.harness.TenantFiles;
 import io.rollcall.v1.GetLeaderRequest;
@@ -239,8 +239,7 @@ class UnfitGatewayIT {
             assertThat(listed(node1)).containsExactly(1, 2);
             a.shutDown();
             b.shutDown();
-            assertThat(Script.output("rollcall-gateway audit verify", a.dataDir(), b.dataDir()))
-                    .contains("consistent with each other");
+            AuditVerification.assertIntact(a.dataDir(), b.dataDir());
         }
     }
 

@@ -258,7 +258,9 @@ class BackupIT {
     }
 
     private static void verifyAuditLogs(String... dataDirs) {
-        run(0, Stream.concat(Stream.of("audit", "verify"), Stream.of(dataDirs)));
+        for (String dataDir : dataDirs) {
+            run(0, Stream.of("audit", "verify", dataDir));
+        }
     }
 
     private static String run(int exitCode, GatewayBuilder gateway, String... command) {

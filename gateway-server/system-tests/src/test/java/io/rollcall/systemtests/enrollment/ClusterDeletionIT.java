@@ -9,8 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rollcall.server.audit.AuditSource;
-import io.rollcall.server.audit.LogVerification;
+import io.rollcall.server.audit.AuditVerification;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.testing.SharedEtcd;
 import io.rollcall.systemtests.admin.ApiClient;
@@ -25,10 +24,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,10 +55,9 @@ class ClusterDeletionIT {
     }
 
     private void assertLogsVerify(String... gateways) throws Exception {
-        List<AuditSource> logs = Stream.of(gateways)
-                .map(name -> new AuditSource(dir.resolve(name).resolve("data")))
-                .toList();
-        assertThat(new LogVerification(logs, null, Set.of(), line -> {}).run()).isEmpty();
+        for (String name : gateways) {
+            AuditVerification.assertIntact(dir.resolve(name).resolve("data"));
+        }
     }
 
     @Test

@@ -28,8 +28,8 @@ import java.util.stream.Stream;
  *     alarm if only one gateway is left, and is forgotten otherwise.
  * </ul>
  *
- * A gateway is also forgotten when an administrator dismisses it, or when a new gateway starts at its address. Its
- * entry in the {@link Roster} always remains, so audit verification still requires its log. Thread-safe.
+ * A gateway is also forgotten when an administrator dismisses it, or when a new gateway starts at its address.
+ * Thread-safe.
  */
 public final class AbsentGateways {
     private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(10);

@@ -69,11 +69,6 @@ public final class MemberPublisher {
         nodeAddress = nodes;
     }
 
-    /** Returns the address to which nodes connect, or an empty string before {@link #advertise} is called. */
-    public String nodeAddress() {
-        return nodeAddress;
-    }
-
     /** Sets the address of this gateway's peer port, and the SPIFFE ID in this gateway's peer certificate. */
     public void advertisePeerPort(HostPort address, String id) {
         peerId = id;

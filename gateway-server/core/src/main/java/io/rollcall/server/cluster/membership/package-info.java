@@ -8,7 +8,6 @@
  *   MemberPublisher       writes this gateway's membership record (Member) to etcd
  *   Membership            holds the records of all running gateways
  *   AbsentGateways        reports the gateways that were lost or stopped, until they return or are dismissed
- *   Roster                also lists the gateways that have exited, so that a missing audit log can be detected
  *   PeerFailureDetector   revokes the lease of a peer whose process has exited
  *   PartialPartition      chooses the gateways that step down when gateways cannot reach each other
  * </pre>

@@ -1,10 +1,8 @@
 package io.rollcall.server.cluster.ownership;
 
 import io.rollcall.server.cluster.membership.GatewayLease;
-import io.rollcall.server.cluster.membership.Member;
 import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
-import io.rollcall.server.cluster.membership.Roster;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.etcd.EtcdException;
 import io.rollcall.server.store.etcd.EtcdStore;
@@ -16,13 +14,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this gateway in the gateway cluster. Five times per second, the loop renews the gateway's etcd lease, claims or
- * releases slots, and publishes the gateway's membership record and roster entry. Thread-safe.
+ * releases slots, and publishes the gateway's membership record. Thread-safe.
  */
 public final class OwnershipLoop {
     private static final Logger log = LoggerFactory.getLogger(OwnershipLoop.class);
@@ -36,7 +33,6 @@ public final class OwnershipLoop {
     private final Membership membership;
     private final GatewayLease lease;
     private final MemberPublisher publisher;
-    private final Roster roster;
     private final ScheduledExecutorService timer;
     private boolean didTickSucceed = true; // accessed only by the timer's thread
     private Future<?> startupRenewals = CompletableFuture.completedFuture(null); // accessed only during the startup
@@ -49,7 +45,6 @@ public final class OwnershipLoop {
             Membership membership,
             GatewayLease lease,
             MemberPublisher publisher,
-            Roster roster,
             ScheduledExecutorService timer) {
         this.rules = rules;
         this.store = store;
@@ -57,7 +52,6 @@ public final class OwnershipLoop {
         this.membership = membership;
         this.lease = lease;
         this.publisher = publisher;
-        this.roster = roster;
         this.timer = timer;
     }
 
@@ -102,14 +96,8 @@ public final class OwnershipLoop {
             store.format().raise(membership.commonFormat(), rules.rebalanceDelay());
         }
         // Check again, because the watch may have reported a rollback while the calls above were blocked.
-        // Without a lease, another process may be using this gateway's id, and so its roster entry.
-        if (store.isReplicating() && lease.current().id() != 0) {
-            // Add the address to the roster first, because a new membership record makes the others read the roster.
-            String address = publisher.nodeAddress();
-            roster.update(address, membership.all().stream().map(Member::id).collect(Collectors.toSet()));
-            if (!address.isEmpty()) {
-                publisher.publish(slots.hasSteppedDown(), store.appliedRevision());
-            }
+        if (store.isReplicating()) {
+            publisher.publish(slots.hasSteppedDown(), store.appliedRevision());
         }
     }
 

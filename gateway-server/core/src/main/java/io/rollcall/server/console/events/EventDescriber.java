@@ -122,9 +122,6 @@ final class EventDescriber {
             case RESTORED ->
                 "a backup" + (text("backup_time").isEmpty() ? "" : " from " + text("backup_time")) + " was restored at "
                         + text("restored_at") + " by the system user " + text("user");
-            case CLUSTER_JOINED -> "the gateway joined the gateway cluster as " + text("gateway");
-            case CLUSTER_MEMBER -> "gateway " + text("member") + " was running at " + text("seen");
-            case SUMMARIZING -> "the gateway started to summarize repeated registrations";
             case NAMESPACE_OPENED ->
                 (isInCluster
                                 ? "this gateway became the owner of the namespace"

@@ -27,7 +27,6 @@ import java.util.Optional;
  *   restore/ID/…      a batch of the keys that a restore has staged for the registry with that id
  *   restored/ID       the record of the restore that created the registry with that id
  *   p/ID              the lock of the process that uses a gateway id; attached to its lease
- *   g/ID              a gateway in the roster, which outlasts the gateway's process
  *   c/ACCOUNT/anna    a record of the admin console, here the account "anna"
  * </pre>
  *
@@ -129,11 +128,6 @@ public record EtcdKeys(String prefix) {
 
     public ByteString idLock(String id) {
         return key("p/" + id);
-    }
-
-    /** Returns the key of a gateway's roster entry. For an empty id, returns the prefix of these keys. */
-    public ByteString roster(String id) {
-        return key("g/" + id);
     }
 
     public ByteString trustDigests() {

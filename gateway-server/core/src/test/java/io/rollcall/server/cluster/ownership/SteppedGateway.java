@@ -4,8 +4,6 @@ import io.rollcall.server.cluster.membership.GatewayIdLock;
 import io.rollcall.server.cluster.membership.GatewayLease;
 import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
-import io.rollcall.server.cluster.membership.Roster;
-import io.rollcall.server.registry.RosterListener;
 import io.rollcall.server.store.etcd.Etcd;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdStore;
@@ -13,7 +11,6 @@ import io.rollcall.server.store.etcd.SeenRevision;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -49,20 +46,7 @@ public final class SteppedGateway {
         slots = new SlotClaimer(rules, etcd, keys, lease, membership, time, background);
         store = new EtcdStore(etcd, keys, seen, slots, List.of(membership, slots), random, time);
         lease.acquire();
-        Roster roster = new Roster(
-                etcd,
-                keys,
-                membership.self(),
-                Duration.ofDays(30),
-                Clock.fixed(Instant.EPOCH.plus(Duration.ofDays(1)), ZoneOffset.UTC),
-                new RosterListener() {
-                    @Override
-                    public void joined(String gateway, String registryId) {}
-
-                    @Override
-                    public void listed(Entry entry) {}
-                });
-        loop = new OwnershipLoop(rules, store, slots, membership, lease, publisher, roster, UNUSED_TIMER);
+        loop = new OwnershipLoop(rules, store, slots, membership, lease, publisher, UNUSED_TIMER);
     }
 
     public void tick() throws IOException {
