@@ -121,8 +121,9 @@ public final class ConfigCheck {
 
     private void checkCluster() {
         Cluster.checkCredentials(config, clock, problems);
-        if (config.get(Setting.PEER_PORT).isPresent()) {
+        if (Cluster.hasPeerPort(config)) {
             problems.check(() -> {
+                PeerTls.requireConfigured(config);
                 PeerTrust trust = new PeerTrust(config, clock);
                 trust.updateAlarms(alarms);
                 if (!config.issuesPeerCertificate()) {

@@ -52,6 +52,11 @@ public interface Cluster extends Reloadable, AutoCloseable {
         }
     }
 
+    /** Returns whether a gateway with this configuration opens the peer port. */
+    static boolean hasPeerPort(GatewayConfig config) {
+        return config.isShared();
+    }
+
     /** Loads the etcd and peer credentials that a start with this configuration would use. Opens no connection. */
     static void checkCredentials(GatewayConfig config, Clock clock, Problems problems) {
         if (config.isShared()) {

@@ -106,6 +106,7 @@ final class EtcdCluster implements Cluster {
         this.clock = clock;
         this.ticker = ticker;
         this.resources = resources;
+        PeerTls.requireConfigured(config);
         EtcdClient etcd = connect(config);
         resources.register(etcd::close);
         audit = Audit.open(
@@ -199,14 +200,14 @@ final class EtcdCluster implements Cluster {
         try (EtcdClient etcd = new EtcdClient(EtcdAddress.of(config))) {
             etcd.checkCredentialFiles(problems);
         }
-        if (config.get(Setting.PEER_PORT).isPresent()) {
-            PeerTls.check(config, clock, problems);
-        }
+        PeerTls.check(config, clock, problems);
     }
 
     @Override
     public void checkAddress(GatewayConfig changed) {
-        conflicts.checkReload(changed);
+        if (changed.isShared()) {
+            conflicts.checkReload(changed);
+        }
     }
 
     @Override
@@ -247,9 +248,6 @@ final class EtcdCluster implements Cluster {
 
     @Override
     public Forwarding forwarding(Registry registry, Leases leases, ReloadReports reports, SharedExecutors threads) {
-        if (config.get(Setting.PEER_PORT).isEmpty()) {
-            return Forwarding.NONE;
-        }
         PeerNetwork network = new PeerNetwork(config, peers, audit.access(), audit.refusals(), reports, clock, ticker);
         trust.includePeers(network::trustMaterial);
         ReplicaComparison replicas = new ReplicaComparison(store.registryId(), store.freshness());

@@ -72,7 +72,7 @@ public final class ConfigReader {
             Path server = dataDir.resolve(GatewayConfig.ISSUED_SERVER_FILE);
             values.putAll(Map.of(Setting.TLS_CERTIFICATE, server, Setting.TLS_KEY, server));
         }
-        if (isSet(Setting.PEER_PORT) && isIssued(Setting.PEER_CERTIFICATE, Setting.PEER_KEY)) {
+        if (isOnEtcd() && isIssued(Setting.PEER_CERTIFICATE, Setting.PEER_KEY)) {
             Optional<Path> peer = Optional.of(dataDir.resolve(GatewayConfig.ISSUED_PEER_FILE));
             values.putAll(Map.of(Setting.PEER_CERTIFICATE, peer, Setting.PEER_KEY, peer));
             // With an external server certificate, tls-ca may hold a CA that must not be able to admit gateways.
@@ -135,7 +135,10 @@ public final class ConfigReader {
 
     private void checkPorts() {
         Map<Object, Setting<?>> users = new HashMap<>();
-        List<Setting<?>> ports = new ArrayList<>(List.of(Setting.PORT, Setting.CONSOLE_PORT, Setting.PEER_PORT));
+        List<Setting<?>> ports = new ArrayList<>(List.of(Setting.PORT, Setting.CONSOLE_PORT));
+        if (isOnEtcd()) {
+            ports.add(Setting.PEER_PORT);
+        }
         if (hasMasterKey()) {
             ports.add(Setting.ENROLL_PORT);
         }
@@ -209,27 +212,20 @@ public final class ConfigReader {
 
     private void checkPeers() {
         checkIfParsed(Setting.PEER_PORT, Setting.STORE, (port, store) -> {
-            if (port.isPresent() && !store.equals("etcd")) {
-                problems.add(
-                        "peer-port: " + port.get() + " (allowed only if store is etcd, but store is " + store + ")");
+            if (isSet(Setting.PEER_PORT) && !isOnEtcd()) {
+                problems.add("peer-port: " + port + " (allowed only if store is etcd, but store is " + store + ")");
             }
         });
-        for (Setting<Optional<Path>> file : List.of(Setting.PEER_CERTIFICATE, Setting.PEER_KEY, Setting.PEER_CA)) {
-            checkIfParsed(Setting.PEER_PORT, file, (port, path) -> {
-                if (port.isPresent() && path.isEmpty()) {
-                    problems.add(file + ": missing (required if peer-port is set)");
-                }
-            });
-        }
     }
 
     private void checkAdvertisedAddress() {
-        checkIfParsed(Setting.ADVERTISE_PORTS, Setting.PEER_PORT, (ports, peerPort) -> {
-            if (ports.peer().isPresent() && peerPort.isEmpty()) {
-                problems.add("advertise-ports: has a peer port, but peer-port is not set (set both or neither)");
+        checkIfParsed(Setting.ADVERTISE_PORTS, Setting.STORE, (ports, store) -> {
+            if (ports.peer().isPresent() && !isOnEtcd()) {
+                problems.add(
+                        "advertise-ports: has a peer port (allowed only if store is etcd, but store is " + store + ")");
             }
             // With a translated port, a proxy on this machine may forward the connections to a loopback address.
-            if (ports.peer().isEmpty() && peerPort.isPresent()) {
+            if (ports.peer().isEmpty() && isOnEtcd()) {
                 checkIfParsed(Setting.HOST, Setting.ADVERTISE_HOST, (host, advertised) -> {
                     if (Host.isLoopback(host) && advertised.isPresent() && !Host.isLoopback(advertised.get())) {
                         problems.add("advertise-host: other gateways cannot connect to " + advertised.get()

@@ -163,17 +163,14 @@ public final class Setting<T> {
                     "DURATION")
             .clusterWide();
 
-    /**
-     * The value is empty if this gateway neither forwards requests to other gateways nor accepts forwarded requests.
-     */
-    public static final Setting<Optional<Integer>> PEER_PORT = new Setting<>(
+    public static final Setting<Integer> PEER_PORT = number(
             "peer-port",
             ReloadMode.AT_START,
-            "",
-            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(number(text, 0, 65535)),
+            "8092",
+            0,
+            65535,
             "Port to which other gateways forward writes and heartbeats for the namespaces that this gateway"
-                    + " owns. Requires the etcd store. Use 0 to pick a free port. Forwarding is disabled if not set.",
-            "N");
+                    + " owns. Open only if store is etcd. Use 0 to pick a free port.");
 
     /** If the value is empty, the gateway derives the host from {@link #HOST}. */
     public static final Setting<Optional<String>> ADVERTISE_HOST = new Setting<>(
@@ -198,13 +195,13 @@ public final class Setting<T> {
     public static final Setting<Optional<Path>> PEER_CERTIFICATE = optionalPath(
             "peer-certificate",
             "Path to the PEM file with the certificate that this gateway presents to other gateways."
-                    + " Required if peer-port is set, unless tls-ca-key is set.");
+                    + " Required if store is etcd, unless tls-ca-key is set.");
     public static final Setting<Optional<Path>> PEER_KEY =
             optionalPath("peer-key", "Path to the PEM file with the private key for peer-certificate.");
     public static final Setting<Optional<Path>> PEER_CA = optionalPath(
             "peer-ca",
             "Path to the PEM file with the CA certificates used to verify other gateways. Required if"
-                    + " peer-port is set. Defaults to tls-ca if the gateway issues both of its own certificates.");
+                    + " store is etcd. Defaults to tls-ca if the gateway issues both of its own certificates.");
     /** The value is empty if no revocation list is configured for the certificates of other gateways. */
     public static final Setting<Optional<Path>> PEER_CRL = optionalPath(
             "peer-crl", "Path to the PEM or DER file with the certificate revocation lists of the CAs in peer-ca.");

@@ -52,8 +52,7 @@ public final class OwnCertificates {
         Optional<Path> key = config.get(Setting.TLS_CA_KEY);
         this.caFiles =
                 FileWatch.loaded(key.map(file -> List.of(caFile(config), file)).orElse(List.of()));
-        this.advertisedHost =
-                key.isPresent() ? AdvertisedHost.of(config, new LocalNetwork()).name() : "";
+        this.advertisedHost = key.isPresent() ? AdvertisedHost.chooseName(config, new LocalNetwork()) : "";
         this.issuedAt = clock.instant();
         this.serverHosts = serverHosts(config);
     }

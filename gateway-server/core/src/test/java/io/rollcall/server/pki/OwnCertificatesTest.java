@@ -12,6 +12,7 @@ import io.rollcall.server.auth.cert.GatewayCa;
 import io.rollcall.server.auth.expiry.ExpiringFile;
 import io.rollcall.server.auth.expiry.FileExpiry;
 import io.rollcall.server.auth.trust.TrustPolicies;
+import io.rollcall.server.cluster.peer.PeerTls;
 import io.rollcall.server.config.ConfigSource;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
@@ -49,7 +50,7 @@ class OwnCertificatesTest {
             tls-ca-key: ca-key.pem
             """;
     private static final String EXTERNAL = "tls-certificate: cert.pem\ntls-key: key.pem\n";
-    private static final String PEERS = "store: etcd\netcd-endpoints: etcd:2379\netcd-ca: ca.pem\npeer-port: 0\n";
+    private static final String PEERS = "store: etcd\netcd-endpoints: etcd:2379\netcd-ca: ca.pem\n";
 
     @TempDir
     private Path dir;
@@ -300,7 +301,9 @@ class OwnCertificatesTest {
                 .hasMessageStartingWith("tls-ca: missing");
         assertThatThrownBy(() -> write(YAML + "tls-key: key.pem").read())
                 .hasMessageStartingWith("tls-certificate: missing");
-        assertThatThrownBy(() -> write(YAML + PEERS + EXTERNAL).read()).hasMessageStartingWith("peer-ca: missing");
+        assertThatThrownBy(() ->
+                        PeerTls.requireConfigured(write(YAML + PEERS + EXTERNAL).read()))
+                .hasMessageStartingWith("peer-ca: missing");
         assertThatThrownBy(() -> write(YAML + "admin-token-sha256: abc").read())
                 .hasMessageContaining("64 hexadecimal digits");
     }

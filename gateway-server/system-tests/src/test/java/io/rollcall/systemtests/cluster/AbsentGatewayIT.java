@@ -28,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests how the gateways on a real etcd report a gateway that was killed or stopped. */
 @Tag("long")
 class AbsentGatewayIT {
-    private static final String PEER_PORT = "--peer-port=0";
     private static final String ALARM = "type=\"gateway_missing\"} 1.0";
 
     @TempDir
@@ -65,9 +64,9 @@ class AbsentGatewayIT {
 
     @Test
     void aKilledGateway_isLostAtEveryGateway_untilItIsDismissed() throws Exception {
-        try (GatewayProcess killed = first(dir, PEER_PORT).startProcess()) {
+        try (GatewayProcess killed = first(dir).startProcess()) {
             JsonNode lost;
-            try (InProcessGateway survivor = second(killed, dir, PEER_PORT).start()) {
+            try (InProcessGateway survivor = second(killed, dir).start()) {
                 ConsoleHttp console = signIn(survivor, killed.consolePassword());
                 awaitState(console, killed, "running");
                 try (MemberChannel node = node(survivor, 1)) {
@@ -84,9 +83,9 @@ class AbsentGatewayIT {
             }
 
             String id = lost.path("id").asText();
-            try (InProcessGateway restarted = second(killed, dir, PEER_PORT).start();
+            try (InProcessGateway restarted = second(killed, dir).start();
                     InProcessGateway third =
-                            second(killed, dir.resolve("third"), PEER_PORT).start()) {
+                            second(killed, dir.resolve("third")).start()) {
                 ConsoleHttp console = signIn(third, ConsoleHttp.PASSWORD);
                 assertThat(awaitState(console, killed, "lost")).isEqualTo(lost);
                 awaitAlarm(restarted, true);
@@ -104,12 +103,12 @@ class AbsentGatewayIT {
 
     @Test
     void aStoppedGateway_raisesTheAlarmOnlyAfterTenMinutes_andANewGatewayAtItsAddressReplacesIt() throws Exception {
-        InProcessGateway stopped = first(dir, PEER_PORT).start();
+        InProcessGateway stopped = first(dir).start();
         try (stopped) {
             // The only gateway has nothing to hand over, but must still record that its shutdown was graceful.
             awaitState(signIn(stopped, stopped.consolePassword()), stopped, "running");
         }
-        try (InProcessGateway survivor = second(stopped, dir, PEER_PORT).start()) {
+        try (InProcessGateway survivor = second(stopped, dir).start()) {
             ConsoleHttp console = signIn(survivor, ConsoleHttp.PASSWORD);
             String id = awaitState(console, stopped, "stopped").path("id").asText();
             assertThat(ConsoleHttp.scrape(survivor)).doesNotContain(ALARM);
@@ -117,9 +116,8 @@ class AbsentGatewayIT {
             survivor.clock().stepWallClock(Duration.ofMinutes(10));
             awaitAlarm(survivor, true);
 
-            try (InProcessGateway replacement = second(stopped, dir.resolve("new"), PEER_PORT)
-                    .port(stopped.port())
-                    .start()) {
+            try (InProcessGateway replacement =
+                    second(stopped, dir.resolve("new")).port(stopped.port()).start()) {
                 awaitState(console, replacement, "running");
                 assertThat(console.page("/api/v1/gateways")).doesNotContain(id);
                 awaitAlarm(survivor, false);

@@ -35,17 +35,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the addresses at which gateways on a real etcd reach each other. A {@link Relay} acts as the NAT. */
 class AdvertisedAddressIT {
-    private static final String PEER_PORT = "--peer-port=0";
     private static final Pattern LISTENING = Pattern.compile("listening on peer port (\\d+)");
 
     @TempDir
     private Path dir;
 
-    private static String behind(Relay nat) {
+    static String behind(Relay nat) {
         return "--advertise-ports=peer=" + HostPort.parse(nat.target(), 1).port();
     }
 
-    private static int peerPort(RunningGateway gateway) {
+    static int peerPort(RunningGateway gateway) {
         return Integer.parseInt(LISTENING
                 .matcher(String.join("\n", gateway.log()))
                 .results()
@@ -59,9 +58,9 @@ class AdvertisedAddressIT {
     @Tag("long")
     void anAddressThatLeadsToTheWrongGateway_raisesAnAlarm_untilTheNatIsCorrected() throws Exception {
         try (Relay nat = new Relay(1);
-                InProcessGateway owner = first(dir, PEER_PORT, "--advertise-host=127.0.0.1", behind(nat))
-                        .start();
-                InProcessGateway other = second(owner, dir, PEER_PORT).start();
+                InProcessGateway owner =
+                        first(dir, "--advertise-host=127.0.0.1", behind(nat)).start();
+                InProcessGateway other = second(owner, dir).start();
                 MemberChannel node = node(other, 1)) {
             nat.redirect(peerPort(other));
             other.awaitLogged(nat.target().replace("localhost", "advertises 127.0.0.1")
@@ -77,14 +76,14 @@ class AdvertisedAddressIT {
     @Tag("long")
     @Test
     void anAddressThatLeadsToAnotherPeerCertificate_raisesAnAlarm() throws Exception {
-        try (InProcessGateway first = first(dir, PEER_PORT).start();
+        try (InProcessGateway first = first(dir).start();
                 Relay nat = new Relay(peerPort(first))) {
             Credential own = first.certs().serverIssuer().certificate(DevCerts.peer("other"));
             String certificate =
                     "--peer-certificate=" + Files.writeString(dir.resolve("cert.pem"), own.certificatePem());
             String key = "--peer-key=" + Files.writeString(dir.resolve("key.pem"), own.keyPem());
             try (InProcessGateway other =
-                    second(first, dir, PEER_PORT, behind(nat), certificate, key).start()) {
+                    second(first, dir, behind(nat), certificate, key).start()) {
                 first.awaitLogged("but that address leads to spiffe://rollcall.dev/ns/gateway/gateway/dev");
                 nat.redirect(peerPort(other));
                 first.awaitLogged("alarm cleared (was: gateway ");
@@ -95,11 +94,11 @@ class AdvertisedAddressIT {
     @Tag("long")
     @Test
     void i3_theAddressOfARunningGateway_isRefusedByAReloadAndByAStart() throws Exception {
-        try (InProcessGateway first = first(dir, PEER_PORT).start()) {
+        try (InProcessGateway first = first(dir).start()) {
             String taken = "peer=" + peerPort(first);
             Path own = Files.copy(
                     first.certs().configuration(), first.certs().dir().resolve("other.yaml"));
-            GatewayBuilder builder = second(first, dir, PEER_PORT, "--config=" + own);
+            GatewayBuilder builder = second(first, dir, "--config=" + own);
             try (InProcessGateway other = builder.start()) {
                 Files.writeString(own, "advertise-ports: " + taken + "\n", StandardOpenOption.APPEND);
                 other.awaitLogged("already advertises localhost:" + peerPort(first));
@@ -115,15 +114,15 @@ class AdvertisedAddressIT {
     @Tag("long")
     @Test
     void aReplacementForACrashedGateway_keepsItsLeaseWhileItWaits_andStarts() throws Exception {
-        try (InProcessGateway crashed = first(dir, PEER_PORT).start()) {
+        try (InProcessGateway crashed = first(dir).start()) {
             ConsoleHttp console = new ConsoleHttp(crashed);
             console.signIn("admin", crashed.consolePassword());
             await("the record to be published")
                     .until(() -> console.page("/gateways").contains(crashed.target()));
             crashed.clock().freeze();
             String address = "--advertise-ports=peer=" + peerPort(crashed);
-            try (InProcessGateway replacement = second(crashed, dir, PEER_PORT, address, "--cluster-lease-ttl=8s")
-                    .start()) {
+            try (InProcessGateway replacement =
+                    second(crashed, dir, address, "--cluster-lease-ttl=8s").start()) {
                 replacement.awaitReadiness(200);
                 assertThat(replacement.log()).noneMatch(line -> line.contains("lease expired"));
             }
@@ -138,10 +137,10 @@ class AdvertisedAddressIT {
         GatewayJvm jvm =
                 new GatewayJvm().options(List.of("-Djdk.net.hosts.file=" + hosts, "-Dsun.net.inetaddr.negative.ttl=0"));
         try (EtcdProcess etcd = EtcdProcess.start(Files.createDirectory(dir.resolve("etcd")), 1);
-                InProcessGateway first = first(dir, PEER_PORT, "--host=0.0.0.0", "--advertise-host=gateway.test")
+                InProcessGateway first = first(dir, "--host=0.0.0.0", "--advertise-host=gateway.test")
                         .options("--store", "etcd", "--etcd-endpoints", etcd.endpoints())
                         .start();
-                GatewayProcess other = second(first, dir, PEER_PORT, "--cluster-lease-ttl=3s")
+                GatewayProcess other = second(first, dir, "--cluster-lease-ttl=3s")
                         .options("--store", "etcd", "--etcd-endpoints", "etcd.test," + etcd.endpoints())
                         .startProcess(jvm)) {
             other.awaitLogged("these gateways are unreachable");

@@ -70,15 +70,14 @@ import org.junit.jupiter.api.io.TempDir;
  * namespace.
  */
 class AnyGatewayIT {
-    private static final String PEER_PORT = "--peer-port=0";
 
     @TempDir
     private Path dir;
 
     @Test
     void b3_l5_readyReportsAndConflictsWithoutTerms_workThroughEitherGateway() throws Exception {
-        try (InProcessGateway first = startFrozen(first(dir, PEER_PORT));
-                InProcessGateway other = startFrozen(second(first, dir, PEER_PORT));
+        try (InProcessGateway first = startFrozen(first(dir));
+                InProcessGateway other = startFrozen(second(first, dir));
                 MemberChannel node1 = node(other, 1);
                 MemberChannel node2 = node(first, 2)) {
             assertThat(registerAsJoining(node1, 1, 11).getIsBootstrap()).isTrue();
@@ -116,8 +115,8 @@ class AnyGatewayIT {
 
     @Test
     void callsToANonOwner_areForwardedToTheOwner() throws Exception {
-        try (InProcessGateway first = startFrozen(first(dir, PEER_PORT));
-                InProcessGateway other = startFrozen(second(first, dir, PEER_PORT));
+        try (InProcessGateway first = startFrozen(first(dir));
+                InProcessGateway other = startFrozen(second(first, dir));
                 MemberChannel node1 = node(other, 1);
                 MemberChannel node2 = node(other, 2)) {
             RegisterNodeResponse bootstrapReply = register(node1, 1, 11);
@@ -182,10 +181,9 @@ class AnyGatewayIT {
                     relayPermit.acquire();
                     relayPermit.release();
                 });
-                InProcessGateway first =
-                        startFrozen(first(dir, PEER_PORT).options(store).options(etcd.endpoints()));
+                InProcessGateway first = startFrozen(first(dir).options(store).options(etcd.endpoints()));
                 InProcessGateway other =
-                        startFrozen(second(first, dir, PEER_PORT).options(store).options(relay.target()));
+                        startFrozen(second(first, dir).options(store).options(relay.target()));
                 MemberChannel atOwner = node(first, 2);
                 MemberChannel atStandby = node(other, 1)) {
             GetLeaderRequest request = GetLeaderRequest.getDefaultInstance();
@@ -209,8 +207,8 @@ class AnyGatewayIT {
      */
     @Test
     void t1_b2_d1_whenTheOwnerIsKilled_callsWaitForTheNewOwner_andNoHeartbeatIsLost() throws Exception {
-        try (GatewayProcess first = first(dir, PEER_PORT).startProcess();
-                InProcessGateway other = startFrozen(second(first, dir, PEER_PORT));
+        try (GatewayProcess first = first(dir).startProcess();
+                InProcessGateway other = startFrozen(second(first, dir));
                 MemberChannel streaming = node(other, 1);
                 MemberChannel unary = nodeOfBeta(other, 1);
                 MemberChannel unregistered = nodeOfBeta(other, 2).connected()) {
@@ -274,8 +272,8 @@ class AnyGatewayIT {
     @Test
     void namespacesAreRebalanced_andSessionsContinue() throws Exception {
         List<MemberChannel> nodes = new ArrayList<>();
-        try (InProcessGateway first = startFrozen(first(dir, PEER_PORT).nodes(oneNodePerNamespace()));
-                InProcessGateway other = startFrozen(second(first, dir, PEER_PORT))) {
+        try (InProcessGateway first = startFrozen(first(dir).nodes(oneNodePerNamespace()));
+                InProcessGateway other = startFrozen(second(first, dir))) {
             for (String namespace : namespaces()) {
                 MemberChannel node = new MemberChannel(
                         other, first.certs().namespace(namespace).node(1));
@@ -306,7 +304,6 @@ class AnyGatewayIT {
     void rebalancingAndKillingAGateway_loseNoHeartbeats() throws Exception {
         Duration lease = Duration.ofSeconds(2);
         String[] options = {
-            PEER_PORT,
             "--cluster-lease-ttl=" + lease.toSeconds() + "s",
             "--cluster-grace=1s",
             // A client waits at most one heartbeat interval for a reply, so the interval must be longer than the time
@@ -352,8 +349,8 @@ class AnyGatewayIT {
      */
     @Test
     void lastSeenIsSharedWithPeers_andShutdownHandsOverSlotsFirst() throws Exception {
-        try (InProcessGateway first = startFrozen(first(dir, PEER_PORT));
-                InProcessGateway other = startFrozen(second(first, dir, PEER_PORT));
+        try (InProcessGateway first = startFrozen(first(dir));
+                InProcessGateway other = startFrozen(second(first, dir));
                 MemberChannel node1 = node(other, 1)) {
             register(node1, 1, 11);
             // Advance the clock until node 1's last heartbeat is more than two heartbeat intervals old, but not old
@@ -386,7 +383,7 @@ class AnyGatewayIT {
     @Tag("long")
     @Tag("alone")
     void afterSigterm_anotherGatewayTakesOverWithinFiveSeconds_andNoHeartbeatIsLost() throws Exception {
-        String[] options = {PEER_PORT, "--heartbeat-interval=4s"};
+        String[] options = {"--heartbeat-interval=4s"};
         try (GatewayProcess first = first(dir, options).startProcess();
                 InProcessGateway other = second(first, dir, options).start();
                 MemberNode member = new MemberNode(
@@ -405,8 +402,8 @@ class AnyGatewayIT {
 
     @Test
     void settingsAreComparedAfterAReload_andAStoppingNonOwnerRedirectsItsNodes() throws Exception {
-        try (InProcessGateway first = first(dir, PEER_PORT, "--quota-nodes=77").start();
-                InProcessGateway nonOwner = second(first, dir, PEER_PORT).start();
+        try (InProcessGateway first = first(dir, "--quota-nodes=77").start();
+                InProcessGateway nonOwner = second(first, dir).start();
                 MemberChannel node = node(nonOwner, 1)) {
             nonOwner.awaitLogged("disagree on these settings: quota-nodes;");
             Files.writeString(first.certs().configuration(), "quota-nodes: 77\n", StandardOpenOption.APPEND);
@@ -425,7 +422,7 @@ class AnyGatewayIT {
                     .hasMessageContaining("connect to another");
 
             try (InProcessGateway restarted =
-                    second(first, dir, PEER_PORT, "--node-timeout=301s").start()) {
+                    second(first, dir, "--node-timeout=301s").start()) {
                 restarted.awaitLogged("disagree on these settings: node-timeout");
             }
         }
@@ -438,13 +435,12 @@ class AnyGatewayIT {
      */
     @Test
     void i2_aGatewayWithARevokedCertificate_stepsDown_andRejoinsWithANewCertificate() throws Exception {
-        try (InProcessGateway first = first(dir, PEER_PORT).start()) {
+        try (InProcessGateway first = first(dir).start()) {
             CertificateIssuer issuer = first.certs().serverIssuer();
             Path firstPeerDir = first.certs().dir().resolve("gateway/peer");
             Path crl = Files.writeString(dir.resolve("crl.pem"), issuer.revocationList());
             write(issuer.certificate(DevCerts.peer("other")), dir);
             String[] options = {
-                PEER_PORT,
                 "--peer-certificate=" + dir.resolve("cert.pem"),
                 "--peer-key=" + dir.resolve("key.pem"),
                 "--peer-crl=" + crl

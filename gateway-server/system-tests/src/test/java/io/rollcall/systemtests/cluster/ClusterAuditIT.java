@@ -25,15 +25,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the audit logs of two gateways that own a namespace in turn. */
 class ClusterAuditIT {
-    private static final String PEER_PORT = "--peer-port=0";
 
     @Test
     void d2_aKillBetweenARecordAndItsCommit_leavesLogsThatVerify(@TempDir Path dir) throws Exception {
         GatewayJvm crashing = new GatewayJvm()
                 .main(CrashingGateway.class)
                 .environment(Map.of(CrashingGateway.CRASH_AT, CrashingGateway.Point.BEFORE_WRITE + ":2"));
-        try (GatewayProcess a = first(dir, PEER_PORT).startProcess(crashing);
-                InProcessGateway b = GatewayPair.startFrozen(second(a, dir, PEER_PORT));
+        try (GatewayProcess a = first(dir).startProcess(crashing);
+                InProcessGateway b = GatewayPair.startFrozen(second(a, dir));
                 MemberChannel forwarded = node(b, 1);
                 MemberChannel blocked = node(a, 2)) {
             register(forwarded, 1, 11);

@@ -18,14 +18,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the Events page of two gateways on a real etcd. */
 class ClusterEventsIT {
-    private static final String PEER_PORT = "--peer-port=0";
     private static final String LOCAL = " <span class=\"tag\" title=\"Other gateways do not list this event\">local";
 
     @Test
     @Tag("long")
     void everyGatewayListsEachChangeOnce_acrossAHandoverAndARestart(@TempDir Path dir) throws Exception {
-        try (InProcessGateway first = first(dir, PEER_PORT).start();
-                InProcessGateway other = second(first, dir, PEER_PORT).start();
+        try (InProcessGateway first = first(dir).start();
+                InProcessGateway other = second(first, dir).start();
                 MemberChannel node1 = node(other, 1);
                 MemberChannel node2 = node(other, 2)) {
             ConsoleHttp console = new ConsoleHttp(other);
@@ -53,8 +52,7 @@ class ClusterEventsIT {
                             .statusCode())
                     .isEqualTo(303);
 
-            try (InProcessGateway restarted =
-                    first(dir, PEER_PORT).certs(first.certs()).start()) {
+            try (InProcessGateway restarted = first(dir).certs(first.certs()).start()) {
                 assertThat(changes(restarted, console))
                         .containsOnlyOnce("Node 1 registered")
                         .containsOnlyOnce("Node 2 registered")

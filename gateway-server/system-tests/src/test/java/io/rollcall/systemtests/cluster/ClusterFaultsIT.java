@@ -3,13 +3,11 @@ package io.rollcall.systemtests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.health.v1.HealthGrpc;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.testing.EtcdProcess;
+import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayProcess;
@@ -126,17 +124,17 @@ class ClusterFaultsIT {
             gateway = builder.certs(gateway.certs()).port(gateway.port()).startProcess();
         }
 
+        /** Returns whether the gateway owns the nodes' namespace, according to its audit log. */
         boolean isOwner() {
-            try (MemberChannel channel = NodeCalls.node(gateway, 1)) {
-                return HealthGrpc.newBlockingStub(channel.channel())
-                                .check(HealthCheckRequest.newBuilder()
-                                        .setService("rollcall.v1.GatewayService")
-                                        .build())
-                                .getStatus()
-                        == ServingStatus.SERVING;
-            } catch (Exception unreachable) {
-                return false;
-            }
+            Instant opened = latest("namespace-opened", "alpha");
+            return opened.isAfter(latest("namespace-closed", "alpha")) && opened.isAfter(latest("gateway-started", ""));
+        }
+
+        private Instant latest(String event, String namespace) {
+            return new AuditLines(gateway.dataDir())
+                    .of(event, record -> record.path("namespace").asText().equals(namespace)).stream()
+                            .map(record -> Instant.parse(record.path("time").asText()))
+                            .reduce(Instant.MIN, (earlier, later) -> later);
         }
     }
 

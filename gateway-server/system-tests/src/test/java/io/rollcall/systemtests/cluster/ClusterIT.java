@@ -8,10 +8,8 @@ import static io.rollcall.systemtests.harness.NodeCalls.node;
 import static io.rollcall.systemtests.harness.NodeCalls.register;
 import static io.rollcall.systemtests.harness.NodeCalls.stub;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -26,9 +24,9 @@ import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;
-import io.rollcall.systemtests.harness.LongLivedClient;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.MemberNode;
+import io.rollcall.systemtests.harness.Relay;
 import io.rollcall.systemtests.harness.RunningGateway;
 import io.rollcall.v1.GetNodesRequest;
 import java.nio.file.Files;
@@ -43,10 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests two gateways on a real etcd. The gateways have no peer ports, so they cannot forward calls to each other. One
- * gateway owns all namespaces, and the other is a standby that can take over.
- */
+/** Tests two gateways on a real etcd. The first one owns all namespaces, and the other is a standby. */
 class ClusterIT {
     private static final String PASSWORD_FILE = "console-admin-password";
 
@@ -60,9 +55,9 @@ class ClusterIT {
     }
 
     @Test
-    void aStandby_servesReads_butRefusesWritesAndReportsNotServing() throws Exception {
+    void aStandby_servesReads_forwardsWrites_andReportsServing() throws Exception {
         try (InProcessGateway first = first(dir).start();
-                InProcessGateway standby = second(first, dir).start();
+                InProcessGateway standby = GatewayPair.startFrozen(second(first, dir));
                 MemberChannel channel = node(first, 1);
                 MemberChannel standbyChannel = node(standby, 1)) {
             long revision = register(channel, 1, 11).getRevision();
@@ -80,14 +75,11 @@ class ClusterIT {
                     .as("the reply is not older than the caller's known revision")
                     .isEqualTo(revision);
             assertThat(listed(standbyChannel)).containsExactly(1);
-            assertThatThrownBy(() -> register(standbyChannel, 1, 11))
-                    .isInstanceOfSatisfying(StatusRuntimeException.class, refused -> {
-                        assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-                        assertThat(LongLivedClient.reason(refused)).contains("NOT_OWNER");
-                    });
+            assertThat(register(standbyChannel, 1, 11).getStatus()).isEqualTo("updated");
+            assertThat(standby.ownedSlots()).isZero();
             for (String service : List.of("rollcall.v1.GatewayService", "GatewayService")) {
                 await().until(() -> health(channel, service) == ServingStatus.SERVING);
-                assertThat(health(standbyChannel, service)).isEqualTo(ServingStatus.NOT_SERVING);
+                await().until(() -> health(standbyChannel, service) == ServingStatus.SERVING);
             }
             assertThat(health(standbyChannel, "")).isEqualTo(ServingStatus.SERVING);
             assertThat(new ConsoleProbes(standby).ready()).isEqualTo("200 ok");
@@ -217,7 +209,7 @@ class ClusterIT {
                 await().ignoreExceptionsInstanceOf(StatusRuntimeException.class).untilAsserted(() -> assertThat(
                                 heartbeat(atStandby, 1, 11).getStatus())
                         .isEqualTo("acknowledged"));
-                assertThatThrownBy(() -> register(atFirst, 1, 12)).hasMessageContaining("UNAVAILABLE");
+                await("the previous owner to give up its slots").until(() -> first.ownedSlots() == 0);
             }
         }
     }
@@ -233,7 +225,8 @@ class ClusterIT {
         // a small margin.
         Duration leaseExtension = Duration.ofSeconds(9);
         List<MemberNode> members = new ArrayList<>();
-        try (EtcdProcess etcd = EtcdProcess.start(dir, 3)) {
+        try (EtcdProcess etcd = EtcdProcess.start(dir, 3);
+                Relay entrance = new Relay(1)) {
             String[] options = {
                 "--store",
                 "etcd",
@@ -243,23 +236,26 @@ class ClusterIT {
                 "--node-timeout=60s"
             };
             try (GatewayProcess first = first(dir, options)
-                            .nodes(List.of(NodeRange.of("alpha", 1, sessions)))
-                            .startProcess();
-                    InProcessGateway standby = second(first, dir, options).start();
-                    MemberChannel probe = node(standby, 1)) {
-                List<String> targets = List.of(first.target(), standby.target());
+                    .nodes(List.of(NodeRange.of("alpha", 1, sessions)))
+                    .startProcess()) {
+                // The standby runs only briefly before the kill, so that rebalancing does not move the namespace to it.
+                GatewayBuilder second = second(first, dir, options);
+                List<String> targets = List.of(first.target(), entrance.target());
                 for (int id = 1; id <= sessions; id++) {
                     members.add(new MemberNode(
                             targets, first.certs().namespace("alpha").nodeDirectory(id)));
                 }
-                Instant killed = Instant.now();
-                first.process().kill();
-                await().until(() -> health(probe, "rollcall.v1.GatewayService") == ServingStatus.SERVING);
-                Duration takeover = Duration.between(killed, standby.awaitTakeover(killed));
-                System.out.printf(
-                        "ClusterIT: with %d sessions the standby took over after %d ms (lease %d ms)%n",
-                        sessions, takeover.toMillis(), lease.toMillis());
-                MemberNode.awaitHeartbeats(members, standby, leaseExtension);
+                try (InProcessGateway standby = second.start()) {
+                    entrance.redirect(standby.port());
+                    Instant killed = Instant.now();
+                    first.process().kill();
+                    Duration takeover = Duration.between(killed, standby.awaitTakeover(killed));
+                    System.out.printf(
+                            "ClusterIT: with %d sessions the standby took over after %d ms (lease %d ms)%n",
+                            sessions, takeover.toMillis(), lease.toMillis());
+                    MemberNode.awaitHeartbeats(members, standby, leaseExtension);
+                    members.forEach(MemberNode::close);
+                }
             } finally {
                 members.forEach(MemberNode::close);
             }

@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that each metric of a gateway cluster changes when, and only when, the event that it measures occurs. */
 @Tag("long")
 class ClusterMetricsIT {
-    private static final String PEER_PORT = "--peer-port=0";
     private static final String COMMITS = "rollcall_commit_duration_seconds_count";
     private static final String REACHABLE = "rollcall_cluster_peers{status=\"reachable\"}";
     private static final String UNREACHABLE = "rollcall_cluster_peers{status=\"unreachable\"}";
@@ -50,8 +49,8 @@ class ClusterMetricsIT {
 
     @Test
     void forwardedCalls_commits_peers_andHandovers_areCountedAtTheRightGateway() throws Exception {
-        try (GatewayProcess owner = first(dir, PEER_PORT).startProcess();
-                InProcessGateway standby = second(owner, dir, PEER_PORT).start();
+        try (GatewayProcess owner = first(dir).startProcess();
+                InProcessGateway standby = second(owner, dir).start();
                 MemberChannel direct = node(owner, 1);
                 MemberChannel indirect = node(standby, 2)) {
             awaitValue(owner, OWNED_SLOTS, SLOTS);
@@ -100,11 +99,9 @@ class ClusterMetricsIT {
     @Test
     void anOwnerThatIsCutOffFromEtcd_stopsCountingTheSlotsThatItHasLost() throws Exception {
         try (Relay relay = relayToEtcd();
-                InProcessGateway owner = first(dir, PEER_PORT)
-                        .options(store)
-                        .options(relay.target())
-                        .start();
-                InProcessGateway standby = second(owner, dir, PEER_PORT)
+                InProcessGateway owner =
+                        first(dir).options(store).options(relay.target()).start();
+                InProcessGateway standby = second(owner, dir)
                         .options(store)
                         .options(SharedEtcd.get().endpoints())
                         .start()) {
@@ -123,11 +120,11 @@ class ClusterMetricsIT {
     @Test
     void aHungConnectionToEtcd_raisesTheLagAndTheEtcdLatency() throws Exception {
         try (Relay relay = relayToEtcd();
-                InProcessGateway owner = first(dir, PEER_PORT)
+                InProcessGateway owner = first(dir)
                         .options(store)
                         .options(SharedEtcd.get().endpoints())
                         .start();
-                InProcessGateway standby = second(owner, dir, PEER_PORT)
+                InProcessGateway standby = second(owner, dir)
                         .options(store)
                         .options(relay.target())
                         .start();

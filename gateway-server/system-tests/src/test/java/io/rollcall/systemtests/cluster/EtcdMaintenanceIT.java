@@ -27,6 +27,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
@@ -146,6 +147,8 @@ class EtcdMaintenanceIT {
             Replay replay = new Replay();
             TestWatchClient watcher = new TestWatchClient(atStandby.channel(), replay, Integer.MAX_VALUE);
             await().until(() -> replay.revision() > 0);
+            // Otherwise the standby could become stale, learn from its peer that it is behind, and close the watch.
+            standby.clock().freeze();
             relayPermit.acquire();
             // Close the standby's connections to etcd. Open connections would buffer the events that the
             // standby is meant to miss.
@@ -256,6 +259,10 @@ class EtcdMaintenanceIT {
 
     /** Returns the command-line arguments that point a maintenance script at the given gateway's etcd. */
     private static Object[] arguments(GatewayBuilder gateway, Path... file) {
-        return Stream.concat(Stream.of(file), gateway.arguments().stream()).toArray();
+        // These commands open no peer port, so they must work without its credentials.
+        List<String> noPeers = List.of("--peer-certificate=", "--peer-key=", "--peer-ca=");
+        return Stream.of(List.of(file), gateway.arguments(), noPeers)
+                .flatMap(List::stream)
+                .toArray();
     }
 }

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code scripts/test --all}.
  */
 class GuaranteesOnEtcdIT {
-    private static final String PEER_PORT = "--peer-port=0";
     private static final int NODES = 5;
 
     @TempDir
@@ -46,8 +45,8 @@ class GuaranteesOnEtcdIT {
     @Test
     void b1_ofNodesThatRegisterConcurrentlyAtTwoGateways_exactlyOneBootstraps() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (InProcessGateway owner = startFrozen(first(dir, PEER_PORT));
-                InProcessGateway other = startFrozen(second(owner, dir, PEER_PORT))) {
+        try (InProcessGateway owner = startFrozen(first(dir));
+                InProcessGateway other = startFrozen(second(owner, dir))) {
             CyclicBarrier connected = new CyclicBarrier(NODES);
             List<Callable<Boolean>> nodes = new ArrayList<>();
             for (int i = 1; i <= NODES; i++) {

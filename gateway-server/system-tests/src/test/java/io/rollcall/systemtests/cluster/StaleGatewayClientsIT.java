@@ -97,8 +97,8 @@ class StaleGatewayClientsIT {
 
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-    void r2_clientsOfAGatewayWithoutEtcd_seeTheNewLeaderInTime(boolean hasPeerPort, boolean isOwner) throws Exception {
-        startGateways(hasPeerPort, isOwner);
+    void r2_clientsOfAGatewayWithoutEtcd_seeTheNewLeaderInTime(boolean reachesPeer, boolean isOwner) throws Exception {
+        startGateways(reachesPeer, isOwner);
         startClients();
         GatewayClient reporter = client(List.of(healthy.target()), Duration.ofSeconds(1));
         List<Instant> joinTimes = await().ignoreExceptions().until(() -> joinTimes(reporter), it -> it.size() == 2);
@@ -116,12 +116,12 @@ class StaleGatewayClientsIT {
                         "Java read", () -> isNode3(reader.leader().leader()),
                         "Python watch", () -> lastPythonLine().contains("watch=3"),
                         "Python read", () -> lastPythonLine().contains("read=3 stale=False")));
-        System.out.printf("StaleGatewayClientsIT: peer port %s, owner %s: %s%n", hasPeerPort, isOwner, times);
+        System.out.printf("StaleGatewayClientsIT: reaches peer %s, owner %s: %s%n", reachesPeer, isOwner, times);
         assertThat(times.values()).allSatisfy(time -> assertThat(time)
                 .isLessThan(LEASE.plus(GRACE).plusSeconds(5)));
         assertThat(runCli(String.join(",", targets), "leader")).isEqualTo("node 3 at 10.0.0.3:5000, term 2");
         await().untilAsserted(() -> assertThat(runCli(isolated.target(), "doctor"))
-                .contains(hasPeerPort ? "FAIL  state: " : "WARN  state: "));
+                .contains(reachesPeer ? "FAIL  state: " : "WARN  state: "));
         await().until(() -> session.state() == SessionState.REGISTERED);
         assertThat(joinTimes(reporter)).as("the sessions have continued").isEqualTo(joinTimes);
 
@@ -164,28 +164,41 @@ class StaleGatewayClientsIT {
         await().until(() -> reader.leader().age().isZero() && lastPythonLine().endsWith("stale=False"));
     }
 
-    private void startGateways(boolean hasPeerPort, boolean isOwner) throws IOException {
+    private void startGateways(boolean reachesPeer, boolean isOwner) throws IOException {
         etcd = open(EtcdProcess.start(dir, 1));
-        Relay link = open(new Relay(etcd.addresses().get(0).port(), () -> {
-            etcdLink.acquire();
-            etcdLink.release();
-        }));
-        InProcessGateway owner = open(builder("owner", hasPeerPort, isOwner ? link.target() : etcd.endpoints())
-                .start());
+        Relay link = interruptibleLink(etcd.addresses().get(0).port());
+        InProcessGateway owner = start(builder("owner", isOwner ? link.target() : etcd.endpoints()), reachesPeer);
         await().until(() -> owner.ownedSlots() == InProcessGateway.SLOTS);
-        InProcessGateway standby = open(builder("standby", hasPeerPort, isOwner ? etcd.endpoints() : link.target())
-                .certs(owner.certs())
-                .start());
+        InProcessGateway standby = start(
+                builder("standby", isOwner ? etcd.endpoints() : link.target()).certs(owner.certs()), reachesPeer);
         isolated = isOwner ? owner : standby;
         healthy = isOwner ? standby : owner;
     }
 
-    private GatewayBuilder builder(String name, boolean hasPeerPort, String etcdEndpoints) {
-        GatewayBuilder builder = GatewayBuilder.in(dir.resolve(name))
+    private Relay interruptibleLink(int port) throws IOException {
+        return open(new Relay(port, () -> {
+            etcdLink.acquire();
+            etcdLink.release();
+        }));
+    }
+
+    /** @param reachesPeer false to cut the traffic between the gateways together with the link to etcd */
+    private InProcessGateway start(GatewayBuilder builder, boolean reachesPeer) throws IOException {
+        if (reachesPeer) {
+            return open(builder.start());
+        }
+        Relay nat = interruptibleLink(1);
+        InProcessGateway gateway =
+                open(builder.options(AdvertisedAddressIT.behind(nat)).start());
+        nat.redirect(AdvertisedAddressIT.peerPort(gateway));
+        return gateway;
+    }
+
+    private GatewayBuilder builder(String name, String etcdEndpoints) {
+        return GatewayBuilder.in(dir.resolve(name))
                 .options("--store", "etcd", "--etcd-endpoints=" + etcdEndpoints, "--heartbeat-interval=2s")
                 .options("--cluster-lease-ttl=" + LEASE.toSeconds() + "s", "--cluster-grace=" + GRACE.toSeconds() + "s")
                 .options(GatewayBuilder.NO_RATE_LIMITS);
-        return hasPeerPort ? builder.options("--peer-port=0") : builder;
     }
 
     /** Connects each client while only the isolated gateway is reachable, and then registers both nodes. */

@@ -43,7 +43,6 @@ import org.junit.jupiter.api.io.TempDir;
  * etcd lease is so long that no slot moves because of rebalancing or an expired lease.
  */
 class UnfitGatewayIT {
-    private static final String PEER_PORT = "--peer-port=0";
 
     /** A namespace that has the same slot as alpha. */
     private static final String NEIGHBOR = "tenant-48";
@@ -110,8 +109,8 @@ class UnfitGatewayIT {
     @Test
     @Tag("long")
     void i4_aNamespaceThatTheOwnerLacks_worksThroughTheGatewayThatHasIt_andSoDoesItsNeighbor() throws Exception {
-        try (InProcessGateway a = gateway("a", without("alpha"), PEER_PORT).start();
-                InProcessGateway b = gateway("b", complete, PEER_PORT).start();
+        try (InProcessGateway a = gateway("a", without("alpha")).start();
+                InProcessGateway b = gateway("b", complete).start();
                 MemberChannel alpha = node(b, 1);
                 MemberChannel neighbor = neighbor(a)) {
             assertThat(register(alpha, 1, 11).getIsBootstrap()).isTrue();
@@ -122,7 +121,7 @@ class UnfitGatewayIT {
 
     @Test
     @Tag("long")
-    void withoutPeerPorts_allNamespacesMoveToTheFirstGatewayThatLoadsANewOne() throws Exception {
+    void aSlot_movesToTheFirstGatewayThatLoadsANewNamespaceInIt() throws Exception {
         try (InProcessGateway a = gateway("a", without(NEIGHBOR)).start();
                 InProcessGateway b = gateway("b", without(NEIGHBOR)).start();
                 MemberChannel atA = node(a, 1);
@@ -131,11 +130,11 @@ class UnfitGatewayIT {
             configure("b", complete);
             b.sendSighup();
 
-            b.awaitTakeover(Instant.EPOCH);
+            await().until(() -> b.ownedSlots() == 1);
             try (MemberChannel neighbor = neighbor(b)) {
                 registerEventually(neighbor, 1, 11);
             }
-            awaitHealth(atA, ServingStatus.NOT_SERVING);
+            assertThat(heartbeat(atA, 1, 11).getStatus()).isEqualTo("acknowledged");
             assertThat(heartbeat(atB, 1, 11).getStatus()).isEqualTo("acknowledged");
             awaitOnGatewaysPage(b, a, "Has no configuration for " + NEIGHBOR + ".");
         }
@@ -143,12 +142,10 @@ class UnfitGatewayIT {
 
     @Test
     void i4_anOwnerWithAnUnreadableCa_servesTheNamespaceForTheGatewayThatCanReadIt() throws Exception {
-        try (InProcessGateway a =
-                        gateway("a", withUnreadableCa("alpha"), PEER_PORT).start();
+        try (InProcessGateway a = gateway("a", withUnreadableCa("alpha")).start();
                 MemberChannel neighbor = neighbor(a)) {
             AuditLines audit = new AuditLines(a.dataDir());
-            try (InProcessGateway b =
-                            gateway("b", withUnreadableCa(NEIGHBOR), PEER_PORT).start();
+            try (InProcessGateway b = gateway("b", withUnreadableCa(NEIGHBOR)).start();
                     MemberChannel alpha = node(b, 1);
                     MemberChannel unverifiable = node(a, 2)) {
                 register(alpha, 1, 11);
@@ -166,8 +163,8 @@ class UnfitGatewayIT {
     @Test
     @Tag("long")
     void i4_ifNoGatewayHasBothNamespacesOfASlot_theOwnerKeepsIt_andAnAlarmNamesTheCause() throws Exception {
-        try (InProcessGateway a = gateway("a", without(NEIGHBOR), PEER_PORT).start();
-                InProcessGateway b = gateway("b", without("alpha"), PEER_PORT).start();
+        try (InProcessGateway a = gateway("a", without(NEIGHBOR)).start();
+                InProcessGateway b = gateway("b", without("alpha")).start();
                 MemberChannel alpha = node(a, 1);
                 MemberChannel neighbor = neighbor(b)) {
             b.awaitLogged("gateway " + a.target() + ", does not have it in its configuration");
@@ -186,8 +183,8 @@ class UnfitGatewayIT {
     @Tag("long")
     void aGatewayWithAFullDisk_handsOver_keepsForwarding_andTakesOverAgainAfterItRecovers() throws Exception {
         try (SmallDisk disk = new SmallDisk(dir.resolve("a/data"), "8m");
-                InProcessGateway a = gateway("a", complete, PEER_PORT).start();
-                InProcessGateway b = gateway("b", complete, PEER_PORT).start();
+                InProcessGateway a = gateway("a", complete).start();
+                InProcessGateway b = gateway("b", complete).start();
                 MemberChannel leader = node(a, 1);
                 MemberChannel follower = node(a, 2)) {
             register(leader, 1, 11);
@@ -221,8 +218,8 @@ class UnfitGatewayIT {
     @Test
     @Tag("long")
     void d2_aGatewayWithAHangingDisk_handsOver_andLaterRetractsTheChangeThatTimedOut() throws Exception {
-        try (InProcessGateway a = gateway("a", complete, PEER_PORT).start();
-                InProcessGateway b = gateway("b", complete, PEER_PORT).start();
+        try (InProcessGateway a = gateway("a", complete).start();
+                InProcessGateway b = gateway("b", complete).start();
                 MemberChannel node1 = node(a, 1);
                 MemberChannel node2 = node(a, 2);
                 MemberChannel node3 = node(a, 3)) {
@@ -246,8 +243,8 @@ class UnfitGatewayIT {
     @Test
     @Tag("long")
     void aHangingDisk_isNoticedWithoutAChange() throws Exception {
-        try (InProcessGateway a = gateway("a", complete, PEER_PORT).start();
-                InProcessGateway b = gateway("b", complete, PEER_PORT).start();
+        try (InProcessGateway a = gateway("a", complete).start();
+                InProcessGateway b = gateway("b", complete).start();
                 AutoCloseable hang = a.hangAuditLog();
                 MemberChannel reader = node(a, 1)) {
             assertThat(listed(reader)).as("the new connection is audited").isEmpty();

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 /**
  * Builds a test gateway that uses development certificates and listens on free ports. The gateway keeps its files in
@@ -24,6 +25,8 @@ public final class GatewayBuilder {
     public static final String[] NO_RATE_LIMITS = {
         "--quota-write-rate", "1000000", "--quota-read-rate", "1000000", "--quota-node-write-rate", "1000000"
     };
+
+    private static final Pattern STORE_OPTION = Pattern.compile("--store[= ](\\w+)");
 
     private final Path dir;
     private final List<String> options = new ArrayList<>();
@@ -146,8 +149,19 @@ public final class GatewayBuilder {
                     "--public-addresses=localhost",
                     "--enroll-port=0"));
         }
+        if (lastStore(arguments, options).equals("etcd")) {
+            arguments.add("--peer-port=0");
+        }
         arguments.addAll(options);
         return arguments;
+    }
+
+    private static String lastStore(List<String> defaults, List<String> overrides) {
+        return STORE_OPTION
+                .matcher(String.join(" ", defaults) + " " + String.join(" ", overrides))
+                .results()
+                .map(match -> match.group(1))
+                .reduce("", (earlier, later) -> later);
     }
 
     private Path dataDir() {

@@ -95,7 +95,7 @@ class CheckConfigIT {
     private static Fault withPeers(String options) {
         return test -> {
             test.gateway.onEtcd();
-            options("--peer-port=0 " + options).apply(test);
+            options(options).apply(test);
         };
     }
 
@@ -115,6 +115,10 @@ class CheckConfigIT {
                 row(Effect.NO_START, "does not belong", options("--tls-key=@alpha/node-1/key.pem")),
                 row(Effect.NO_START, "alpha/ca.pem", options("--dev=false")),
                 row(Effect.NO_START, "a usable token", options("--metrics-token=@junk")),
+                row(
+                        Effect.NO_START,
+                        "peer-certificate, peer-key, peer-ca: missing (store is etcd",
+                        options(ETCD + "--peer-certificate= --peer-key= --peer-ca=")),
                 row(Effect.NO_START, "etcd-ca", options(ETCD + "--etcd-ca=@junk")),
                 row(Effect.ALPHA_NOT_SERVED, "not a JWK set", file("alpha/jwks.json", "[]")));
     }

@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
  * <p>The default methods describe {@link #NONE}.
  */
 public interface Forwarding extends ActionHandler, AutoCloseable {
-    /** The forwarding of a gateway without a peer port, which refuses calls for the namespaces that it does not own. */
+    /** The forwarding of a standalone gateway, which owns every namespace. */
     Forwarding NONE = new Forwarding() {};
 
     /** Returns whether another gateway owns the namespace and accepts forwarded calls. */
@@ -96,7 +96,7 @@ public interface Forwarding extends ActionHandler, AutoCloseable {
      */
     default void drain(Runnable disconnectNodes) {}
 
-    /** Returns the figures for the metrics, or empty without a peer port. */
+    /** Returns the figures for the metrics, or empty for a standalone gateway. */
     default Optional<PeerStatistics> statistics() {
         return Optional.empty();
     }

@@ -70,24 +70,17 @@ public final class AddressConflicts {
     }
 
     private List<Conflict> find(GatewayConfig config, AdvertisedHost host) {
-        Optional<Integer> port = config.get(Setting.PEER_PORT).map(host.ports().peer()::orElse);
-        if (port.isEmpty()) {
-            return List.of();
-        }
+        int port = host.ports().peer().orElse(config.get(Setting.PEER_PORT));
         return membership.all().stream()
                 .filter(other -> !other.id().equals(membership.self()) && !other.isLeaving())
                 .filter(other -> !membership.isReplaced(other))
-                .flatMap(other ->
-                        problem(host.name(), port.get(), other).map(found -> new Conflict(other, found)).stream())
+                .flatMap(other -> problem(host.name(), port, other).map(found -> new Conflict(other, found)).stream())
                 .toList();
     }
 
     /** @param port the advertised port, or 0 if the gateway picks a free port */
     private Optional<String> problem(String host, int port, Member other) {
         HostPort theirs = other.peers();
-        if (theirs == null) {
-            return Optional.empty();
-        }
         if (theirs.host().equalsIgnoreCase(host) && theirs.port() == port) {
             return Optional.of("the running gateway " + other.id() + " already advertises " + theirs);
         }

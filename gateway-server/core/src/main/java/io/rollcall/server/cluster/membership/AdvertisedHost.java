@@ -28,24 +28,27 @@ public record AdvertisedHost(String name, AdvertisedPorts ports) {
     /**
      * Chooses the host. May block on DNS lookups.
      *
-     * @throws IllegalArgumentException if the gateway has a peer port, and other gateways could not connect to the host
+     * @throws IllegalArgumentException if other gateways could not connect to the host
      */
     public static AdvertisedHost of(GatewayConfig config, LocalNetwork network) {
-        String listening = config.get(Setting.HOST);
-        String name = config.get(Setting.ADVERTISE_HOST)
-                .or(() -> isWildcard(listening, network) ? detect(config, network) : Optional.empty())
-                .orElse(listening);
-        if (config.get(Setting.PEER_PORT).isPresent()) {
-            try {
-                var unused = Host.advertisable(name);
-            } catch (BadAddressException e) {
-                throw new IllegalArgumentException(
-                        "host: other gateways cannot connect to " + e.getMessage()
-                                + "; set advertise-host to the name or address at which they reach this gateway",
-                        e);
-            }
+        String name = chooseName(config, network);
+        try {
+            var unused = Host.advertisable(name);
+        } catch (BadAddressException e) {
+            throw new IllegalArgumentException(
+                    "host: other gateways cannot connect to " + e.getMessage()
+                            + "; set advertise-host to the name or address at which they reach this gateway",
+                    e);
         }
         return new AdvertisedHost(name, config.get(Setting.ADVERTISE_PORTS));
+    }
+
+    /** Chooses the host without checking it, because a standalone gateway needs no reachable one. May block. */
+    public static String chooseName(GatewayConfig config, LocalNetwork network) {
+        String listening = config.get(Setting.HOST);
+        return config.get(Setting.ADVERTISE_HOST)
+                .or(() -> isWildcard(listening, network) ? detect(config, network) : Optional.empty())
+                .orElse(listening);
     }
 
     private static boolean isWildcard(String host, LocalNetwork network) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param id the gateway's id, which is stored in the gateway's data directory
  * @param nodes the address to which nodes connect
  * @param console the address to which browsers connect
- * @param peers the address to which other gateways connect, or null if the gateway has no peer port
+ * @param peers the address to which other gateways connect
  * @param peerId the SPIFFE ID that the gateway presents on its peer port
  * @param format the newest {@link StoredFormat} that the gateway can read, or 0 if the gateway runs an older
  *     version that does not publish this field
@@ -38,8 +38,8 @@ public record Member(
         String id,
         String nodes,
         String console,
-        @Nullable HostPort peers,
-        @Nullable String peerId,
+        HostPort peers,
+        String peerId,
         String version,
         int format,
         Instant since,

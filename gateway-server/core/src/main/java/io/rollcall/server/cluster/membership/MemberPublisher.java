@@ -38,7 +38,7 @@ public final class MemberPublisher {
     private volatile String nodeAddress = "";
     private volatile String consoleUrl = "";
     private volatile @Nullable HostPort peerAddress;
-    private volatile @Nullable String peerId;
+    private volatile String peerId = "";
     private volatile Map<String, String> settings = Map.of();
     private volatile Fitness fitness = Fitness.UNKNOWN;
     private volatile Reachability reachability = Reachability.FULL;
@@ -101,14 +101,15 @@ public final class MemberPublisher {
     }
 
     /**
-     * Publishes the record if an update is due and this gateway has a lease. Blocks while it calls etcd.
+     * Publishes the record if an update is due, and this gateway has a lease and has advertised all its ports.
+     * Blocks while it calls etcd.
      *
      * @param hasSteppedDown whether this gateway has given up its slots because of a {@link PartialPartition}
      * @param appliedRevision the latest etcd revision that this gateway has applied
      */
     public void publish(boolean hasSteppedDown, long appliedRevision) throws IOException {
         long leaseId = lease.current().id();
-        if (leaseId == 0 || nodeAddress.isEmpty()) {
+        if (leaseId == 0 || nodeAddress.isEmpty() || peerAddress == null) {
             return;
         }
         Member member = new Member(

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -67,12 +66,11 @@ public final class Membership implements KeyListener {
                 .toList();
     }
 
-    /** Returns the running gateway with the given id, unless it is this gateway, has no peer port or was replaced. */
+    /** Returns the running gateway with the given id, unless it is this gateway or was replaced. */
     public Optional<Member> findPeer(String id) {
         return Optional.ofNullable(running.get(id))
                 .map(RunningGateway::gateway)
-                .filter(member -> !id.equals(self) && member.peers() != null && member.peerId() != null)
-                .filter(member -> !isReplaced(member));
+                .filter(member -> !id.equals(self) && !isReplaced(member));
     }
 
     /**
@@ -83,7 +81,7 @@ public final class Membership implements KeyListener {
         for (RunningGateway other : running.values()) {
             Member successor = other.gateway();
             if (!successor.id().equals(member.id())
-                    && Objects.equals(successor.peers(), member.peers())
+                    && successor.peers().equals(member.peers())
                     && successor.since().isAfter(member.at())) {
                 return true;
             }
@@ -153,11 +151,6 @@ public final class Membership implements KeyListener {
                 .map(member -> member.gateway().id())
                 .sorted()
                 .toList();
-    }
-
-    /** Returns whether every gateway has a peer port, which is required for forwarding requests between gateways. */
-    public boolean allHavePeerPorts() {
-        return running.values().stream().allMatch(member -> member.gateway().peers() != null);
     }
 
     @Override

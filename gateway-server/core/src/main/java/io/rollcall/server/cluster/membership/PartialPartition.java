@@ -94,11 +94,12 @@ public final class PartialPartition {
     }
 
     private static boolean cannotReach(Member from, Member to) {
-        return from.reachability().isBroken(String.valueOf(to.peers()));
+        return from.reachability().isBroken(to.peers().toString());
     }
 
     private static boolean isRevoked(Member gateway, List<Member> among) {
         return among.stream()
-                .anyMatch(other -> other.reachability().revoked().contains(String.valueOf(gateway.peers())));
+                .anyMatch(other ->
+                        other.reachability().revoked().contains(gateway.peers().toString()));
     }
 }

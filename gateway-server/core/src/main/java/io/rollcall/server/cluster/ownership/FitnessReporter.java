@@ -86,9 +86,8 @@ public final class FitnessReporter {
         List<Member> peers = membership.all().stream()
                 .filter(member -> !member.id().equals(membership.self()) && !member.hasSteppedDown())
                 .toList();
-        boolean canForward = membership.allHavePeerPorts();
         for (NamespaceName namespace : untrusted) {
-            if (canForward && peers.stream().anyMatch(peer -> peer.fitness().authenticates(namespace.value()))) {
+            if (peers.stream().anyMatch(peer -> peer.fitness().authenticates(namespace.value()))) {
                 registry.serve(namespace);
             } else if (registry.find(namespace).isPresent()) {
                 registry.unserve(namespace);

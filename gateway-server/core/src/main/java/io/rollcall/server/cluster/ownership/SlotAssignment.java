@@ -16,10 +16,7 @@ import java.util.stream.IntStream;
 /**
  * Ranks the running gateways as owners of each slot (a group of namespaces). The gateways that can serve the most of a
  * slot rank first ({@link Candidate}), and {@link Rendezvous} hashing orders those that are equally fit. All gateways
- * read the same membership records, and therefore compute the same result.
- *
- * <p>If any gateway lacks a peer port, gateways cannot forward requests to each other, and nodes must connect to the
- * owner directly. In that case, all slots are ranked as one, so that a single gateway owns them. Not thread-safe.
+ * read the same membership records, and therefore compute the same result. Not thread-safe.
  */
 final class SlotAssignment {
     /**
@@ -33,7 +30,6 @@ final class SlotAssignment {
     private final ToIntFunction<NamespaceName> slotOf;
 
     private Map<String, Fitness> candidates = Map.of();
-    private boolean canForward;
     /** For each slot, the candidates in order of preference. */
     private List<List<Candidate>> rankings;
 
@@ -51,9 +47,8 @@ final class SlotAssignment {
                 .filter(member -> ids.contains(member.id()))
                 .toList();
         Map<String, Fitness> latest = members.stream().collect(Collectors.toMap(Member::id, Member::fitness));
-        if (!latest.equals(candidates) || canForward != gateways.allHavePeerPorts()) {
+        if (!latest.equals(candidates)) {
             candidates = latest;
-            canForward = gateways.allHavePeerPorts();
             rankings = rank(members);
         }
     }
@@ -61,15 +56,14 @@ final class SlotAssignment {
     private List<List<Candidate>> rank(List<Member> members) {
         Map<Integer, List<String>> namespaces = Fitness.servedByAny(members).stream()
                 .filter(name -> mayBeUnservable(name, members))
-                .collect(Collectors.groupingBy(name -> canForward ? slotOf.applyAsInt(new NamespaceName(name)) : 0));
-        List<List<Candidate>> ranked = IntStream.range(0, canForward ? rules.slots() : 1)
+                .collect(Collectors.groupingBy(name -> slotOf.applyAsInt(new NamespaceName(name))));
+        return IntStream.range(0, rules.slots())
                 .mapToObj(slot -> members.stream()
                         .map(member ->
                                 Candidate.of(member.id(), member.fitness(), namespaces.getOrDefault(slot, List.of())))
                         .sorted(Candidate.FITTEST_FIRST.thenComparing(Candidate::id, Rendezvous.order(slot)))
                         .toList())
                 .toList();
-        return canForward ? ranked : Collections.nCopies(rules.slots(), ranked.get(0));
     }
 
     /**
@@ -104,10 +98,7 @@ final class SlotAssignment {
 
     /** Returns whether this gateway should hand a slot over to an equally fit gateway, in order to spread the load. */
     boolean shouldRebalance(int slot) {
-        if (!canForward
-                || hasFitterCandidate(slot)
-                || !isReplaceable(slot)
-                || !preferred(slot).canWrite()) {
+        if (hasFitterCandidate(slot) || !isReplaceable(slot) || !preferred(slot).canWrite()) {
             return false;
         }
         List<String> settled = gateways.candidates(rules.rebalanceDelay());

@@ -9,7 +9,6 @@ import io.rollcall.server.cluster.ownership.SlotClaimer;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarms;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -32,7 +31,7 @@ public record PeerDirectory(
         implements PeerLinks.Peers {
     private static final Logger log = LoggerFactory.getLogger(PeerDirectory.class);
 
-    /** Returns whether another gateway owns at least one namespace and has a peer port. */
+    /** Returns whether another gateway owns at least one namespace. */
     public boolean hasOwningPeer() {
         return slots.owners().stream().anyMatch(owner -> peer(owner).isPresent());
     }
@@ -76,9 +75,6 @@ public record PeerDirectory(
     }
 
     private Optional<PeerAddress> peer(String id) {
-        return membership
-                .findPeer(id)
-                .map(member -> new PeerAddress(
-                        Objects.requireNonNull(member.peers()), Objects.requireNonNull(member.peerId()), id));
+        return membership.findPeer(id).map(member -> new PeerAddress(member.peers(), member.peerId(), id));
     }
 }

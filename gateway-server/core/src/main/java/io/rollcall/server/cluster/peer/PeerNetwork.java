@@ -71,7 +71,7 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
             Clock clock,
             Ticker ticker) {
         this.host = config.get(Setting.HOST);
-        this.port = config.get(Setting.PEER_PORT).orElseThrow();
+        this.port = config.get(Setting.PEER_PORT);
         // A peer that has exited leaves the gateway cluster after one TTL of its etcd lease, so it is never reported.
         this.unreachableTimeout = config.get(Setting.CLUSTER_LEASE_TTL).multipliedBy(2);
         this.directory = directory;

@@ -77,8 +77,29 @@ public final class PeerTls {
                 certificate.chainInfo());
     }
 
+    /**
+     * Checks that the peer credentials are configured. Reading the configuration does not check this, because commands
+     * such as {@code backup} use etcd without opening the peer port.
+     *
+     * @throws IllegalArgumentException if settings are missing; the message names them
+     */
+    public static void requireConfigured(GatewayConfig config) {
+        List<String> missing = Stream.of(Setting.PEER_CERTIFICATE, Setting.PEER_KEY, Setting.PEER_CA)
+                .filter(setting -> config.get(setting).isEmpty())
+                .map(Setting::name)
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new IllegalArgumentException(String.join(", ", missing)
+                    + ": missing (store is etcd, so gateways connect to each other with mutual TLS; set peer-ca, and"
+                    + " either peer-certificate and peer-key, or tls-ca-key to issue them)");
+        }
+    }
+
     /** Reports each problem with the peer certificate, key, CAs and CRLs that would prevent a start. */
     public static void check(GatewayConfig config, Clock clock, Problems problems) {
+        if (!problems.check(() -> requireConfigured(config))) {
+            return;
+        }
         if (config.issuesPeerCertificate()) { // The certificate does not exist before the start.
             problems.check(() -> new PeerTrust(config, clock));
             return;

@@ -67,7 +67,7 @@ final class ClusterMetrics {
         }
         for (boolean isReachable : new boolean[] {true, false}) {
             Gauge.builder("rollcall.cluster.peers", () -> peers.peers(isReachable))
-                    .description("Number of other running gateways that have a peer port, by status: reachable or"
+                    .description("Number of other running gateways, by status: reachable or"
                             + " unreachable from this gateway.")
                     .tag("status", isReachable ? "reachable" : "unreachable")
                     .register(meters);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.etcd.KeyValue;
+import io.rollcall.net.HostPort;
 import io.rollcall.server.ops.alarm.Alarm;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.store.etcd.EtcdKeys;
@@ -40,6 +41,7 @@ class AbsentGatewaysTest {
             lease = new GatewayLease(etcd, idLock, TTL, TTL, () -> 0);
             publisher = new MemberPublisher(etcd, keys, id, lease, clock, () -> 0);
             publisher.advertise(address, "https://" + address);
+            publisher.advertisePeerPort(HostPort.parse(address, 1), "peer");
             lease.tick();
             publisher.publish(false, 0);
         }

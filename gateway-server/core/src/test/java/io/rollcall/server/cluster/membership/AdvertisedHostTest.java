@@ -50,7 +50,7 @@ class AdvertisedHostTest {
     static void writeConfiguration(@TempDir Path dir) throws IOException {
         file = Files.writeString(dir.resolve("gateway.yaml"), """
                 {dev: true, tls-certificate: a, tls-key: a, trust-domain: example.org, namespaces: {}, host: 0.0.0.0,
-                 store: etcd, etcd-endpoints: etcd, peer-port: 8092, peer-certificate: a, peer-key: a, peer-ca: a}
+                 store: etcd, etcd-endpoints: etcd, peer-certificate: a, peer-key: a, peer-ca: a}
                 """);
     }
 
@@ -104,7 +104,9 @@ class AdvertisedHostTest {
             advertise-ports=peer=65536             | expected node=PORT
             advertise-ports=peer=1,peer=2          | expected node=PORT
             advertise-ports=peer=1,node=1          | expected node=PORT
-            advertise-ports=peer=1 peer-port=      | peer-port is not set
+            advertise-ports=peer=1 store=sqlite    | has a peer port (allowed only if store is etcd
+            peer-port=8092 store=sqlite            | peer-port: 8092 (allowed only if store is etcd
+            port=8092                              | peer-port: 8092 is also the value of port
             """)
     void aSettingThatCannotWork_isRefused(String options, String message) {
         assertThatThrownBy(() -> config(options))
@@ -114,10 +116,10 @@ class AdvertisedHostTest {
 
     @ParameterizedTest
     @CsvSource({"etcd-endpoints=localhost", "host=fe80::1%eth0"})
-    void withoutAUsableAddress_onlyAGatewayWithAPeerPortIsRefused(String options) {
+    void withoutAUsableAddress_onlyAGatewayOnEtcdIsRefused(String options) {
         assertThatThrownBy(() -> AdvertisedHost.of(config(options), network))
                 .hasMessageContaining("set advertise-host");
-        assertThatCode(() -> AdvertisedHost.of(config(options + " peer-port="), network))
+        assertThatCode(() -> AdvertisedHost.chooseName(config(options + " store=sqlite"), network))
                 .doesNotThrowAnyException();
     }
 
@@ -166,7 +168,6 @@ class AdvertisedHostTest {
             localhost:1    | host=localhost                                |
             10.1.0.7:1     | host=localhost                                |
             unresolvable   | host=localhost                                |
-            10.1.0.8       | host=localhost peer-port=                     |
             """)
     void i3_aReloadAndARestart_refuseTheSameConflicts(String other, String options, String message) {
         Runnable republish = () -> publish(other, Duration.ofMinutes(1));

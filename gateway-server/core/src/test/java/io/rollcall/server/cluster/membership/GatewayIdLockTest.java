@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
+import io.rollcall.net.HostPort;
 import io.rollcall.server.store.etcd.EtcdException;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdStore;
@@ -54,6 +55,7 @@ class GatewayIdLockTest {
             lease = new GatewayLease(etcd, new GatewayIdLock(etcd, keys, "a", directory, this), TTL, TTL, this);
             publisher = new MemberPublisher(etcd, keys, "a", lease, Clock.systemUTC(), this);
             publisher.advertise("host:8090", "https://host:8443");
+            publisher.advertisePeerPort(new HostPort("host", 8092), "peer");
             try {
                 lease.acquire();
             } catch (IOException e) {

@@ -3,6 +3,7 @@ package io.rollcall.server.cluster.ownership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.net.HostPort;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.audit.AuditSettings;
 import io.rollcall.server.auth.trust.TrustPolicies;
@@ -60,6 +61,7 @@ class FitnessReporterTest {
         Membership membership = new Membership(keys, "a", ticker);
         MemberPublisher publisher = new MemberPublisher(etcd, keys, "a", lease, clock, ticker);
         publisher.advertise("a", "a");
+        publisher.advertisePeerPort(new HostPort("a", 8092), "peer");
         SlotClaimer slots = new SlotClaimer(RULES, etcd, keys, lease, membership, ticker, Runnable::run);
         UnfitOwnerAlarm alarm = new UnfitOwnerAlarm(membership, slots, alarms, ticker);
 

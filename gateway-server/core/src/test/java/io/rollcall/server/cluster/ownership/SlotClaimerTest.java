@@ -74,7 +74,7 @@ class SlotClaimerTest {
         private long next;
         private boolean isClaiming = true;
 
-        /** @param peers the address of the gateway's peer port, or null if the gateway has no peer port */
+        /** @param peers the address of the gateway's peer port */
         Gateway(String id, String peers) throws IOException {
             GatewayIdLock idLock = new GatewayIdLock(etcd, keys, id, id, EtcdStore.TimeSource.real(() -> etcd.now));
             lease = new GatewayLease(etcd, idLock, RULES.ttl(), RULES.maxAckWindow(), () -> etcd.now);
@@ -82,9 +82,7 @@ class SlotClaimerTest {
             publisher = new MemberPublisher(
                     etcd, keys, id, lease, Clock.fixed(Instant.EPOCH, ZoneOffset.UTC), () -> etcd.now);
             publisher.advertise(id, id);
-            if (peers != null) {
-                publisher.advertisePeerPort(HostPort.parse(peers, 0), peers);
-            }
+            publisher.advertisePeerPort(HostPort.parse(peers, 0), peers);
             slots = new SlotClaimer(RULES, etcd, keys, lease, membership, () -> etcd.now, Runnable::run);
             lease.acquire();
             slots.follow(this);
@@ -358,23 +356,6 @@ class SlotClaimerTest {
         assertThat(second.owned.keySet()).isEqualTo(share("b", List.of("a", "b")));
     }
 
-    /**
-     * Verifies that a single gateway owns all slots if the gateways have no peer ports. Without peer ports, gateways
-     * cannot forward requests to each other, so the one gateway that nodes call must own every namespace.
-     */
-    @Test
-    void gatewaysWithoutPeerPorts_doNotSpreadSlots() throws IOException {
-        Gateway first = new Gateway("a", null);
-        Gateway second = new Gateway("b", null);
-        Gateway third = new Gateway("c", null);
-        advance(Duration.ofSeconds(30));
-        assertThat(first.owned).hasSize(RULES.slots());
-        first.kill();
-        advance(Duration.ofSeconds(4));
-
-        assertThat(List.of(second.owned.size(), third.owned.size())).containsExactlyInAnyOrder(0, RULES.slots());
-    }
-
     /** Asserts that no slot changes its owner, even briefly, for several times the rebalance delay. */
     private void assertStable() throws IOException {
         List<Map<Integer, Ownership>> before =
@@ -401,26 +382,19 @@ class SlotClaimerTest {
     }
 
     @Test
-    void withoutPeerPorts_allSlotsMoveTogether_andRemovingTheNamespaceMovesNothingBack() throws IOException {
-        Gateway first = new Gateway("a", null).serving("alpha");
-        advance(Duration.ofSeconds(5));
-        Gateway second = new Gateway("b", null).serving("alpha");
-        assertStable();
-
-        first.serving();
-        advance(MOMENT);
-        assertThat(second.owned).hasSize(RULES.slots());
-        second.serving();
-        assertStable();
-    }
-
-    @Test
     void i4_aSlot_neverMovesToAGatewayThatLacksOneOfItsWorkingNamespaces() throws IOException {
-        Gateway first = new Gateway("a", null).serving("alpha");
+        Gateway first = new Gateway("a", "a:1").serving("alpha");
         advance(Duration.ofSeconds(5));
-        new Gateway("b", null).serving("beta", "gamma");
-        assertStable();
-        assertThat(first.owned).hasSize(RULES.slots());
+        int slot = first.slotOf("alpha");
+        Ownership before = first.owned.get(slot);
+        String[] twoNeighbors = IntStream.range(0, 1_000)
+                .mapToObj(i -> "tenant-" + i)
+                .filter(name -> first.slotOf(name) == slot)
+                .limit(2)
+                .toArray(String[]::new);
+        new Gateway("b", "b:1").serving(twoNeighbors);
+        advance(Duration.ofSeconds(40));
+        assertThat(first.owned).containsEntry(slot, before);
     }
 
     @Test

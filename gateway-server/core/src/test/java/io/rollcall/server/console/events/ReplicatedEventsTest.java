@@ -9,6 +9,7 @@ import io.rollcall.adminui.ConsoleReports.EventOrigin;
 import io.rollcall.adminui.ConsoleReports.EventPage;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.EventQuery;
+import io.rollcall.net.HostPort;
 import io.rollcall.server.audit.AuditEvent;
 import io.rollcall.server.audit.AuditTrailFixture;
 import io.rollcall.server.audit.ChangeFields;
@@ -230,8 +231,8 @@ class ReplicatedEventsTest extends AuditTrailFixture {
                 id,
                 id + ":8090",
                 "",
-                null,
-                null,
+                new HostPort(id, 8092),
+                id,
                 "1",
                 1,
                 Instant.EPOCH,
