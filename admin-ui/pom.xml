@@ -53,7 +53,7 @@
       <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
     <dependency>
-      <!-- Earlier versions hashed passwords with this library. The tests check that its hashes still work. -->
+      <!-- The tests compare password hashes with those of this independent implementation. -->
       <groupId>com.password4j</groupId>
       <artifactId>password4j</artifactId>
       <scope>test</scope>

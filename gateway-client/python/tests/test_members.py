@@ -193,7 +193,6 @@ class MemberTest(GatewayCase):
             with_node(2, incarnation=registration.incarnation ^ 1),
         ):
             self.assertIsNone(find_start(registration, unusable, False), unusable)
-        self.assertRaisesRegex(GatewayError, "upgrade", find_start, registration, with_node(2, epoch=0), False)
 
     def test_b7_returning_member_voids_a_grant_of_the_same_epoch(self):
         newcomer = self.join(1)

@@ -70,7 +70,7 @@ class GatewayState(NamedTuple):
         return self.age == 0
 
     def is_fresher_than(self, stale: "GatewayState") -> bool:
-        """The revision takes precedence over the age, because an older gateway version never reports an age."""
+        """The revision takes precedence, because a gateway that has only just lost etcd reports no age yet."""
         if self.revision.registry_id != stale.revision.registry_id:
             return self.is_current
         if self.revision.number != stale.revision.number:

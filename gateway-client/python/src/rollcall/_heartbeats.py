@@ -16,7 +16,7 @@ from .v1 import gateway_pb2 as pb
 _log = logging.getLogger("rollcall")
 
 # After falling back to unary calls, the client sends this many unary heartbeats and then tries a stream again, because
-# the gateway may have been upgraded to support streams.
+# the proxy that broke the streams may have been reconfigured.
 _UNARY_CALLS_BEFORE_STREAM_RETRY = 20
 # The client falls back to unary calls after this many consecutive streams have failed. A stream counts as failed if it
 # breaks before it has delivered two responses.

@@ -98,7 +98,7 @@ class ClusterMember:
 
         After ``timeout`` seconds, raises a TimeoutError that states what the node is waiting for. Also raises:
 
-        - GatewayError or CredentialsError if the first registration fails permanently, or the gateway is too old;
+        - GatewayError or CredentialsError if the first registration fails permanently;
         - EpochEndedError if the member has ended with its epoch;
         - ValueError if the member was closed, replaced or removed;
         - OSError if the epoch file cannot be written.

@@ -146,9 +146,7 @@ class MemberReports:
         try:
             self._calls.call(REPORT_READY, request)
         except GatewayError as e:
-            if e.code == "UNIMPLEMENTED":
-                _log.warning("Node %s cannot report ready; upgrade the gateway: %s", self._loop.node_id, e)
-            elif e.reason != "EPOCH_ENDED" or report.has_been_ready:
+            if e.reason != "EPOCH_ENDED" or report.has_been_ready:
                 # Nobody waits for the report of a node that has been ready, so it is retried until the session ends.
                 raise
             report.refused_in, report.refusal = registration, e

@@ -139,8 +139,7 @@ def conflict_text(conflict: pb.LeaderConflict) -> str:
 
 
 def leader_id_of(reply: Union[pb.UpdateLeaderResponse, pb.GetStatsResponse]) -> Optional[int]:
-    """An older gateway sends only ``leader_id``, in which 0 means that there is no leader."""
-    return reply.leader_node_id if reply.HasField("leader_node_id") else reply.leader_id or None
+    return reply.leader_node_id if reply.HasField("leader_node_id") else None
 
 
 @dataclass(frozen=True)

@@ -26,9 +26,8 @@ class Reads:
     def read(self, method: Method, request: Any) -> Any:
         """Returns the reply, which is stale if no gateway is known to be fresher. Raises GatewayError.
 
-        A reply can be older than the requested position for two reasons, which a client cannot distinguish: an older
-        gateway version ignored the position, or the registry was restored. The read is then repeated at the next
-        address. If the last reply is still older, the client continues from that reply.
+        A reply can be older than the requested position if the registry was restored. The read is then repeated at
+        the next address. If the last reply is still older, the client continues from that reply.
         """
         deadline = time.monotonic() + self._calls.timeout
         position = self._calls.position.highest if accepts_position(request) else None
@@ -52,8 +51,8 @@ class Reads:
             return stale
         assert position is not None
         _log.warning(
-            "Gateway %s replied at revision %d, but this client has seen revision %d; resynchronizing. Either the"
-            " registry was restored, or the gateway is lagging and needs an upgrade",
+            "Gateway %s replied at revision %d, but this client has seen revision %d; resynchronizing. The"
+            " registry may have been restored",
             connection.target,
             state.revision.number,
             position.number,

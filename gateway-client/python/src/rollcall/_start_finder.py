@@ -2,23 +2,16 @@
 
 from typing import Optional
 
-from ._errors import GatewayError
 from ._model import ClusterStart, Registration
 from ._watch import ClusterView
 
 
 def find_start(registration: Registration, view: Optional[ClusterView], is_ready: bool) -> Optional[ClusterStart]:
-    """Returns the start, or None if the node must wait. A node that ``is_ready`` has used its bootstrap grant.
-
-    Raises GatewayError if the gateway is too old to record which nodes are ready.
-    """
+    """Returns the start, or None if the node must wait. A node that ``is_ready`` has used its bootstrap grant."""
     if view is not None and not _includes(view, registration):
         view = None
-    if view is not None:
-        if is_outdated(registration, view):
-            return None
-        if view.nodes[registration.node_id].epoch == 0:
-            raise GatewayError("the gateway does not support ready reports; upgrade the gateway", "UNIMPLEMENTED")
+    if view is not None and is_outdated(registration, view):
+        return None
     epoch = registration.revision.epoch
     if registration.is_bootstrap and not is_ready:
         return ClusterStart(epoch, is_bootstrap=True, is_restart=False)

@@ -49,7 +49,7 @@ public final class ConsoleFixture implements AutoCloseable {
 
     /** Starts a console whose administrator has already chosen a password. */
     public ConsoleFixture(Path directory, LiveTimings timings) throws IOException, GeneralSecurityException {
-        this(withAdministrator(directory), timings, new FakeConsoleStore(), new TestClock());
+        this(directory, timings, withAdministrator(new FakeConsoleStore()), new TestClock());
     }
 
     /**
@@ -124,15 +124,12 @@ public final class ConsoleFixture implements AutoCloseable {
                 settings);
     }
 
-    /**
-     * Writes an administrator account to the legacy file {@code console-admin.json}. The console imports that file at
-     * startup, so the test can sign in with a known password.
-     */
-    static Path withAdministrator(Path directory) throws IOException {
-        Files.writeString(
-                Files.createDirectories(directory.resolve("data")).resolve("console-admin.json"),
-                "{\"user\": \"admin\", \"password_hash\": \"" + cheapHash(PASSWORD) + "\"}");
-        return directory;
+    /** Stores an administrator account, so that the test can sign in with a known password. */
+    static FakeConsoleStore withAdministrator(FakeConsoleStore store) {
+        store.put(Kind.ACCOUNT, "admin", """
+                {"name":"admin","access":{"everywhere":"ADMINISTRATOR","namespaces":{}},
+                 "password":"%s","version":"1","edit_version":"1"}""".formatted(cheapHash(PASSWORD)));
+        return store;
     }
 
     static LiveTimings fastTimings() {
@@ -189,7 +186,7 @@ public final class ConsoleFixture implements AutoCloseable {
         Role granted = Role.valueOf(role.toUpperCase(Locale.ROOT));
         Access access = namespaces.length == 0 ? Access.everywhere(granted) : Access.in(List.of(namespaces), granted);
         new StoredRecords<>(store, Kind.ACCOUNT, Account.class)
-                .replace(user, null, new Account(user, access, cheapHash(password), "1", null, null, null), List.of());
+                .replace(user, null, new Account(user, access, cheapHash(password), "1", "1", null, null), List.of());
         store.notifyListeners();
         Browser browser = newBrowser();
         expect(303, browser.signInAs(user, password));

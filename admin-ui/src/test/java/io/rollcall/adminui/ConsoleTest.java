@@ -23,16 +23,16 @@ public abstract class ConsoleTest {
 
     @BeforeEach
     void start() throws IOException, GeneralSecurityException {
-        prepare(directory);
+        prepare();
         open();
     }
 
     /**
-     * Prepares the directory before the console first starts. By default, creates an administrator who has already
+     * Prepares the store before the console first starts. By default, creates an administrator who has already
      * replaced the one-time password.
      */
-    void prepare(Path directory) throws IOException {
-        ConsoleFixture.withAdministrator(directory);
+    void prepare() {
+        ConsoleFixture.withAdministrator(store);
     }
 
     private void open() throws IOException, GeneralSecurityException {

@@ -1,12 +1,9 @@
 package io.rollcall.adminui;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.adminui.accounts.Accounts;
-import io.rollcall.adminui.accounts.Secrets;
 import io.rollcall.records.ConsoleStore.Kind;
-import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,8 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the one-time password that the console generates for its first administrator. Signing in with that password
@@ -28,8 +23,8 @@ class FirstAdministratorTest extends ConsoleTest {
     private static final String NEW_PASSWORD = "correct horse battery";
 
     @Override
-    void prepare(Path directory) {
-        // Leave the data directory empty, so that the console behaves as it does on its very first start.
+    void prepare() {
+        // Leave the store empty, so that the console behaves as it does on its very first start.
     }
 
     private Path passwordFile() {
@@ -100,29 +95,16 @@ class FirstAdministratorTest extends ConsoleTest {
     }
 
     @Test
-    void legacyAccount_isMigrated_andAStalePasswordFileIsDeleted() throws Exception {
+    void aStalePasswordFile_isDeleted() throws Exception {
         stop();
-        FakeConsoleStore empty = new FakeConsoleStore();
-        ConsoleFixture.withAdministrator(directory);
+        FakeConsoleStore used = ConsoleFixture.withAdministrator(new FakeConsoleStore());
         Files.writeString(passwordFile(), "ABCDEFGHJKLMNPQRSTUVWXYZ\n");
-        try (ConsoleFixture upgraded =
-                new ConsoleFixture(directory, ConsoleFixture.changesOnlyTimings(200), empty, new TestClock())) {
-            assertThat(upgraded.data.resolve("console-admin.json")).doesNotExist();
+        try (ConsoleFixture restarted =
+                new ConsoleFixture(directory, ConsoleFixture.changesOnlyTimings(200), used, new TestClock())) {
             assertThat(passwordFile()).doesNotExist();
-            assertThat(upgraded.newBrowser().signIn("ABCDEFGHJKLMNPQRSTUVWXYZ").statusCode())
+            assertThat(restarted.newBrowser().signIn("ABCDEFGHJKLMNPQRSTUVWXYZ").statusCode())
                     .isEqualTo(401);
-            assertThat(upgraded.signedIn().get("/").statusCode()).isEqualTo(200);
-        }
-    }
-
-    @Test
-    void legacyGeneratedPassword_stillWorks() throws Exception {
-        stop();
-        Files.writeString(passwordFile(), "ABCDEFGHJKLMNPQRSTUVWXYZ\n");
-        try (ConsoleFixture upgraded = new ConsoleFixture(
-                directory, ConsoleFixture.changesOnlyTimings(200), new FakeConsoleStore(), new TestClock())) {
-            assertThat(upgraded.newBrowser().signIn("ABCDEFGHJKLMNPQRSTUVWXYZ").statusCode())
-                    .isEqualTo(303);
+            assertThat(restarted.signedIn().get("/").statusCode()).isEqualTo(200);
         }
     }
 
@@ -142,19 +124,6 @@ class FirstAdministratorTest extends ConsoleTest {
     }
 
     @Test
-    void oneTimePasswordOfAnEarlierVersion_expiresADayAfterTheUpgrade() throws Exception {
-        store.put(Kind.ACCOUNT, "anna", """
-                {"name":"anna","access":{"everywhere":"VIEWER","namespaces":{}},"password":"$sha256$%s","version":"1"}""".formatted(Secrets.fingerprint("issued earlier")));
-        restart();
-        assertThat(fixture.newBrowser().signInAs("anna", "issued earlier").statusCode())
-                .isEqualTo(303);
-        fixture.advanceTime(Duration.ofHours(24));
-        restart();
-        assertThat(fixture.newBrowser().signInAs("anna", "issued earlier").body())
-                .contains("has expired");
-    }
-
-    @Test
     void gatewaysThatStartTogether_createOnlyOneAdministrator() throws Exception {
         String first = store.get(Kind.ACCOUNT, "admin");
         FakeConsoleStore shared = new FakeConsoleStore();
@@ -168,21 +137,5 @@ class FirstAdministratorTest extends ConsoleTest {
                 new TestClock());
         assertThat(shared.get(Kind.ACCOUNT, "admin")).isEqualTo(first);
         assertThat(second.passwordFile()).isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"short", "ABCDEFGHJKLMNPQRSTUVWXY0", "ABCDEFGHJKLMNPQRSTUVWXYZa"})
-    void malformedPasswordFile_isRefusedAtStartup(String content) throws IOException {
-        Files.writeString(passwordFile(), content + "\n");
-
-        assertThatThrownBy(() -> Accounts.open(
-                        new FakeConsoleStore(),
-                        fixture.data,
-                        "localhost",
-                        Optional.empty(),
-                        new SecureRandom(),
-                        new TestClock()))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("console-admin-password is damaged");
     }
 }

@@ -56,7 +56,7 @@ class OidcSignInTest {
         log.start();
         CONSOLE_LOGGER.addAppender(log);
         provider = new FakeOidcProvider();
-        ConsoleFixture.withAdministrator(directory);
+        ConsoleFixture.withAdministrator(store);
         open(ROLES);
     }
 

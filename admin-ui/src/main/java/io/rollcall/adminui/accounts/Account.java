@@ -2,7 +2,6 @@ package io.rollcall.adminui.accounts;
 
 import io.rollcall.adminui.viewer.Access;
 import java.time.Instant;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,29 +11,21 @@ import org.jspecify.annotations.Nullable;
  * @param password the password hash, which is either Argon2id or the hash of a {@link OneTimePassword}
  * @param version a random value that is regenerated whenever the account is modified or recreated. A session is valid
  *     only while the account has the version that it had at sign-in.
- * @param lastEdit the version that the account had after an administrator last created, changed or reset it. Null in
- *     records of earlier Rollcall versions.
- * @param passwordExpiresAt the time at which the one-time password expires. Null for a user-chosen password, and in
- *     records of earlier Rollcall versions until a gateway starts.
+ * @param editVersion the version that the account had after an administrator last created, changed or reset it.
+ *     Administrators' changes are conditional on it, so a user cannot prevent a reset by changing the password
+ *     repeatedly.
+ * @param passwordExpiresAt the time at which the one-time password expires. Null for a user-chosen password.
  * @param passwordLocation the path and host of the file to which a gateway wrote the one-time password. Null if the
- *     password is not in a file, and in records of earlier Rollcall versions.
+ *     password is not in a file.
  */
 public record Account(
         String name,
         Access access,
         String password,
         String version,
-        @Nullable String lastEdit,
+        String editVersion,
         @Nullable Instant passwordExpiresAt,
         @Nullable String passwordLocation) {
-
-    /**
-     * Returns the version on which administrators' changes are conditional. Unlike {@link #version}, it stays the same
-     * when the user chooses a password, so a user cannot fend off a reset by changing the password repeatedly.
-     */
-    public String editVersion() {
-        return Objects.requireNonNullElse(lastEdit, version);
-    }
 
     public boolean isPasswordExpired(Instant now) {
         return passwordExpiresAt != null && !now.isBefore(passwordExpiresAt);

@@ -77,25 +77,8 @@ public final class Accounts {
                 Account.class,
                 (account, before, after) -> firstAdministrator.accountChanged(account));
         Accounts opened = new Accounts(accounts, random, clock, firstAdministrator);
-        opened.all().forEach(opened::addMissingExpiry);
         firstAdministrator.prepare(opened, random);
         return opened;
-    }
-
-    /** Starts the lifetime of a one-time password that an earlier Rollcall version issued without an expiry time. */
-    private void addMissingExpiry(Account old) {
-        if (old.hasOneTimePassword() && old.passwordExpiresAt() == null) {
-            Account expiring = new Account(
-                    old.name(),
-                    old.access(),
-                    old.password(),
-                    old.version(),
-                    old.lastEdit(),
-                    expiry(old.password()),
-                    null);
-            // A conflict means that another gateway has just added the expiry time or replaced the password.
-            accounts.replaceBestEffort(old.name(), old, expiring, List.of());
-        }
     }
 
     /** Returns whether a password that a user has chosen is neither too short nor too long. */

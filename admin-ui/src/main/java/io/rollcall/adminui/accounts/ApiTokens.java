@@ -76,7 +76,7 @@ public final class ApiTokens {
                 .toList();
     }
 
-    /** Returns the tokens with this name. Only earlier Rollcall versions could create more than one. */
+    /** Returns the tokens with this name. */
     List<ApiToken> named(String name) {
         return tokens.all().stream().filter(token -> token.name().equals(name)).toList();
     }

@@ -1,7 +1,5 @@
 package io.rollcall.adminui.accounts;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Role;
 import io.rollcall.records.WriteConflictException;
@@ -24,7 +22,6 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * console-admin-password           Holds the one-time password until that password is replaced at any gateway.
  * .console-admin-password.pending  Holds a new password until the store has accepted or refused it.
- * console-admin.json               The account file of earlier versions. It is deleted after migration to the store.
  * </pre>
  *
  * <p>Gateways that start together each try to store a password, and only one succeeds. The pending file lets a gateway
@@ -41,7 +38,6 @@ final class FirstAdministrator {
     private final Optional<InitialPassword> initialPassword;
     private final Path passwordFile;
     private final Path pendingFile;
-    private final Path legacyAccountFile;
 
     /** Null until {@link #prepare} has finished changing the files. */
     private volatile @Nullable Accounts prepared;
@@ -53,27 +49,25 @@ final class FirstAdministrator {
         this.host = host;
         this.passwordFile = dataDir.resolve("console-admin-password");
         this.pendingFile = dataDir.resolve(".console-admin-password.pending");
-        this.legacyAccountFile = dataDir.resolve("console-admin.json");
     }
 
     /**
-     * Creates or migrates the {@value #USER} account at startup. Then deletes the legacy account file. Also
-     * deletes the password file if the one-time password in it is no longer valid.
+     * Creates the {@value #USER} account at startup. Deletes the password file if the one-time password in it
+     * is no longer valid.
      *
-     * @throws IOException if the files cannot be read or written, or are corrupt
+     * @throws IOException if the files cannot be read or written
      */
     void prepare(Accounts accounts, SecureRandom random) throws IOException {
         Files.createDirectories(dataDir);
         settlePendingFile(accounts);
         try {
             if (accounts.all().isEmpty()) {
-                create(accounts, PrivateFiles.read(passwordFile), random);
+                create(accounts, random);
             }
         } catch (WriteConflictException e) {
             log.info("Another gateway has just set the password of console user {}", USER);
         }
         settlePendingFile(accounts);
-        Files.deleteIfExists(legacyAccountFile);
         prepared = accounts;
         if (!accounts.isOneTimePassword(USER, PrivateFiles.read(passwordFile))) {
             Files.deleteIfExists(passwordFile);
@@ -84,15 +78,10 @@ final class FirstAdministrator {
         }
     }
 
-    private void create(Accounts accounts, String password, SecureRandom random) throws IOException {
-        if (Files.exists(legacyAccountFile)) {
-            accounts.create(USER, FULL_ACCESS, readLegacyHash(), null, List.of());
-        } else if (initialPassword.isPresent()) {
+    private void create(Accounts accounts, SecureRandom random) throws IOException {
+        if (initialPassword.isPresent()) {
             accounts.create(USER, FULL_ACCESS, initialPassword.get());
             log.info("Created console user {} with the configured password", USER);
-        } else if (!password.isEmpty()) {
-            accounts.create(
-                    USER, FULL_ACCESS, OneTimePassword.hash(requireValidFormat(password)), location(), List.of());
         } else {
             issuePassword(accounts, random);
         }
@@ -145,31 +134,5 @@ final class FirstAdministrator {
         } catch (IOException e) {
             log.warn("Cannot delete {}, whose password may no longer be valid", passwordFile, e);
         }
-    }
-
-    private String requireValidFormat(String password) throws IOException {
-        if (!OneTimePassword.hasValidFormat(password)) {
-            throw new IOException(damagedFileMessage(passwordFile));
-        }
-        return password;
-    }
-
-    private String readLegacyHash() throws IOException {
-        try {
-            String hash = new ObjectMapper()
-                    .readTree(legacyAccountFile.toFile())
-                    .path("password_hash")
-                    .asText();
-            if (hash.startsWith("$argon2id$")) {
-                return hash;
-            }
-        } catch (JsonProcessingException e) {
-            throw new IOException(damagedFileMessage(legacyAccountFile), e);
-        }
-        throw new IOException(damagedFileMessage(legacyAccountFile));
-    }
-
-    private static String damagedFileMessage(Path file) {
-        return file + " is damaged. Restore it, or delete it and restart the gateway to generate a new password";
     }
 }

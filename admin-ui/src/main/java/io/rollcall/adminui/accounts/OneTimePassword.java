@@ -31,14 +31,6 @@ final class OneTimePassword {
                 .toString();
     }
 
-    /**
-     * Returns whether the password has the format of a generated password: exactly {@link #LENGTH} characters, all from
-     * {@link #ALPHABET}. This check rejects passwords that are short enough to guess.
-     */
-    static boolean hasValidFormat(String password) {
-        return password.length() == LENGTH && password.chars().allMatch(character -> ALPHABET.indexOf(character) >= 0);
-    }
-
     static String hash(String password) {
         return HASH_PREFIX + Secrets.fingerprint(password);
     }

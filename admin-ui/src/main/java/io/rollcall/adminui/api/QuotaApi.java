@@ -4,7 +4,6 @@ import io.javalin.config.RoutesConfig;
 import io.rollcall.adminui.ConsoleReports.QuotaReport;
 import io.rollcall.adminui.viewer.Viewer;
 import io.rollcall.records.QuotaChange;
-import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,25 +36,14 @@ public final class QuotaApi {
             @Nullable Long used,
             long value,
             long configured,
-            @Nullable Change change) {
+            @Nullable QuotaChange change) {
         static Quota of(QuotaReport usage) {
             return new Quota(
                     usage.setting(),
                     usage.used().isPresent() ? usage.used().getAsLong() : null,
                     usage.limit(),
                     usage.configured(),
-                    usage.change().map(Change::of).orElse(null));
-        }
-    }
-
-    /**
-     * A quota override as the API returns it. The API uses this record instead of {@link QuotaChange}, which serializes
-     * its {@code reason} field under the name {@code "because"} to match the storage format.
-     */
-    record Change(String namespace, String quota, String value, String by, Instant at, String reason) {
-        static Change of(QuotaChange change) {
-            return new Change(
-                    change.namespace(), change.quota(), change.value(), change.by(), change.at(), change.reason());
+                    usage.change().orElse(null));
         }
     }
 }

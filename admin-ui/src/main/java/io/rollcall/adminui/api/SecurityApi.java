@@ -6,8 +6,6 @@ import io.rollcall.adminui.ConsoleReports.CertificateValidity;
 import io.rollcall.adminui.ConsoleReports.RefusalCount;
 import io.rollcall.adminui.viewer.Viewer;
 import io.rollcall.records.CertificateBlock;
-import io.rollcall.records.MemberCertificate;
-import java.time.Instant;
 import java.util.List;
 
 /**
@@ -19,20 +17,11 @@ public final class SecurityApi {
             ConsoleBackend gateway = Viewer.of(ctx).backend();
             ctx.json(new Security(
                     gateway.reports().credentials(),
-                    gateway.admission().blocks().stream().map(Block::of).toList(),
+                    gateway.admission().blocks(),
                     gateway.reports().refusals()));
         });
     }
 
-    record Security(List<CertificateValidity> credentials, List<Block> blocks, List<RefusalCount> refusals) {}
-
-    /**
-     * A blocked certificate as the API returns it. The API uses this record instead of {@link CertificateBlock}, which
-     * serializes its {@code reason} field under the name {@code "because"} to match the storage format.
-     */
-    record Block(MemberCertificate certificate, String by, Instant at, String reason) {
-        static Block of(CertificateBlock block) {
-            return new Block(block.certificate(), block.by(), block.at(), block.reason());
-        }
-    }
+    record Security(
+            List<CertificateValidity> credentials, List<CertificateBlock> blocks, List<RefusalCount> refusals) {}
 }

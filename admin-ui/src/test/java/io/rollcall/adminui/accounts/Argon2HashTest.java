@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Earlier versions used Password4j. During an upgrade or after a downgrade, each must accept the other's hashes. */
+/** Password4j is an independent implementation of Argon2, and each must accept the other's hashes. */
 class Argon2HashTest {
     private static final String PASSWORD = "Grüße aus Köln, 東京 and \uD83C\uDF0D";
 

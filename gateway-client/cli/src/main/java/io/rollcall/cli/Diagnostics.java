@@ -3,8 +3,6 @@ package io.rollcall.cli;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.rollcall.client.ClusterView;
-import io.rollcall.client.ClusterWatch;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Health;
@@ -12,7 +10,6 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.Stats;
-import io.rollcall.client.WatchListener;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.HostPort;
 import io.rollcall.net.Route;
@@ -34,9 +31,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -54,18 +48,16 @@ final class Diagnostics implements AutoCloseable {
 
     private final Route route;
     private final NodeCredentials files;
-    private final Duration timeout;
     private final GatewayClient client;
 
     /** @param client a client that connects only to {@code target}. Closing this object closes the client. */
-    Diagnostics(String target, NodeCredentials files, Duration timeout, GatewayClient client) {
+    Diagnostics(String target, NodeCredentials files, GatewayClient client) {
         try {
             this.route = Route.to(HostPort.parse(target, 8090));
         } catch (BadAddressException e) {
             throw new IllegalArgumentException("target: " + e.getMessage(), e);
         }
         this.files = files;
-        this.timeout = timeout;
         this.client = client;
     }
 
@@ -269,13 +261,7 @@ final class Diagnostics implements AutoCloseable {
                         "node " + nodeId + " is running, and a test registration would replace its session;"
                                 + " stop the node or omit --register");
             }
-            if (!isBootstrapped()) {
-                return Finding.failure(
-                        "registration",
-                        "not tested because the cluster is not bootstrapped yet, so the test"
-                                + " node could become the bootstrap node; start the real node instead");
-            }
-            // An eligible node could receive the grant after a concurrent reset, and joining nodes would connect to it.
+            // An eligible node could receive the bootstrap grant, and joining nodes would connect to it.
             try (NodeSession session =
                     client.register(NodeDescription.of(client.localAddress(), 1).notLeaderEligible())) {
                 return Finding.ok(
@@ -285,42 +271,6 @@ final class Diagnostics implements AutoCloseable {
             }
         } catch (GatewayException e) {
             return Finding.failure("registration", String.valueOf(e.getMessage()));
-        } catch (CompletionException e) {
-            String cause = e.getCause() instanceof GatewayException refusal
-                    ? refusal.getMessage()
-                    : "the gateway sent no snapshot within " + Formats.duration(timeout);
-            return Finding.failure("registration", "not tested because the bootstrap state is unknown: " + cause);
-        }
-    }
-
-    /**
-     * Returns whether the cluster's bootstrap has been confirmed. Until then, it is unsafe to register a test node at
-     * an older gateway, which treats every node as leader-eligible. That gateway could choose the test node as the
-     * bootstrap node, or could treat the test node's registration as confirmation of the bootstrap.
-     *
-     * @throws CompletionException if the watch fails or times out
-     */
-    private boolean isBootstrapped() {
-        CompletableFuture<ClusterView> snapshot = new CompletableFuture<>();
-        WatchListener listener = new WatchListener() {
-            @Override
-            public void snapshot(ClusterView view) {
-                snapshot.complete(view);
-            }
-
-            @Override
-            public void outage(GatewayException cause) {
-                snapshot.completeExceptionally(cause);
-            }
-        };
-        ClusterWatch watch = client.watch(listener);
-        try {
-            return snapshot.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                    .join()
-                    .bootstrap()
-                    .confirmed();
-        } finally {
-            watch.close();
         }
     }
 

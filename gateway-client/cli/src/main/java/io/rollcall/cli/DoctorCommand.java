@@ -34,8 +34,8 @@ final class DoctorCommand implements Callable<Integer> {
     @Option(
             names = "--register",
             description =
-                    "Also tests registration by registering the node and then removing it. If the node is running or"
-                            + " the cluster is not bootstrapped, the check fails and the node is not registered.")
+                    "Also tests registration by registering the node and then removing it. If the node is running,"
+                            + " the check fails and the node is not registered.")
     private boolean shouldRegister;
 
     @Override
@@ -64,7 +64,7 @@ final class DoctorCommand implements Callable<Integer> {
     private boolean diagnose(String target, boolean isEnrolled) {
         Diagnostics diagnostics;
         try {
-            diagnostics = new Diagnostics(target, gateway.files(), gateway.timeout(), gateway.open(List.of(target)));
+            diagnostics = new Diagnostics(target, gateway.files(), gateway.open(List.of(target)));
         } catch (CredentialsException e) {
             return print(target, Finding.failure("files", String.valueOf(e.getMessage())));
         }

@@ -18,11 +18,9 @@ record NodeWait(String reason, String text) {
 
     private static final NodeWait JOINING = new NodeWait("joining", "joining");
 
-    /** Returns whether {@link #of} may find a waiting node among these nodes. An older gateway reports epoch 0. */
+    /** Returns whether {@link #of} may find a waiting node among these nodes. */
     static boolean isPossible(Collection<Node> nodes, long epoch) {
-        return nodes.stream()
-                .anyMatch(node ->
-                        node.joining() || (node.leaderEligible() && node.epoch() != 0 && node.epoch() != epoch));
+        return nodes.stream().anyMatch(node -> node.joining() || (node.leaderEligible() && node.epoch() != epoch));
     }
 
     /** Returns the waits of the live nodes by ID, without the nodes that wait for nothing. */

@@ -19,30 +19,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Tests the checks of {@code doctor} against a fake gateway. */
 class DiagnosticsTest {
-    @Test
-    void aSnapshotThatTimesOut_failsTheCheck() {
-        Finding finding = checkRegistration(Duration.ofMillis(1), call -> {});
-
-        assertThat(finding.isOk()).isFalse();
-        assertThat(finding.message()).contains("the gateway sent no snapshot");
-    }
 
     @Test
-    void aRefusedWatch_failsTheCheckWithTheGatewaysError() {
-        Finding finding =
-                checkRegistration(Duration.ofMinutes(1), call -> call.close(Status.RESOURCE_EXHAUSTED, new Metadata()));
-
-        assertThat(finding.isOk()).isFalse();
-        assertThat(finding.message()).contains("RESOURCE_EXHAUSTED");
-    }
-
-    @Test
-    void b8_theTestNode_takesNoGrant_evenIfTheNamespaceIsResetAfterTheCheck() {
+    void b8_theTestNode_takesNoGrant_evenIfTheNamespaceHasJustBeenReset() {
         AtomicReference<FakeGateway> started = new AtomicReference<>();
         ServerInterceptor resetBeforeRegistration = new ServerInterceptor() {
             @Override
@@ -60,8 +43,7 @@ class DiagnosticsTest {
         try (FakeGateway gateway = FakeGateway.startWith(
                         NettyServerBuilder.forAddress(address).intercept(resetBeforeRegistration));
                 GatewayClient member = gateway.client(1);
-                Diagnostics diagnostics =
-                        new Diagnostics(gateway.target(), unused, Duration.ofMinutes(1), gateway.client(7))) {
+                Diagnostics diagnostics = new Diagnostics(gateway.target(), unused, gateway.client(7))) {
             member.register(NodeDescription.of("10.0.0.1", 5000)).close();
             started.set(gateway);
             List<Diagnostics.Step> steps = diagnostics.steps(true, false);
@@ -75,8 +57,7 @@ class DiagnosticsTest {
     void r2_aStaleGatewayIsAWarning_andAGatewayThatIsBehindFailsTheCheck() {
         NodeCredentials unused = NodeCredentials.fromDirectory(Path.of("unused"));
         try (FakeGateway gateway = FakeGateway.start();
-                Diagnostics diagnostics =
-                        new Diagnostics(gateway.target(), unused, Duration.ofMinutes(1), gateway.client(7))) {
+                Diagnostics diagnostics = new Diagnostics(gateway.target(), unused, gateway.client(7))) {
             assertThat(diagnostics.state()).isEqualTo(Finding.ok("state", "the gateway's state is current"));
 
             gateway.stateAge(Duration.ofSeconds(42));
@@ -88,28 +69,6 @@ class DiagnosticsTest {
             Finding behind = diagnostics.state();
             assertThat(behind.isOk()).isFalse();
             assertThat(behind.message()).contains("another gateway has newer state");
-        }
-    }
-
-    private static Finding checkRegistration(Duration timeout, Consumer<ServerCall<?, ?>> onWatch) {
-        ServerInterceptor interceptor = new ServerInterceptor() {
-            @Override
-            public <Q, R> ServerCall.Listener<Q> interceptCall(
-                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-                if (!"WatchNodes".equals(call.getMethodDescriptor().getBareMethodName())) {
-                    return next.startCall(call, headers);
-                }
-                onWatch.accept(call);
-                return new ServerCall.Listener<>() {};
-            }
-        };
-        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        NodeCredentials unused = NodeCredentials.fromDirectory(Path.of("unused"));
-        try (FakeGateway gateway = FakeGateway.startWith(
-                        NettyServerBuilder.forAddress(address).intercept(interceptor));
-                Diagnostics diagnostics = new Diagnostics(gateway.target(), unused, timeout, gateway.client(7))) {
-            List<Diagnostics.Step> steps = diagnostics.steps(true, false);
-            return steps.get(steps.size() - 1).check();
         }
     }
 }

@@ -159,8 +159,7 @@ public final class ClusterMember implements AutoCloseable {
      * without a gateway. Otherwise the file is written before this method returns.
      *
      * @throws TimeoutException with a message that states what the node is waiting for
-     * @throws GatewayException if the gateway refuses the first registration, for example because of the credentials,
-     *     or does not support ready reports
+     * @throws GatewayException if the gateway refuses the first registration, for example because of the credentials
      * @throws EpochEndedException if the member has ended with its epoch
      * @throws IllegalStateException if the member was closed, replaced or removed
      * @throws UncheckedIOException if the epoch file cannot be written
@@ -242,7 +241,7 @@ public final class ClusterMember implements AutoCloseable {
      * @param start the result of {@link #awaitStart} that the node has acted on
      * @throws EpochEndedException if the node must discard the cluster that it has created or joined
      * @throws TimeoutException if there is no acknowledgment yet. The report is still retried.
-     * @throws GatewayException if the gateway refuses the first registration, or does not support the report
+     * @throws GatewayException if the gateway refuses the first registration
      * @throws IllegalStateException if the member was closed, replaced or removed
      * @throws UncheckedIOException if the epoch file cannot be written
      */

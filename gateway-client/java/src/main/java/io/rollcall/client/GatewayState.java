@@ -32,8 +32,8 @@ record GatewayState(Revision revision, Duration age) {
     }
 
     /**
-     * Returns whether a client should leave {@code stale} for this state. The revision takes precedence, because an
-     * older gateway version never reports an age.
+     * Returns whether a client should leave {@code stale} for this state. The revision takes precedence, because a
+     * gateway that has only just lost etcd reports no age yet.
      */
     boolean isFresherThan(GatewayState stale) {
         if (!revision.registryId().equals(stale.revision.registryId())) {

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends a session's heartbeats. A stream is preferred, because it lets the gateway detect immediately that this process
- * has exited. The sender falls back to unary calls if the gateway does not support heartbeat streams, or if a proxy
+ * has exited. The sender falls back to unary calls if a proxy does not support heartbeat streams, or
  * keeps closing the streams.
  *
  * <p>If a heartbeat fails on the stream, the heartbeat is immediately retried as a unary call, unless the gateway

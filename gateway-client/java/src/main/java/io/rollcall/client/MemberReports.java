@@ -1,6 +1,5 @@
 package io.rollcall.client;
 
-import io.grpc.Status;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.ReportReadyRequest;
 import io.rollcall.v1.UpdateLeaderResponse;
@@ -175,13 +174,10 @@ final class MemberReports {
         } catch (GatewayException e) {
             // Nobody waits for the report of a node that has been ready, so that report is retried until the session
             // ends. If the registry is lost first, the session continues, and the node must not stay joining.
-            if (e.hasReason("EPOCH_ENDED") && !report.hasBeenReady()) {
-                recordRefusal(report.start(), registration);
-            } else if (e.hasCode(Status.Code.UNIMPLEMENTED)) {
-                log.warn("Node {} cannot report ready; upgrade the gateway: {}", registration.nodeId(), e.getMessage());
-            } else {
+            if (!e.hasReason("EPOCH_ENDED") || report.hasBeenReady()) {
                 throw e;
             }
+            recordRefusal(report.start(), registration);
             report.result().completeExceptionally(e);
             return;
         }

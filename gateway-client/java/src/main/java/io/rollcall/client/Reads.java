@@ -12,9 +12,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes reads that do not go back in time (R1), and that prefer a gateway with current state (R2). Thread-safe.
  *
- * <p>A reply can be older than the requested position for two reasons, which a client cannot distinguish: an older
- * gateway version ignored the position, or the registry was restored. The read is then repeated at the next address. If
- * the last reply is still older, the client continues from that reply.
+ * <p>A reply can be older than the requested position if the registry was restored. The read is then repeated at the
+ * next address. If the last reply is still older, the client continues from that reply.
  */
 final class Reads {
     private static final Logger log = LoggerFactory.getLogger(Reads.class);
@@ -78,7 +77,7 @@ final class Reads {
             } else {
                 log.warn(
                         "Gateway {} replied at revision {}, but this client has seen revision {}; resynchronizing."
-                                + " Either the registry was restored, or the gateway is lagging and needs an upgrade",
+                                + " The registry may have been restored",
                         response.server(),
                         state.revision().number(),
                         position.getRevision());

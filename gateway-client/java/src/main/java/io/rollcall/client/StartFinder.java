@@ -1,6 +1,5 @@
 package io.rollcall.client;
 
-import io.grpc.Status;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -13,19 +12,11 @@ final class StartFinder {
      * Returns the start, or empty if the node must wait.
      *
      * @param isReady whether the node has reported ready, so that its bootstrap grant has been used
-     * @throws GatewayException if the gateway is too old to record which nodes are ready
      */
     static Optional<ClusterStart> find(Registration registration, Optional<ClusterView> latestView, boolean isReady) {
         Optional<ClusterView> view = latestView.filter(known -> includes(known, registration));
         if (view.isPresent() && isOutdated(registration, view.get())) {
             return Optional.empty();
-        }
-        if (view.flatMap(known -> known.find(registration.nodeId()))
-                .filter(self -> self.epoch() == 0)
-                .isPresent()) {
-            throw GatewayException.from(Status.UNIMPLEMENTED
-                    .withDescription("the gateway does not support ready reports; upgrade the gateway")
-                    .asRuntimeException());
         }
         if (registration.bootstrap() && !isReady) {
             return Optional.of(new ClusterStart(registration.epoch(), true, false, List.of()));

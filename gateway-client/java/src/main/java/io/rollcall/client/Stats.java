@@ -36,11 +36,10 @@ public record Stats(
                 reply.getActiveNodes(),
                 reply.getSuspectedNodes(),
                 reply.getFailedNodes(),
-                WireIds.of(reply.hasLeaderNodeId(), reply.getLeaderNodeId(), reply.getLeaderId()),
+                WireIds.of(reply.hasLeaderNodeId(), reply.getLeaderNodeId()),
                 reply.getTerm(),
                 reply.getBootstrapInitiated(),
-                // An older gateway sends no policy, and bootstraps only once.
-                reply.getBootstrapPolicy().isEmpty() ? "once" : reply.getBootstrapPolicy(),
+                reply.getBootstrapPolicy(),
                 WireTime.duration(reply.getUptime()),
                 Revision.of(reply),
                 GatewayState.ageOf(reply));

@@ -10,9 +10,4 @@ final class WireIds {
     static OptionalInt of(boolean isPresent, int id) {
         return isPresent ? OptionalInt.of(id) : OptionalInt.empty();
     }
-
-    /** Like {@link #of(boolean, int)}, but also accepts the field of an older gateway, in which 0 means no node. */
-    static OptionalInt of(boolean isPresent, int id, int legacyId) {
-        return isPresent ? OptionalInt.of(id) : of(legacyId != 0, legacyId);
-    }
 }

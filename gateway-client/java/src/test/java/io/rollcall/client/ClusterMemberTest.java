@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.rollcall.client.testing.FakeGateway;
-import io.rollcall.v1.NodeInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,10 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -313,25 +309,6 @@ class ClusterMemberTest {
 
         assertThatThrownBy(() -> wait.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .hasRootCauseMessage("the session of node 2 has ended with state " + state);
-    }
-
-    @Test
-    void aGatewayThatIgnoresTheReadyStep_isAnErrorInsteadOfAnEndlessWait() throws Exception {
-        Registration registration = client(1).register(NODE).registration();
-        ClusterWatch watch = clients.get(0).watch(new WatchListener() {});
-        until(() -> watch.view().isPresent());
-        ClusterView view = watch.view().orElseThrow();
-        // An older gateway does not send the epoch of a node.
-        Node self = Node.of(NodeInfo.newBuilder()
-                .setNodeId(1)
-                .setStatus("active")
-                .setIncarnation(registration.incarnation())
-                .build());
-        ClusterView older =
-                new ClusterView(new TreeMap<>(Map.of(1, self)), view.leader(), view.bootstrap(), view.revision());
-
-        assertThatThrownBy(() -> StartFinder.find(registration, Optional.of(older), false))
-                .hasMessageContaining("upgrade the gateway");
     }
 
     private static ClusterStart bootstrap(long epoch) {

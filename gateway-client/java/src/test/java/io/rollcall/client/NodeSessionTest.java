@@ -603,7 +603,7 @@ class NodeSessionTest {
 
     /**
      * Verifies that the client falls back to unary heartbeats with a legacy gateway, which does not support streams.
-     * The client periodically tries a stream again, in case the gateway has been upgraded.
+     * The client periodically tries a stream again, in case a proxy has been reconfigured.
      */
     @Test
     void session_withALegacyGateway_sendsUnaryHeartbeats() {

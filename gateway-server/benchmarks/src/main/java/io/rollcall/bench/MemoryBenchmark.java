@@ -104,7 +104,7 @@ final class MemoryBenchmark {
     }
 
     private long heapAfterListing(Build build, Path filled, int nodes) throws IOException, InterruptedException {
-        Path dataDir = PrefilledStore.copyAsSchemaV1(filled, scratch);
+        Path dataDir = PrefilledStore.copy(filled, scratch);
         try (ServerProcess gateway = ServerProcess.gateway(build, certs, dataDir, PrefilledStore.OPTIONS);
                 Nodes caller = new Nodes(certs, gateway.port(), 1)) {
             GatewayServiceBlockingStub stub =

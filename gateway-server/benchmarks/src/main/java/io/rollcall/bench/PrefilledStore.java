@@ -15,7 +15,6 @@ import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
 import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.store.RestoreRecord;
-import io.rollcall.server.store.Row;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.etcd.EtcdAddress;
 import io.rollcall.server.store.etcd.EtcdClient;
@@ -27,12 +26,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,40 +78,19 @@ final class PrefilledStore {
         }
     }
 
-    /**
-     * Copies a store to a new data directory, and converts the copy to schema version 1, which older builds can also
-     * read. The store must contain only the default benchmark namespace.
-     */
-    static Path copyAsSchemaV1(Path dataDir, Path scratch) throws IOException {
+    /** Copies a store to a new data directory. */
+    static Path copy(Path dataDir, Path scratch) throws IOException {
         Path copy = Files.createTempDirectory(scratch, "filled");
-        Path file = Files.copy(dataDir.resolve(SqliteStore.FILE), copy.resolve(SqliteStore.FILE));
-        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file.toUri());
-                Statement statement = connection.createStatement();
-                PreparedStatement update = connection.prepareStatement("UPDATE namespace SET body = ?, checksum = ?")) {
-            statement.executeUpdate("DROP TABLE branch; DROP TABLE audit_head; DROP TABLE audit_lines;"
-                    + " DROP TABLE audit_record; DROP TABLE audit_chain; PRAGMA user_version = 1");
-            ResultSet row = statement.executeQuery("SELECT number, json_remove(body, '$.branches') FROM namespace");
-            if (row.next()) {
-                update.setString(1, row.getString(2));
-                update.setLong(
-                        2,
-                        new Row<>("namespace", Object.class)
-                                .checksum(Nodes.NAMESPACE, row.getInt(1), row.getString(2)));
-                update.executeUpdate();
-            }
-        } catch (SQLException e) {
-            throw new IOException("cannot convert the store to schema version 1", e);
-        }
+        Files.copy(dataDir.resolve(SqliteStore.FILE), copy.resolve(SqliteStore.FILE));
         return copy;
     }
 
     /** Copies the registry from the given data directory into an etcd cluster, which must be empty. */
     static void copyToEtcd(Path dataDir, EtcdAddress to) throws IOException {
         try (EtcdClient etcd = new EtcdClient(to)) {
-            StoreContent content =
-                    new StoreContent(RegistryCopy.read(dataDir.resolve(SqliteStore.FILE)), Optional.empty());
-            RestoreRecord record =
-                    new RestoreRecord(RegistryIds.newId(new SecureRandom()), "", Instant.now(), "bench", null, "");
+            StoreContent content = new StoreContent(RegistryCopy.read(dataDir.resolve(SqliteStore.FILE)), List.of());
+            RestoreRecord record = new RestoreRecord(
+                    RegistryIds.newId(new SecureRandom()), "", Instant.now(), "bench", Instant.now(), "");
             new EtcdRestore(etcd, new EtcdKeys(Etcd.PREFIX)).run(content, record);
         }
     }

@@ -64,7 +64,7 @@ final class ServerProcess implements Closeable {
         List<String> command = new ArrayList<>(build.command());
         command.addAll(List.of(
                 "--config",
-                build.translate(certs.resolve("gateway.yaml")).toString(),
+                certs.resolve("gateway.yaml").toString(),
                 "--data-dir",
                 dataDir.toString(),
                 "--port",
@@ -73,7 +73,7 @@ final class ServerProcess implements Closeable {
                 "0",
                 "--log-level",
                 "error"));
-        options.forEach(option -> command.add(build.translate(option)));
+        command.addAll(options);
         return new ServerProcess(command, started -> awaitReady(started, "Gateway ready: nodes localhost:"));
     }
 

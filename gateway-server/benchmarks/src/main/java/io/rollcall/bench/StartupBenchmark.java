@@ -26,7 +26,7 @@ final class StartupBenchmark {
         Comparison cpu = new Comparison();
         Map<String, Comparison.Measurement> measurements = new LinkedHashMap<>();
         for (Build build : builds) {
-            Path dataDir = PrefilledStore.copyAsSchemaV1(filled, scratch);
+            Path dataDir = PrefilledStore.copy(filled, scratch);
             measurements.put(build.name(), () -> {
                 try (ServerProcess gateway = ServerProcess.gateway(build, certs, dataDir, PrefilledStore.OPTIONS)) {
                     cpu.add(build.name(), gateway.cpuMicros() / 1e6);

@@ -484,7 +484,7 @@ public final class Gateway implements AutoCloseable {
                 new OverviewConsole(registry, lastHour, endpoint::certificateExpiry),
                 reports,
                 actions,
-                new AdmissionConsole(blocklist, quotaOverrides, quotas, registry::acceptsNodeZeroAndReaders, clock),
+                new AdmissionConsole(blocklist, quotaOverrides, quotas, clock),
                 enrollmentConsole,
                 new DeletionConsole(deletion.deleter()));
     }

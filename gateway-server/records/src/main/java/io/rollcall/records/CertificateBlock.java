@@ -1,6 +1,5 @@
 package io.rollcall.records;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.Objects;
 
@@ -10,11 +9,7 @@ import java.util.Objects;
  * @param by the name of the administrator who blocked the certificate
  * @param reason the reason that the administrator gave
  */
-public record CertificateBlock(
-        MemberCertificate certificate,
-        String by,
-        Instant at,
-        @JsonProperty("because") String reason) {
+public record CertificateBlock(MemberCertificate certificate, String by, Instant at, String reason) {
     /** Refuses a damaged record here, before it can break the listing of another namespace. */
     public CertificateBlock {
         Objects.requireNonNull(certificate);

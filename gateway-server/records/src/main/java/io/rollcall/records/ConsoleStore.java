@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   API_TOKEN_NAME      backup-job           ─▶ the key of the last token that was created with this name
  *   IMPORTED_TOKEN      SHA-256 of the token ─▶ the time of the import, which outlasts the token
  *   SESSION             SHA-256 of the id    ─▶ {"user": "anna", …}
- *   CERTIFICATE_BLOCK   alpha/node/3/1f2e3d  ─▶ {"by": "anna", "because": "stolen", …}
+ *   CERTIFICATE_BLOCK   alpha/node/3/1f2e3d  ─▶ {"by": "anna", "reason": "stolen", …}
  *   QUOTA_CHANGE        alpha/quota-nodes    ─▶ {"value": "500", "by": "anna", …}
  *   COOKIE_KEY          oidc                 ─▶ {"secret": …}
  *   MANAGED_NAMESPACE   alpha                ─▶ {"id": "k3…", "authorities": …}

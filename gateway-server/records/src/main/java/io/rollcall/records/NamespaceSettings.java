@@ -1,7 +1,6 @@
 package io.rollcall.records;
 
 import java.time.Duration;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,9 +31,7 @@ public record NamespaceSettings(
                 || credentialLifetime.toNanosPart() != 0) {
             throw new IllegalArgumentException("invalid credential lifetime (expected: 30s to 7d, in whole seconds)");
         }
-        // A record that an earlier version stored has no policy.
-        bootstrapPolicy = Objects.requireNonNullElse(bootstrapPolicy, ONCE);
-        if (!bootstrapPolicy.equals(ONCE) && !bootstrapPolicy.equals(WHEN_EMPTY)) {
+        if (!ONCE.equals(bootstrapPolicy) && !WHEN_EMPTY.equals(bootstrapPolicy)) {
             throw new IllegalArgumentException("invalid bootstrap policy (expected: once or when-empty)");
         }
     }

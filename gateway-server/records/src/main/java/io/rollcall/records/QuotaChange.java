@@ -1,6 +1,5 @@
 package io.rollcall.records;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.Objects;
 
@@ -12,13 +11,7 @@ import java.util.Objects;
  * @param by the name of the administrator who changed the quota
  * @param reason the reason that the administrator gave
  */
-public record QuotaChange(
-        String namespace,
-        String quota,
-        String value,
-        String by,
-        Instant at,
-        @JsonProperty("because") String reason) {
+public record QuotaChange(String namespace, String quota, String value, String by, Instant at, String reason) {
     /** Refuses a damaged record here, before it can break the listing of another namespace. */
     public QuotaChange {
         Objects.requireNonNull(namespace);

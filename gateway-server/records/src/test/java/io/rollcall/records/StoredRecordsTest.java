@@ -131,7 +131,7 @@ class StoredRecordsTest {
     }
 
     @Test
-    void recordOfAnEarlierVersion_canBeReplaced_whateverItsFormatting() throws Exception {
+    void recordOfAnotherVersion_canBeReplaced_whateverItsFormatting() throws Exception {
         store.put("a", "{ \"text\": \"old\", \"unknown\": 1 }");
         store.notifyListeners();
         local.replace("a", new Word("old"), new Word("new"), List.of());

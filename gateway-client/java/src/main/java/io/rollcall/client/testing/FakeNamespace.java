@@ -428,6 +428,7 @@ final class FakeNamespace {
                 .setStateAgeMs(stateAgeMillis)
                 .setTotalNodes(nodes.size())
                 .setActiveNodes(nodes.size())
+                .setBootstrapPolicy("once")
                 .setBootstrapInitiated(!bootstrap.isOpen())
                 .setTerm(term)
                 .setRevision(revision)

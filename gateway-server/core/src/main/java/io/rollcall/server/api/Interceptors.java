@@ -79,9 +79,6 @@ public final class Interceptors {
         add(new AccessInterceptor(permissions), NODE_PORT, FORWARDED_WRITES);
         add(admission, NODE_PORT, FORWARDED_WRITES);
         add(new StandardServicesInterceptor(), STANDARD_SERVICES);
-        if (!registry.acceptsNodeZeroAndReaders()) {
-            add(new NodeZeroInterceptor(registry), GATEWAY_SERVICE);
-        }
         add(new SubjectInterceptor(permissions), GATEWAY_SERVICE, FORWARDED_WRITES);
         forwarding.awaitOwner(connections::requireStillValid).ifPresent(step -> add(step, GATEWAY_SERVICE));
         forwarding.forwardWrites(new MethodTraffic()::isWrite).ifPresent(step -> add(step, GATEWAY_SERVICE));

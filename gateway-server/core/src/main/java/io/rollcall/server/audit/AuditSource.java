@@ -57,10 +57,6 @@ public record AuditSource(Path path) {
     private Path activeDatabase() throws IOException {
         Optional<HeadFile> head = HeadFile.read(path);
         String fallback = Files.exists(path.resolve(AuditDatabase.FILE)) ? AuditDatabase.FILE : SqliteStore.FILE;
-        if (head.isEmpty() && Files.isDirectory(path.resolve("audit"))) {
-            throw new IOException(path + " seems to have only the audit files of an earlier version; use that version's"
-                    + " tools, or pass the path of " + fallback);
-        }
         Path database = path.resolve(head.map(HeadFile::database).orElse(fallback));
         if (!Files.exists(database)) {
             throw new IOException(database + " does not exist; pass the gateway's data directory");

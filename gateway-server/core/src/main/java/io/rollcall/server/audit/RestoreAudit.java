@@ -12,14 +12,13 @@ public final class RestoreAudit {
 
     /** Returns the event. A restore replaces the accounts, so it belongs to their chain, which no client can flood. */
     public static AuditEvent event(RestoreRecord restore, Instant now) {
-        Instant backupTime = restore.backupTime();
         return AuditEvent.of(now, Kind.RESTORED)
                 .inAccounts()
                 .with("restored_at", AuditEvent.format(restore.time()))
                 .with("user", restore.user())
                 .with("registry", restore.registry())
                 .with("previous_registry", restore.previousRegistry())
-                .with("backup_time", backupTime == null ? "" : AuditEvent.format(backupTime))
+                .with("backup_time", AuditEvent.format(restore.backupTime()))
                 .with("backup_sha256", restore.backupSha256());
     }
 

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
-import com.google.common.io.MoreFiles;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import io.rollcall.server.store.ConsoleRecord;
@@ -39,11 +38,11 @@ import org.jspecify.annotations.Nullable;
  *   backup.json   the format's version, the time, the console's records and the metrics token
  *   registry.db   the registry, as an SQLite database without audit records
  * </pre>
- *
- * <p>A backup of an earlier version consists of only the SQLite database.
  */
 final class BackupArchive {
-    private static final int FORMAT = 1;
+    /** Unreleased builds wrote format 1, or only an SQLite database. */
+    private static final int FORMAT = 2;
+
     private static final String MANIFEST = "backup.json";
     private static final String REGISTRY = "registry.db";
 
@@ -59,8 +58,8 @@ final class BackupArchive {
     /** The names of the components are stored, so they must not change. */
     private record Manifest(
             int format,
-            @Nullable String time,
-            @Nullable List<ConsoleRecord> records,
+            String time,
+            List<ConsoleRecord> records,
             @Nullable String metricsToken) {}
 
     /** A verified backup, and the SHA-256 hash of its file in hex. */
@@ -69,8 +68,8 @@ final class BackupArchive {
     static byte[] write(BackupContent content, SecureRandom random) throws IOException {
         Manifest manifest = new Manifest(
                 FORMAT,
-                content.time().map(Instant::toString).orElse(null),
-                content.store().records().orElse(null),
+                content.time().toString(),
+                content.store().records(),
                 content.metricsToken().orElse(null));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (TemporaryDirectory temporary = new TemporaryDirectory();
@@ -84,7 +83,6 @@ final class BackupArchive {
         return bytes.toByteArray();
     }
 
-    /** Reads a backup, or the {@code registry.db} of a stopped gateway together with its write-ahead log. */
     static Verified read(Path file) throws IOException {
         if (Files.notExists(file) || Files.isDirectory(file)) {
             throw new IOException(file + " is not a file; specify a file that 'rollcall-gateway backup' wrote");
@@ -94,14 +92,7 @@ final class BackupArchive {
                     + " directory, or specify - and redirect standard input from the file");
         }
         try (InputStream in = Files.newInputStream(file)) {
-            boolean isDatabase = Files.isRegularFile(file) && startsWith(head(file), SQLITE_START);
-            return isDatabase ? readDatabase(file, file.toString()) : read(in, file.toString());
-        }
-    }
-
-    private static byte[] head(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return in.readNBytes(SQLITE_START.length);
+            return read(in, file.toString());
         }
     }
 
@@ -112,20 +103,16 @@ final class BackupArchive {
         input.unread(head);
         try (TemporaryDirectory temporary = new TemporaryDirectory()) {
             if (startsWith(head, SQLITE_START)) {
-                Files.copy(input, temporary.database());
-                return readDatabase(temporary.database(), name);
+                throw unsupported(name, "it is an SQLite database, like the backups of some unreleased builds");
             }
             if (!startsWith(head, ZIP_START)) {
                 throw unusable(name, head.length == 0 ? "it is empty" : "it is not a ZIP file", null);
             }
             byte[] zip = input.readAllBytes();
             Manifest manifest = unpack(zip, temporary.database(), name);
-            StoreContent store =
-                    new StoreContent(readRegistry(temporary.database(), name), Optional.ofNullable(manifest.records()));
+            StoreContent store = new StoreContent(readRegistry(temporary.database(), name), manifest.records());
             BackupContent content = new BackupContent(
-                    Optional.ofNullable(manifest.time()).map(Instant::parse),
-                    store,
-                    Optional.ofNullable(manifest.metricsToken()));
+                    Instant.parse(manifest.time()), store, Optional.ofNullable(manifest.metricsToken()));
             return new Verified(content, Hashing.sha256().hashBytes(zip).toString());
         }
     }
@@ -141,6 +128,12 @@ final class BackupArchive {
             JsonNode manifest = JSON.readTree(entries.readAllBytes());
             if (manifest.path("format").asInt() > FORMAT) {
                 throw unusable(name, "it was written by a newer version", null);
+            }
+            if (manifest.path("format").asInt() < FORMAT) {
+                throw unsupported(name, "it was written by an unreleased build");
+            }
+            if (!manifest.hasNonNull("time") || !manifest.hasNonNull("records")) {
+                throw unusable(name, MANIFEST + " is incomplete", null);
             }
             requireEntry(entries, REGISTRY);
             Files.copy(entries, database);
@@ -160,13 +153,6 @@ final class BackupArchive {
         }
     }
 
-    private static Verified readDatabase(Path file, String name) throws IOException {
-        StoreContent store = new StoreContent(readRegistry(file, name), Optional.empty());
-        return new Verified(
-                new BackupContent(Optional.empty(), store, Optional.empty()),
-                MoreFiles.asByteSource(file).hash(Hashing.sha256()).toString());
-    }
-
     private static Map<NamespaceName, StoredNamespace> readRegistry(Path file, String name) throws IOException {
         try {
             return RegistryCopy.read(file);
@@ -182,5 +168,9 @@ final class BackupArchive {
     private static IOException unusable(String name, String problem, @Nullable Exception cause) {
         return new IOException(
                 name + " is not a usable backup (" + problem + "); copy the file again, or use another backup", cause);
+    }
+
+    private static IOException unsupported(String name, String problem) {
+        return new IOException(name + " is not a usable backup (" + problem + "); use a backup that this version made");
     }
 }

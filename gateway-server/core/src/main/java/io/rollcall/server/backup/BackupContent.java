@@ -11,9 +11,9 @@ import java.util.Optional;
 /**
  * The content of a backup.
  *
- * @param time the time at which the backup was made, or empty for a backup of an earlier version
+ * @param time the time at which the backup was made
  */
-record BackupContent(Optional<Instant> time, StoreContent store, Optional<String> metricsToken) {
+record BackupContent(Instant time, StoreContent store, Optional<String> metricsToken) {
     /** Returns a list for the operator, such as "2 namespaces, 40 nodes, 1 account". */
     String summary() {
         List<String> parts = new ArrayList<>();
@@ -27,25 +27,22 @@ record BackupContent(Optional<Instant> time, StoreContent store, Optional<String
                         .mapToLong(namespace -> namespace.state().nodes().size())
                         .sum(),
                 "node"));
-        store.records().ifPresent(records -> {
-            parts.add(count(records, ConsoleStore.Kind.ACCOUNT, "account"));
-            parts.add(count(records, ConsoleStore.Kind.API_TOKEN, "API token"));
-            parts.add(count(records, ConsoleStore.Kind.CERTIFICATE_BLOCK, "certificate block"));
-            parts.add(count(records, ConsoleStore.Kind.QUOTA_CHANGE, "quota override"));
-            if (hasManagedNamespaces()) {
-                parts.add(count(records, ConsoleStore.Kind.MANAGED_NAMESPACE, "managed namespace"));
-                parts.add(count(records, ConsoleStore.Kind.ENROLLED_IDENTITY, "enrolled key"));
-                parts.add(count(records, ConsoleStore.Kind.JOIN_TOKEN, "join token"));
-            }
-        });
+        List<ConsoleRecord> records = store.records();
+        parts.add(count(records, ConsoleStore.Kind.ACCOUNT, "account"));
+        parts.add(count(records, ConsoleStore.Kind.API_TOKEN, "API token"));
+        parts.add(count(records, ConsoleStore.Kind.CERTIFICATE_BLOCK, "certificate block"));
+        parts.add(count(records, ConsoleStore.Kind.QUOTA_CHANGE, "quota override"));
+        if (hasManagedNamespaces()) {
+            parts.add(count(records, ConsoleStore.Kind.MANAGED_NAMESPACE, "managed namespace"));
+            parts.add(count(records, ConsoleStore.Kind.ENROLLED_IDENTITY, "enrolled key"));
+            parts.add(count(records, ConsoleStore.Kind.JOIN_TOKEN, "join token"));
+        }
         parts.add(metricsToken.isPresent() ? "the metrics token" : "no metrics token");
         return String.join(", ", parts);
     }
 
     boolean hasManagedNamespaces() {
-        return store.records().stream()
-                .flatMap(List::stream)
-                .anyMatch(record -> record.hasKind(ConsoleStore.Kind.MANAGED_NAMESPACE));
+        return store.records().stream().anyMatch(record -> record.hasKind(ConsoleStore.Kind.MANAGED_NAMESPACE));
     }
 
     private static String count(List<ConsoleRecord> records, ConsoleStore.Kind kind, String noun) {

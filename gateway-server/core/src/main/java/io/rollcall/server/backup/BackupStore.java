@@ -33,8 +33,7 @@ interface BackupStore extends Closeable {
     Optional<Existing> prepareRestore() throws IOException;
 
     /**
-     * Atomically replaces the store's data and the metrics token. A part that the backup lacks is kept, except for the
-     * console's sessions.
+     * Atomically replaces the store's data and the metrics token. If the backup has no token, the existing one is kept.
      *
      * @throws io.rollcall.server.store.UnfinishedException if the restore may have taken effect despite the failure
      */

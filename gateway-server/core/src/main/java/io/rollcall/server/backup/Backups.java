@@ -13,6 +13,7 @@ import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.etcd.EtcdRegistry;
 import io.rollcall.server.store.etcd.SeenRevision;
+import io.rollcall.server.store.sqlite.UnreleasedData;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -106,11 +107,11 @@ public final class Backups implements Closeable {
     private BackupContent read() throws IOException {
         Instant time = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         StoreContent all = store.read();
-        Optional<List<ConsoleRecord>> records = all.records().map(found -> found.stream()
+        List<ConsoleRecord> records = all.records().stream()
                 .filter(record -> EXCLUDED.stream().noneMatch(record::hasKind))
-                .toList());
+                .toList();
         return new BackupContent(
-                Optional.of(time),
+                time,
                 new StoreContent(all.namespaces(), records),
                 usesGeneratedToken ? new MetricsTokenFile(dataDir).read() : Optional.empty());
     }
@@ -120,10 +121,7 @@ public final class Backups implements Closeable {
                 + (content.hasManagedNamespaces()
                         ? "\nThe backup does not contain the master key. Keep a copy of that file in a separate place:"
                                 + " without it, restored namespaces cannot issue credentials."
-                        : "")
-                + (content.store().records().isPresent()
-                        ? ""
-                        : "\nWarning: " + store.name() + " has no console.db, so the backup has only the registry.");
+                        : "");
     }
 
     /**
@@ -152,9 +150,11 @@ public final class Backups implements Closeable {
         }
         DataDirectory lock = DataDirectory.lockForCommand(dataDir);
         try (lock) {
+            UnreleasedData.requireNone(dataDir);
             Optional<BackupStore.Existing> existing = store.prepareRestore();
             Optional<List<ConsoleRecord>> replaced = existing.flatMap(BackupStore.Existing::records);
-            String consequences = consequences(backup, replaced);
+            String consequences =
+                    UndoneRevocations.warning(replaced, backup.store().records());
             if (existing.isPresent() && !replace) {
                 throw new IOException(
                         store.name() + " already has data; to replace that data, add --replace\n" + consequences);
@@ -165,11 +165,10 @@ public final class Backups implements Closeable {
                     existing.map(BackupStore.Existing::registry).orElse(""),
                     clock.instant(),
                     System.getProperty("user.name", ""),
-                    backup.time().orElse(null),
+                    backup.time(),
                     verified.sha256());
             store.restore(hideLostTenants(backup, replaced.orElse(List.of())), record);
-            return "Restored the backup"
-                    + backup.time().map(time -> " of " + time).orElse("") + " into " + store.name()
+            return "Restored the backup of " + backup.time() + " into " + store.name()
                     + ": " + backup.summary() + "\nThe new registry id is " + record.registry()
                     + ". Gateways can start now."
                     + (backup.hasManagedNamespaces()
@@ -179,22 +178,9 @@ public final class Backups implements Closeable {
     }
 
     private BackupContent hideLostTenants(BackupContent backup, List<ConsoleRecord> existing) {
-        Optional<List<ConsoleRecord>> records =
-                backup.store().records().map(restored -> LostTenants.hide(existing, restored, clock.instant()));
+        List<ConsoleRecord> records = LostTenants.hide(existing, backup.store().records(), clock.instant());
         return new BackupContent(
                 backup.time(), new StoreContent(backup.store().namespaces(), records), backup.metricsToken());
-    }
-
-    private static String consequences(BackupContent backup, Optional<List<ConsoleRecord>> existing)
-            throws IOException {
-        if (backup.store().records().isPresent()) {
-            return UndoneRevocations.warning(existing, backup.store().records().get());
-        }
-        return "Warning: this backup has only the registry, like all backups of earlier versions. "
-                + (existing.isPresent()
-                        ? "The existing accounts, API tokens, certificate blocks, quota overrides and managed namespaces are kept."
-                                + " If a namespace was deleted after the backup, the current user of its name receives its nodes."
-                        : "No accounts, API tokens, certificate blocks or quota overrides are restored.");
     }
 
     @Override

@@ -41,11 +41,11 @@ final class SqliteBackupStore implements BackupStore {
     @Override
     public StoreContent read() throws IOException {
         pending.requireNone();
-        Optional<List<ConsoleRecord>> before = SqliteConsoleStore.readAll(dataDir);
+        List<ConsoleRecord> before = SqliteConsoleStore.readAll(dataDir).orElse(List.of());
         StoreContent content;
         try (TemporaryDirectory temporary = new TemporaryDirectory()) {
             RegistryCopy.copy(dataDir, temporary.database());
-            content = new StoreContent(verify(temporary.database()), SqliteConsoleStore.readAll(dataDir));
+            content = new StoreContent(verify(temporary.database()), readRecords());
         }
         pending.requireNone();
         if (!deletions(before).equals(deletions(content.records()))) {
@@ -54,8 +54,15 @@ final class SqliteBackupStore implements BackupStore {
         return content;
     }
 
-    private static List<ConsoleRecord> deletions(Optional<List<ConsoleRecord>> records) {
-        return records.orElse(List.of()).stream()
+    /** A backup without the records would unblock all certificates when it is restored (D3). */
+    private List<ConsoleRecord> readRecords() throws IOException {
+        return SqliteConsoleStore.readAll(dataDir)
+                .orElseThrow(
+                        () -> new IOException(name() + " has no console.db; restore that file, or an earlier backup"));
+    }
+
+    private static List<ConsoleRecord> deletions(List<ConsoleRecord> records) {
+        return records.stream()
                 .filter(record -> record.hasKind(ConsoleStore.Kind.NAMESPACE_DELETION))
                 .toList();
     }

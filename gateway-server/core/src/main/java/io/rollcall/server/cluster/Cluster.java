@@ -18,6 +18,7 @@ import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.etcd.EtcdException;
+import io.rollcall.server.store.sqlite.UnreleasedData;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -40,6 +41,7 @@ public interface Cluster extends Reloadable, AutoCloseable {
      */
     static Cluster open(GatewayConfig config, Path dataDir, Alarms alarms, Clock clock, Ticker ticker)
             throws IOException {
+        UnreleasedData.requireNone(dataDir);
         Closer resources = Closer.create();
         try {
             return config.isShared()

@@ -11,7 +11,6 @@ import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.cluster.membership.AdvertisedHost;
 import io.rollcall.server.cluster.membership.LocalNetwork;
 import io.rollcall.server.config.GatewayConfig;
-import io.rollcall.server.config.Setting;
 import io.rollcall.server.liveness.Leases;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.ops.reload.ReloadReports;
@@ -42,8 +41,7 @@ final class StandaloneCluster implements Cluster {
         this.resources = resources;
         SecureRandom random = new SecureRandom();
         new PendingRestore(dataDir, random).completeInterrupted();
-        LostDatabases.requireNone(
-                dataDir, config.isEmbedded(), config.get(Setting.METRICS_TOKEN).isEmpty());
+        LostDatabases.requireNone(dataDir, config.isEmbedded());
         // The embedded store's database also holds the audit log, so the store opens before the log and closes after
         // it.
         Optional<SqliteStore> embedded =

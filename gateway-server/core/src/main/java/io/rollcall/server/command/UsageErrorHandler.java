@@ -15,20 +15,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Reports an invalid command line briefly, and suggests a correction. */
 final class UsageErrorHandler implements IParameterExceptionHandler {
-    /** Corrections for the shell tools of earlier versions, and for other likely guesses. */
-    private static final Map<String, String> REPLACEMENTS = Map.of(
-            "import",
-            "restore",
-            "audit-verify",
-            "audit verify",
-            "audit-export",
-            "audit export",
-            "help",
-            "--help",
-            "run",
-            "serve",
-            "start",
-            "serve");
+    /** Corrections for likely guesses. */
+    private static final Map<String, String> REPLACEMENTS = Map.of("help", "--help", "run", "serve", "start", "serve");
 
     @Override
     public int handleParseException(ParameterException error, String[] arguments) {

@@ -5,10 +5,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import org.apache.commons.text.similarity.LevenshteinDistance;
 
-/**
- * Suggests a correction for an unknown option or configuration key. The suggestion is the new name if the setting was
- * renamed, and otherwise the valid name with the closest spelling.
- */
+/** Suggests the valid name with the closest spelling for an unknown option or configuration key. */
 public final class NearestName {
     private static final int MAX_EDIT_DISTANCE = 4;
 
@@ -16,11 +13,7 @@ public final class NearestName {
 
     /** Returns a message suffix such as {@code "; did you mean 'port'?"}, or an empty string if no name is similar. */
     public static String hint(String input, Collection<String> names) {
-        return RenamedSettings.replacement(input, names)
-                .map(name -> "; it was renamed to '" + name + "'")
-                .or(() -> RenamedSettings.removal(input))
-                .or(() -> find(input, names).map(name -> "; did you mean '" + name + "'?"))
-                .orElse("");
+        return find(input, names).map(name -> "; did you mean '" + name + "'?").orElse("");
     }
 
     private static Optional<String> find(String input, Collection<String> names) {

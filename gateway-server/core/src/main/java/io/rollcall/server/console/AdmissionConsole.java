@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /**
  * Applies two kinds of changes that administrators make in the console: blocking or unblocking a certificate, and
@@ -37,23 +36,14 @@ public final class AdmissionConsole implements ConsoleAdmission {
     private final CertificateBlocklist blocks;
     private final QuotaOverrides overrides;
     private final NamespaceQuotas quotas;
-    private final BooleanSupplier acceptsNodeZeroAndReaders;
     private final Clock clock;
 
-    /**
-     * @param quotas the quotas to which {@code overrides} apply
-     * @param acceptsNodeZeroAndReaders returns false while an older gateway could not read a block of such an identity
-     */
+    /** @param quotas the quotas to which {@code overrides} apply */
     public AdmissionConsole(
-            CertificateBlocklist blocks,
-            QuotaOverrides overrides,
-            NamespaceQuotas quotas,
-            BooleanSupplier acceptsNodeZeroAndReaders,
-            Clock clock) {
+            CertificateBlocklist blocks, QuotaOverrides overrides, NamespaceQuotas quotas, Clock clock) {
         this.blocks = blocks;
         this.overrides = overrides;
         this.quotas = quotas;
-        this.acceptsNodeZeroAndReaders = acceptsNodeZeroAndReaders;
         this.clock = clock;
     }
 
@@ -67,12 +57,6 @@ public final class AdmissionConsole implements ConsoleAdmission {
             throws IOException, ActionRefusedException {
         String namespace = certificate.namespace();
         requireKnown(namespace);
-        boolean isNodeZeroOrReader =
-                certificate.node().equals("0") || certificate.member().startsWith(namespace + "/reader/");
-        if (isNodeZeroOrReader && !acceptsNodeZeroAndReaders.getAsBoolean()) {
-            throw refused("certificates of node 0 and of readers cannot be blocked until shortly after all gateways"
-                    + " have been upgraded; revoke this certificate in the namespace's CRL");
-        }
         Optional<CertificateBlock> existing = blocks.find(certificate);
         if (existing.isPresent()) {
             throw refused(

@@ -2,6 +2,7 @@ package io.rollcall.server.console;
 
 import io.rollcall.adminui.accounts.ResetRequest;
 import io.rollcall.server.store.DataDirectory;
+import io.rollcall.server.store.sqlite.UnreleasedData;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -42,6 +43,9 @@ public final class PasswordReset {
     public Result run() throws IOException, InterruptedException {
         DataDirectory.requireNotRootForOtherUser(dataDir);
         boolean isRunning = DataDirectory.isLocked(dataDir);
+        if (!isRunning) {
+            UnreleasedData.requireNone(dataDir);
+        }
         ResetRequest request = new ResetRequest(dataDir);
         String password = request.submit(random);
         if (isRunning) {
@@ -56,8 +60,7 @@ public final class PasswordReset {
         }
         if (request.cancel()) {
             throw new IOException("the gateway did not respond within " + timeout.toSeconds() + " s. Check its log: it"
-                    + " may still be starting, or waiting for etcd. If it has not been restarted since an upgrade,"
-                    + " restart it. Then run this command again.");
+                    + " may still be starting, or waiting for etcd. Then run this command again.");
         }
         Optional<String> failure = request.failure();
         if (failure.isPresent()) {

@@ -4,8 +4,6 @@ import io.rollcall.records.ConsoleStore;
 import io.rollcall.records.ConsoleStore.Change;
 import io.rollcall.records.QuotaChange;
 import io.rollcall.records.StoredRecords;
-import io.rollcall.records.WriteConflictException;
-import io.rollcall.server.config.RenamedSettings;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
 import io.rollcall.server.namespace.NamespaceName;
@@ -14,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,7 +56,7 @@ public final class QuotaOverrides implements NamespaceQuotas.Overrides {
 
     /**
      * Applies an override, or logs an error and ignores the override if its value is invalid. A stored value can be
-     * invalid if it was saved by an earlier Rollcall version with less strict validation.
+     * invalid if it was saved by a gateway of another version, whose limits differ.
      */
     private static Settings with(Settings quotas, Setting<?> quota, QuotaChange change) {
         try {
@@ -79,22 +76,17 @@ public final class QuotaOverrides implements NamespaceQuotas.Overrides {
 
     /** Returns the override of a quota, such as {@code quota-nodes}, or empty if there is none. */
     public Optional<QuotaChange> find(String namespace, String quota) {
-        return changes.get(key(namespace, quota)).map(stored -> withName(stored, quota));
-    }
-
-    /** Returns the override with the quota's current name. The stored record may have a former name. */
-    private static QuotaChange withName(QuotaChange stored, String quota) {
-        return new QuotaChange(stored.namespace(), quota, stored.value(), stored.by(), stored.at(), stored.reason());
+        return changes.get(key(namespace, quota));
     }
 
     /** @param previous the override to replace, as returned by {@link #find} */
     public void put(Optional<QuotaChange> previous, QuotaChange change, List<Change> conditions) throws IOException {
-        replace(change.namespace(), change.quota(), previous, change, conditions);
+        changes.replace(key(change.namespace(), change.quota()), previous.orElse(null), change, conditions);
     }
 
     /** Deletes an override, provided that all of the {@code conditions} hold. */
     public void remove(QuotaChange override, List<Change> conditions) throws IOException {
-        replace(override.namespace(), override.quota(), Optional.of(override), null, conditions);
+        changes.replace(key(override.namespace(), override.quota()), override, null, conditions);
     }
 
     /** Deletes all overrides of a namespace, provided that all of the {@code conditions} hold. */
@@ -107,26 +99,7 @@ public final class QuotaOverrides implements NamespaceQuotas.Overrides {
         return changes.all().stream().map(QuotaChange::namespace);
     }
 
-    private void replace(
-            String namespace,
-            String quota,
-            Optional<QuotaChange> previous,
-            @Nullable QuotaChange next,
-            List<Change> conditions)
-            throws IOException {
-        String key = key(namespace, quota);
-        Optional<QuotaChange> stored = changes.get(key);
-        if (!stored.map(change -> withName(change, quota)).equals(previous)) {
-            throw new WriteConflictException();
-        }
-        changes.replace(key, stored.orElse(null), next, conditions);
-    }
-
-    /**
-     * Returns the storage key of an override. If the quota setting has been renamed, the key uses the setting's
-     * original name, so that existing overrides are still found.
-     */
     private static String key(String namespace, String quota) {
-        return namespace + "/" + RenamedSettings.originalName(quota);
+        return namespace + "/" + quota;
     }
 }

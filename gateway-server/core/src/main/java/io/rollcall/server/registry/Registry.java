@@ -459,16 +459,6 @@ public final class Registry implements AutoCloseable {
         return Refusal.NOT_PERMITTED.because("the namespace is not served by this gateway");
     }
 
-    /** See {@link RegistryStore#acceptsRoles}. */
-    public boolean acceptsRoles() {
-        return store.acceptsRoles();
-    }
-
-    /** See {@link RegistryStore#acceptsNodeZeroAndReaders}. */
-    public boolean acceptsNodeZeroAndReaders() {
-        return store.acceptsNodeZeroAndReaders();
-    }
-
     /** Returns whether the state in memory is up to date with the store. */
     public Freshness freshness() {
         return store.freshness();

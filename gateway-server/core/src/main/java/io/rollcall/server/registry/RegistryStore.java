@@ -46,19 +46,6 @@ public interface RegistryStore extends AutoCloseable {
         return Freshness.ALWAYS_CURRENT;
     }
 
-    /**
-     * Returns false while the store may be shared with a gateway that cannot read records of node 0 or of a reader.
-     * Once true, the result stays true. May be called from any thread.
-     */
-    default boolean acceptsNodeZeroAndReaders() {
-        return true;
-    }
-
-    /** Like {@link #acceptsNodeZeroAndReaders}, for nodes whose {@link NodeRole} is not {@link NodeRole#MEMBER}. */
-    default boolean acceptsRoles() {
-        return true;
-    }
-
     /** Returns the maximum size of a single commit. */
     default Limits limits() {
         return Limits.NONE;

@@ -4,8 +4,6 @@ import com.ethlo.time.ITU;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -19,14 +17,12 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.rollcall.server.leader.LeaderRegister;
 import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.namespace.Session;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeMap;
-import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.SessionEnd;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -58,10 +54,7 @@ public final class Row<T> {
                     JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.USE_DEFAULTS))
             .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             .addMixIn(NodeId.class, NodeIdMixin.class)
-            .addMixIn(Bootstrap.class, BootstrapMixin.class)
-            .addMixIn(Node.class, NodeMixin.class)
             .addModule(new SimpleModule()
-                    .addDeserializer(NodeRole.class, new RoleDeserializer())
                     .addSerializer(Instant.class, ToStringSerializer.instance)
                     .addDeserializer(Instant.class, new InstantDeserializer()))
             .build();
@@ -70,7 +63,7 @@ public final class Row<T> {
     public static final Row<Node> NODE = new Row<>("node", Node.class);
     public static final Row<SessionEnd[]> ENDED = new Row<>("ended", SessionEnd[].class);
     public static final Row<BranchBody> BRANCH = new Row<>("branch", BranchBody.class);
-    public static final Row<LogEntryBody> LOG_ENTRY = new Row<>("step", LogEntryBody.class);
+    public static final Row<LogEntryBody> LOG_ENTRY = new Row<>("log_entry", LogEntryBody.class);
 
     private final String table;
     private final ObjectWriter writer;
@@ -106,16 +99,10 @@ public final class Row<T> {
      *
      * @param nodes the number of node rows, used to detect a lost row
      * @param ended the number of rows that record ended sessions
-     * @param branches the number of rows for history branches (comparable to PostgreSQL timelines), or null if this row
-     *     was written before branches were introduced
+     * @param branches the number of rows for history branches (comparable to PostgreSQL timelines)
      */
     public record NamespaceBody(
-            long revision,
-            int nodes,
-            int ended,
-            Bootstrap bootstrap,
-            LeaderRegister leader,
-            @Nullable Integer branches) {
+            long revision, int nodes, int ended, Bootstrap bootstrap, LeaderRegister leader, int branches) {
         /** Returns the body of a namespace's own row. */
         public static NamespaceBody of(NamespaceState state) {
             return new NamespaceBody(
@@ -140,7 +127,7 @@ public final class Row<T> {
     public record LogEntryBody(
             long epoch,
             @Nullable Node node,
-            @Nullable NodeId gone,
+            @Nullable NodeId removed,
             @Nullable SessionEnd ended,
             @Nullable LeaderRegister leader,
             @Nullable Bootstrap bootstrap) {
@@ -173,8 +160,8 @@ public final class Row<T> {
                 Node shared = now != null && now.equals(node) ? now : node;
                 return new LogEntry(new Change.NodeChanged(shared, Optional.ofNullable(ended)), epoch);
             }
-            if (gone != null) {
-                return new LogEntry(new Change.NodeRemoved(revision, gone, Optional.ofNullable(ended)), epoch);
+            if (removed != null) {
+                return new LogEntry(new Change.NodeRemoved(revision, removed, Optional.ofNullable(ended)), epoch);
             }
             if (leader != null) {
                 return new LogEntry(new Change.LeaderChanged(revision, leader), epoch);
@@ -235,52 +222,6 @@ public final class Row<T> {
 
         @JsonValue
         abstract int value();
-    }
-
-    /** A Jackson mixin that maps {@code bootstrapNode} to its stored name and sets the order of the JSON properties. */
-    @JsonPropertyOrder({"epoch", "founder", "confirmed"})
-    private abstract static class BootstrapMixin {
-        // This is the stored name. Changing it would make existing stores unreadable.
-        @JsonProperty("founder")
-        abstract @Nullable Session bootstrapNode();
-    }
-
-    /** A Jackson mixin that omits the default role, so that such a node keeps the format of earlier versions. */
-    private abstract static class NodeMixin {
-        @JsonInclude(value = JsonInclude.Include.CUSTOM, valueFilter = DefaultRoleFilter.class)
-        @JsonProperty
-        abstract NodeRole role();
-    }
-
-    /** Jackson omits a value that its filter equals. */
-    private static final class DefaultRoleFilter {
-        @Override
-        public boolean equals(@Nullable Object role) {
-            return role == NodeRole.MEMBER;
-        }
-
-        @Override
-        public int hashCode() {
-            return 0;
-        }
-    }
-
-    private static final class RoleDeserializer extends FromStringDeserializer<NodeRole> {
-        private static final long serialVersionUID = 1;
-
-        RoleDeserializer() {
-            super(NodeRole.class);
-        }
-
-        @Override
-        protected NodeRole _deserialize(String text, DeserializationContext context) {
-            return NodeRole.valueOf(text);
-        }
-
-        @Override
-        public NodeRole getAbsentValue(DeserializationContext context) {
-            return NodeRole.MEMBER;
-        }
     }
 
     /**

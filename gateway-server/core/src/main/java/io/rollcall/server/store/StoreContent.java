@@ -4,11 +4,10 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Everything that is in a store, in a form that does not depend on the storage engine.
  *
- * @param records the console's records, or empty if only the registry is available
+ * @param records the console's records
  */
-public record StoreContent(Map<NamespaceName, StoredNamespace> namespaces, Optional<List<ConsoleRecord>> records) {}
+public record StoreContent(Map<NamespaceName, StoredNamespace> namespaces, List<ConsoleRecord> records) {}

@@ -10,13 +10,13 @@ import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarm.Subject;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.store.sqlite.DatabaseRestore;
 import io.rollcall.server.store.sqlite.RegistryCopy;
 import io.rollcall.server.store.sqlite.SqliteStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.List;
@@ -81,13 +81,15 @@ class EmbeddedAuditTest {
     }
 
     @Test
-    void aBackup_hasNoAuditRecords_andRestoringItOverTheLogIsReported(@TempDir Path backups) throws Exception {
+    void aBackup_hasNoAuditRecords_andTheLossOfTheLogIsReported(@TempDir Path backups) throws Exception {
         register(1);
         stop();
         Path backup = backups.resolve("backup.db");
         RegistryCopy.copy(dataDir, backup);
         assertThat(Files.readString(backup, StandardCharsets.ISO_8859_1)).doesNotContain("spiffe://", "checkpoint");
-        Files.copy(backup, dataDir.resolve(SqliteStore.FILE), StandardCopyOption.REPLACE_EXISTING);
+        Files.delete(dataDir.resolve(SqliteStore.FILE));
+        new DatabaseRestore(dataDir, "restored")
+                .replaceRegistry(RegistryCopy.read(backup), connection -> {}, new SecureRandom());
         start();
         assertThat(registry.of(ALPHA).state().liveCount()).isEqualTo(1);
         assertThat(log.raisedAlarms()).containsExactly(Subject.of(AlarmType.AUDIT_BROKEN));

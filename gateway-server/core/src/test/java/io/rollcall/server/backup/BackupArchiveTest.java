@@ -44,15 +44,12 @@ class BackupArchiveTest {
     }
 
     @Test
-    void aTruncatedBackup_isReported(@TempDir Path dir) throws IOException {
-        byte[] earlierFormat = Files.readAllBytes(SampleData.registryOnlyBackup(dir.resolve("backup.db")));
-        for (byte[] backup : List.of(SampleData.archive(SampleData.NEW), earlierFormat)) {
-            assertThat(read(backup).namespaces())
-                    .isEqualTo(State.of(SampleData.NEW).namespaces());
-            for (int length : List.of(0, 3, 20, backup.length / 2, backup.length - 1)) {
-                assertThatThrownBy(() -> read(Arrays.copyOf(backup, length)), "%d of %d bytes", length, backup.length)
-                        .hasMessageStartingWith("the input is not a usable backup (");
-            }
+    void aTruncatedBackup_isReported() throws IOException {
+        byte[] backup = SampleData.archive(SampleData.NEW);
+        assertThat(read(backup).namespaces()).isEqualTo(State.of(SampleData.NEW).namespaces());
+        for (int length : List.of(0, 3, 20, backup.length / 2, backup.length - 1)) {
+            assertThatThrownBy(() -> read(Arrays.copyOf(backup, length)), "%d of %d bytes", length, backup.length)
+                    .hasMessageStartingWith("the input is not a usable backup (");
         }
     }
 
@@ -68,18 +65,22 @@ class BackupArchiveTest {
 
     /** Existing backups have these names, so this test must not be adapted to a change of the format. */
     @Test
-    void theFirstFormat_isReadable_andANewerOneIsRefused(@TempDir Path dir) throws IOException {
-        Path registry = SampleData.registryOnlyBackup(dir.resolve("backup.db"));
+    void theFirstFormat_isReadable_andAllOthersAreRefused(@TempDir Path dir) throws IOException {
+        Path registry = SampleData.registryCopy(dir.resolve("backup.db"));
         String manifest = """
-                {"format":1,"time":"2030-01-02T03:04:05Z","metricsToken":"token",
+                {"format":2,"time":"2030-01-02T03:04:05Z","metricsToken":"token",
                  "records":[{"kind":"ACCOUNT","key":"ana","json":"{}"}]}""";
         assertThat(read(zip(manifest, registry)))
                 .isEqualTo(new State(
                         State.of(SampleData.NEW).namespaces(),
                         Set.of(new ConsoleRecord("ACCOUNT", "ana", "{}")),
                         Optional.of("token")));
-        assertThatThrownBy(() -> read(zip("{\"format\":2,\"other\":1}", registry)))
+        assertThatThrownBy(() -> read(zip("{\"format\":3,\"other\":1}", registry)))
                 .hasMessageContaining("written by a newer version");
+        assertThatThrownBy(() -> read(zip(manifest.replace(":2,", ":1,"), registry)))
+                .hasMessageContaining("written by an unreleased build");
+        assertThatThrownBy(() -> BackupArchive.read(registry)).hasMessageContainingAll("SQLite database", "unreleased");
+        assertThatThrownBy(() -> read(zip("{\"format\":2}", registry))).hasMessageContaining("is incomplete");
     }
 
     private static byte[] zip(String manifest, Path registry) throws IOException {

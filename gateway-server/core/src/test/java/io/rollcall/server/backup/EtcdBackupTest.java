@@ -160,16 +160,15 @@ class EtcdBackupTest {
     @Test
     void aBackup_readsAllKeysAtOneRevision() throws IOException {
         restore(etcd, OLD, false);
-        Etcd overtaken = before("range", 3, () -> restore(etcd, NEW, true));
+        Etcd overtaken = before("range", 6, () -> restore(etcd, NEW, true));
         assertThat(State.of(store(overtaken).read(), OLD.metricsToken())).isEqualTo(State.of(OLD));
         assertThat(start(etcd)).isEqualTo(State.of(NEW));
     }
 
     @Test
-    void aBackupOfAnEarlierVersion_keepsTheConsoleRecords_andEndsTheSessions() throws IOException {
-        restore(etcd, OLD, false);
-        backups(etcd).restore(SampleData.registryOnlyBackup(dir.resolve("backup.db")), true, warning -> {});
-        assertThat(start(etcd)).isEqualTo(SampleData.newRegistryWithOldRecords());
+    void d3_aRegistryOfAnUnreleasedBuild_isNotReplaced() throws IOException {
+        put(ByteString.copyFromUtf8(keys.prefix() + "w/meta"));
+        assertThatThrownBy(() -> restore(etcd, NEW, true)).hasMessageContaining("written by an unreleased build");
     }
 
     @Test
@@ -189,7 +188,7 @@ class EtcdBackupTest {
             alpha.registerLarge(id, id, 30_000);
         }
         StoreContent large =
-                new StoreContent(Map.of(alpha.name(), new StoredNamespace(alpha.state(), List.of())), Optional.empty());
+                new StoreContent(Map.of(alpha.name(), new StoredNamespace(alpha.state(), List.of())), List.of());
         new EtcdRestore(etcd, keys).run(large, SampleData.restoreRecord("large", ""));
         assertThat(start(etcd)).isEqualTo(State.of(large, Optional.empty()));
     }

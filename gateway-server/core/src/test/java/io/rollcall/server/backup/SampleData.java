@@ -1,7 +1,6 @@
 package io.rollcall.server.backup;
 
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import io.rollcall.records.ConsoleStore.Kind;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceState;
@@ -57,7 +56,7 @@ final class SampleData {
         static State of(StoreContent store, Optional<String> token) {
             return new State(
                     Map.copyOf(Maps.transformValues(store.namespaces(), StoredNamespace::state)),
-                    Set.copyOf(store.records().orElse(List.of())),
+                    Set.copyOf(store.records()),
                     token);
         }
     }
@@ -73,9 +72,8 @@ final class SampleData {
         }
         namespace.lead(1, 7).remove(2);
         StoreContent store = new StoreContent(
-                Map.of(namespace.name(), new StoredNamespace(namespace.state(), List.of())),
-                Optional.of(List.of(records)));
-        return new BackupContent(Optional.of(TIME), store, Optional.of(token));
+                Map.of(namespace.name(), new StoredNamespace(namespace.state(), List.of())), List.of(records));
+        return new BackupContent(TIME, store, Optional.of(token));
     }
 
     static RestoreRecord restoreRecord(String registry, String previous) {
@@ -86,15 +84,9 @@ final class SampleData {
         return BackupArchive.write(content, new SecureRandom());
     }
 
-    /** Writes a backup of {@link #NEW} in the format of earlier versions. */
-    static Path registryOnlyBackup(Path file) throws IOException {
+    /** Writes the database that a backup of {@link #NEW} contains. */
+    static Path registryCopy(Path file) throws IOException {
         RegistryCopy.write(NEW.store().namespaces(), file, new SecureRandom());
         return file;
-    }
-
-    /** Returns the state after a restore of {@link #registryOnlyBackup} over {@link #OLD}. */
-    static State newRegistryWithOldRecords() {
-        State old = State.of(OLD);
-        return new State(State.of(NEW).namespaces(), Sets.difference(old.records(), Set.of(SESSION)), old.token());
     }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.Sets;
 import io.rollcall.server.audit.AuditSource;
 import io.rollcall.server.backup.SampleData.State;
+import io.rollcall.server.console.PasswordReset;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
@@ -27,12 +28,15 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests backups of a data directory, and restores into one. */
 class SqliteBackupTest {
@@ -61,7 +65,8 @@ class SqliteBackupTest {
         new PendingRestore(data, random).completeInterrupted();
         try (SqliteStore store = SqliteStore.open(data, random)) {
             return State.of(
-                    new StoreContent(store.load(), SqliteConsoleStore.readAll(data)),
+                    new StoreContent(
+                            store.load(), SqliteConsoleStore.readAll(data).orElseThrow()),
                     new MetricsTokenFile(data).read());
         }
     }
@@ -170,20 +175,45 @@ class SqliteBackupTest {
         assertThat(start(data)).isEqualTo(State.of(NEW));
     }
 
-    @Test
-    void aBackupOfAnEarlierVersion_keepsTheConsoleRecords_andEndsTheSessions() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"registry.db, 1", "registry.db, 7", "console.db, 1", "audit.db, 1"})
+    void d3_aDatabaseOfAnUnreleasedBuild_isRefused_andLeftUntouched(String name, int version) throws Exception {
         Path data = withOldState("data");
-        backups(data).restore(SampleData.registryOnlyBackup(dir.resolve("backup.db")), true, warnings::append);
-        assertThat(warnings).contains("has only the registry", "are kept");
-        assertThat(start(data)).isEqualTo(SampleData.newRegistryWithOldRecords());
+        restore(data, true);
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + data.resolve(name))) {
+            Queries.execute(connection, "PRAGMA user_version = " + version);
+        }
+        byte[] content = Files.readAllBytes(data.resolve(name));
+        List<String> files = files(data, "");
+        String reason = name + " was written by an unreleased build";
+
+        assertThatThrownBy(() -> restore(data, true)).hasMessageContaining(reason);
+        assertThatThrownBy(new PasswordReset(data, Duration.ZERO, random)::run).hasMessageContaining(reason);
+        assertThat(files(data, "")).hasSameElementsAs(files);
+        if (!name.equals("audit.db")) {
+            assertThatThrownBy(() -> start(data)).hasMessageContaining(reason);
+            assertThatThrownBy(() -> backups(data).backUp(dir.resolve("backup")))
+                    .hasMessageContaining(reason);
+        }
+        assertThat(data.resolve(name)).hasBinaryContent(content);
     }
 
     @Test
-    void d3_aBackupOfAnEarlierVersion_doesNotReplaceDamagedConsoleRecordsWithNone() throws IOException {
+    void aRegistryThatWasExtractedFromABackup_isRefused_untilARestoreReplacesIt() throws IOException {
+        SampleData.registryCopy(dir.resolve(SqliteStore.FILE));
+        assertThatThrownBy(() -> start(dir)).hasMessageContaining("is part of a backup");
+
+        restore(dir, true);
+        assertThat(start(dir)).isEqualTo(State.of(NEW));
+    }
+
+    @Test
+    void d3_withoutTheConsoleRecords_noBackupIsMade() throws IOException {
         Path data = withOldState("data");
-        Path console = Files.writeString(data.resolve("console.db"), "damaged");
-        backups(data).restore(SampleData.registryOnlyBackup(dir.resolve("backup.db")), true, warnings::append);
-        assertThat(console).hasContent("damaged");
+        backups(data).backUp(dir.resolve("complete"));
+        Files.delete(data.resolve("console.db"));
+        assertThatThrownBy(() -> backups(data).backUp(dir.resolve("partial")))
+                .hasMessageContaining("has no console.db");
     }
 
     @Test

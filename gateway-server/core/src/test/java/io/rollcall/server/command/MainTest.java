@@ -25,8 +25,8 @@ class MainTest {
         assertThat(result.exit()).isEqualTo(2);
         assertThat(result.err())
                 .startsWith("The gateway cannot start:")
-                .contains("--key: unknown option; it was renamed to '--tls-key'")
-                .contains("--quota-reads: unknown option; it was renamed to '--quota-read-rate'")
+                .contains("--key: unknown option")
+                .contains("--quota-reads: unknown option")
                 .contains("--prot: unknown option; did you mean '--port'?")
                 .contains("stray: unexpected argument")
                 .doesNotContain("a.pem");
@@ -61,8 +61,7 @@ class MainTest {
             --config gateway.yaml           | to start a gateway, run 'rollcall-gateway serve
             --config gateway.yaml serve     | the first argument must be a command
             bakup x                         | bakup: unknown command; did you mean 'backup'?
-            import x                        | import: unknown command; use 'restore' instead
-            audit-verify x                  | audit-verify: unknown command; use 'audit verify' instead
+            start                           | start: unknown command; use 'serve' instead
             audit                           | The commands are verify, export. See 'rollcall-gateway audit --help'.
             audit verfy                     | did you mean 'verify'?
             audit verify                    | rollcall-gateway audit verify: Missing required parameter: 'LOG'

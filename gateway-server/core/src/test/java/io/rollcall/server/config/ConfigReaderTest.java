@@ -250,10 +250,6 @@ class ConfigReaderTest {
         GatewayConfig small = read(MINIMAL + "audit-max-size: 4MiB\naudit-retention: 2d\n");
         assertThat(small.get(Setting.AUDIT_MAX_SIZE)).isEqualTo(4L << 20);
         assertThat(small.get(Setting.AUDIT_RETENTION)).isEqualTo(Duration.ofDays(2));
-        assertThatThrownBy(() -> read(MINIMAL + "audit-file-size: 1MiB\n"))
-                .hasMessageContaining("audit-file-size: unknown key; it was removed, because");
-        assertThatThrownBy(() -> read(MINIMAL + "audit-files-kept: 30\n"))
-                .hasMessageContaining("audit-files-kept: unknown key");
     }
 
     @Test
@@ -280,19 +276,6 @@ class ConfigReaderTest {
                 .hasMessageContaining("namespaces.alpha.quotas.node: unknown key; did you mean 'nodes'?")
                 .hasMessageContaining(
                         "namespaces.alpha.quotas.read-rate: 'none' (expected a number from 1 to 10000000)");
-    }
-
-    @Test
-    void renamedKeys_areRejected_withTheirReplacement() {
-        String old = MINIMAL.replace("tls-key", "key")
-                + "    mesh-credentials: both\n    quotas: {member-changes: 5}\n    key: a\naudit-kept-for: 7d\nreads: 1\n";
-        assertThatThrownBy(() -> read(old))
-                .hasMessageContaining("key: unknown key; it was renamed to 'tls-key'")
-                .hasMessageContaining("audit-kept-for: unknown key; it was renamed to 'audit-retention'")
-                .hasMessageContaining("alpha.mesh-credentials: unknown key; it was renamed to 'discovery-credentials'")
-                .hasMessageContaining("quotas.member-changes: unknown key; it was renamed to 'node-write-rate'")
-                .hasMessageNotContaining("alpha.key: unknown key; it was renamed")
-                .hasMessageNotContaining("reads: unknown key; it was renamed");
     }
 
     @Test

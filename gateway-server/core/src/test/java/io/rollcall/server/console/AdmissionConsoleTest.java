@@ -64,7 +64,7 @@ class AdmissionConsoleTest {
         overrides = new QuotaOverrides(store);
         quotas = new NamespaceQuotas(Map.of(ALPHA, nodes(20)), overrides);
         overrides.onChange(namespace -> quotas.refresh());
-        admission = new AdmissionConsole(blocks, overrides, quotas, () -> true, Clock.systemUTC());
+        admission = new AdmissionConsole(blocks, overrides, quotas, Clock.systemUTC());
     }
 
     @AfterEach
@@ -110,14 +110,12 @@ class AdmissionConsoleTest {
     }
 
     @Test
-    void duringAnUpgrade_onlyBlocksThatOlderGatewaysCanRead_areStored() throws Exception {
-        AdmissionConsole upgrading = new AdmissionConsole(blocks, overrides, quotas, () -> false, Clock.systemUTC());
+    void blocksOfNodeZeroAndOfReaders_areStored() throws Exception {
         for (String member : List.of("alpha/node/0", "alpha/reader/prometheus")) {
             MemberCertificate certificate = new MemberCertificate(member, "1f");
-            assertRefused("all gateways have been upgraded", () -> upgrading.block(ANA, certificate, "stolen"));
             admission.block(ANA, certificate, "stolen");
         }
-        upgrading.block(ANA, CERTIFICATE, "stolen");
+        admission.block(ANA, CERTIFICATE, "stolen");
 
         restart();
         assertThat(admission.blocks()).hasSize(3);
@@ -129,7 +127,7 @@ class AdmissionConsoleTest {
                 "there is no namespace named alhpa",
                 () -> admission.block(ANA, new MemberCertificate("alhpa/node/7", "1f"), "typo"));
         AdmissionConsole diskless = new AdmissionConsole(
-                new CertificateBlocklist(new DisklessStore()), overrides, quotas, () -> true, Clock.systemUTC());
+                new CertificateBlocklist(new DisklessStore()), overrides, quotas, Clock.systemUTC());
         for (int serial = 1; serial <= AdmissionConsole.MAX_BLOCKS; serial++) {
             diskless.block(ANA, new MemberCertificate("alpha/node/7", Integer.toHexString(serial)), "many");
         }
@@ -204,24 +202,9 @@ class AdmissionConsoleTest {
     }
 
     @Test
-    void overrideStoredUnderAFormerName_stillApplies_andCanBeRemoved() throws Exception {
-        store.commit(List.of(new Change(Kind.QUOTA_CHANGE, "alpha/quota-reads", null, """
-                {"namespace":"alpha","quota":"quota-reads","value":"7","by":"ana","at":"2026-12-01T00:00:00Z","because":"test"}""")));
-        restart();
-        assertThat(quotas.of(ALPHA).readRate()).isEqualTo(7);
-        assertThat(overrides.find("alpha", "quota-read-rate"))
-                .contains(new QuotaChange(
-                        "alpha", "quota-read-rate", "7", "ana", Instant.parse("2026-12-01T00:00:00Z"), "test"));
-
-        overrides.remove(overrides.find("alpha", "quota-read-rate").orElseThrow(), List.of());
-        restart();
-        assertThat(quotas.of(ALPHA).readRate()).isEqualTo(500);
-    }
-
-    @Test
     void aGatewayWithAStaleCache_cannotOverwriteABlockOrAnOverride() throws Exception {
         AdmissionConsole stale = new AdmissionConsole(
-                new CertificateBlocklist(store), new QuotaOverrides(store), quotas, () -> true, Clock.systemUTC());
+                new CertificateBlocklist(store), new QuotaOverrides(store), quotas, Clock.systemUTC());
         admission.block(ANA, CERTIFICATE, "stolen");
         admission.changeQuota(ANA, "alpha", "quota-nodes", "5", "a pilot", Optional.empty());
         assertConflict(() -> stale.block(ANA, CERTIFICATE, "lost"));

@@ -70,7 +70,7 @@ class NodeDetailsTest {
                 .isNotSameAs(new NodeDetails("10.0.0.1", 5000, List.of(), large).metadata());
     }
 
-    /** The stores load nodes through this constructor, and earlier versions registered such hosts. */
+    /** The stores load nodes through this constructor, so stricter rules must not make a store unreadable. */
     @Test
     void aHostThatRegistrationRefuses_canStillBeLoaded() {
         for (String host : List.of("0.0.0.0", "::", "10.0.0.256")) {

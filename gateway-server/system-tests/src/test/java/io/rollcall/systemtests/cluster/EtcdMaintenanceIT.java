@@ -23,8 +23,6 @@ import io.rollcall.systemtests.harness.Script;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.RegisterNodeRequest;
 import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -244,16 +242,11 @@ class EtcdMaintenanceIT {
         Path exported = dir.resolve("exported.zip");
         assertThat(Script.output("rollcall-gateway backup", arguments(onEtcd, exported)))
                 .contains("1 namespace");
-        // The registry in a backup has the format of earlier versions, whose backups were restored by copying.
-        try (FileSystem zip = FileSystems.newFileSystem(exported)) {
-            Files.copy(
-                    zip.getPath("registry.db"),
-                    Files.createDirectories(dir.resolve("home/data")).resolve("registry.db"));
-        }
+        Script.output(
+                "rollcall-gateway restore", "--data-dir", Files.createDirectories(dir.resolve("home/data")), exported);
         try (InProcessGateway gateway = InProcessGateway.start(dir.resolve("home"), "--store", "sqlite");
                 MemberChannel node1 = node(gateway, 1)) {
             assertThat(listed(node1)).containsExactly(1, 2);
-            gateway.awaitLogged("has a registry but no console.db");
         }
     }
 

@@ -144,25 +144,6 @@ class DebianPackageIT {
         assertThat(classArchive()).matches("/usr/share/rollcall/lib/classes-\\d{2,}\\.jsa");
     }
 
-    /** Earlier versions of the package had gateway.yaml as a conffile. */
-    @Test
-    void anUpgradeFromAPackageWithAConfiguration_keepsThatFile() throws Exception {
-        sh("""
-                cd /tmp
-                dpkg-deb --raw-extract rollcall.deb old
-                sed -i 's/^Version: .*/Version: 0~old/' old/DEBIAN/control
-                echo 'port: 1' >old/etc/rollcall/gateway.yaml
-                echo /etc/rollcall/gateway.yaml >>old/DEBIAN/conffiles
-                dpkg-deb -Znone --build old
-                dpkg -i old.deb
-                echo 'port: 2' >/etc/rollcall/gateway.yaml
-                """);
-
-        assertThat(sh("dpkg -i /tmp/rollcall.deb")).doesNotContain("rollcall-gateway init");
-
-        assertThat(host.path("/etc/rollcall/gateway.yaml")).hasContent("port: 2");
-    }
-
     @Test
     void withSystemd_theServiceIsRestartedOnlyIfRunning_andIsStoppedOnRemoval() throws Exception {
         // The maintainer scripts detect systemd by this directory. The substitute for systemctl records its arguments.

@@ -9,8 +9,7 @@ import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.server.CrashingGateway;
 import io.rollcall.server.api.watch.TestWatchClient;
-import io.rollcall.server.store.sqlite.RegistryCopy;
-import io.rollcall.server.store.sqlite.StoreDumps;
+import io.rollcall.server.backup.Backups;
 import io.rollcall.server.watch.Replay;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -27,9 +26,9 @@ import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetNodesResponse;
 import io.rollcall.v1.GetStatsRequest;
 import io.rollcall.v1.ResetBootstrapRequest;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +55,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  *
  * <p>Clients in two namespaces run random operations and record the replies. In each namespace, one watcher follows the
  * changes live, and another catches up only after each restart. The tests tagged "long" use a store that was restored
- * from a backup, was migrated from an older schema, or is on a full disk. With {@code -Drollcall.all=true}, there are
+ * from a backup or is on a full disk. With {@code -Drollcall.all=true}, there are
  * more crashes, and the gateway is sometimes killed during startup.
  *
  * <p>{@code -Drollcall.crashes=…} sets the number of crashes per test. {@code -Drollcall.seed=…} reproduces the
@@ -107,24 +106,15 @@ class CrashIT {
         surviveCrashes(HAS_MORE_ROUNDS ? 8 : 3);
     }
 
-    /**
-     * Regression test for a bug in which a store that had been restored by copying a backup file could never be
-     * opened again after a crash.
-     */
     @Test
     @Tag("long")
     void d1_aRestoredBackup_survivesKillMinus9() throws Exception {
         gateway().start().shutDown();
-        Path copy = dir.resolve("copy.db");
-        RegistryCopy.copy(dir.resolve("data"), copy);
-        Files.move(copy, dir.resolve("data/registry.db"), StandardCopyOption.REPLACE_EXISTING);
-        surviveCrashes(2);
-    }
-
-    @Test
-    @Tag("long")
-    void d1_aMigratedStore_survivesKillMinus9() throws Exception {
-        StoreDumps.write(StoreDumps.UNSERVED, dir.resolve("data"));
+        Path backup = dir.resolve("backup.zip");
+        try (Backups backups = Backups.of(dir.resolve("data"), Clock.systemUTC(), new SecureRandom())) {
+            backups.backUp(backup);
+            backups.restore(backup, true, warning -> {});
+        }
         surviveCrashes(2);
     }
 

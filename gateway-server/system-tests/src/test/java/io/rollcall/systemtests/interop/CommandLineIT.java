@@ -349,8 +349,9 @@ class CommandLineIT {
 
     @Test
     void doctor_reportsNoProblems_forAHealthySetup() throws Exception {
-        assertThat(runForOutput(EXIT_PROBLEM_FOUND, node("gamma", 1), "doctor", "--register"))
-                .contains("FAIL  registration: not tested because the cluster is not bootstrapped yet");
+        assertThat(runForOutput(EXIT_OK, node("gamma", 1), "doctor", "--register"))
+                .contains("as a test, node 1 was registered");
+        assertThat(runForOutput(EXIT_OK, node("gamma", 1), "stats", "--json")).contains("\"bootstrapped\":false");
         try (Command bootstrapNode = command(node("gamma", 2), "join")) {
             bootstrapNode.awaitLine("staying registered");
             assertThat(runForOutput(EXIT_OK, node("gamma", 2), "report-leader", "2", "--term", "1"))

@@ -96,7 +96,7 @@ class FilePermissionsIT {
     }
 
     /**
-     * Makes the data directory and its files readable by everyone, as earlier versions of the gateway did. At the next
+     * Makes the data directory and its files readable by everyone, as copying them may do. At the next
      * startup, the gateway must restrict the permissions of everything inside the directory. The data directory itself
      * could be a user's home directory, so the gateway leaves that directory's permissions unchanged and logs a
      * warning.

@@ -77,6 +77,19 @@ class StartPreconditionsIT {
     }
 
     @Test
+    void d3_theDirectoryOfAnUnreleasedBuild_isRefused_evenWithAnotherStore() throws Exception {
+        startAndStop();
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + database());
+                Statement statement = connection.createStatement()) {
+            statement.execute("PRAGMA user_version = 7");
+        }
+        for (String store : List.of("sqlite", "memory")) {
+            assertThat(startupError("--store=" + store)).contains("written by an unreleased build", "new data-dir");
+        }
+        assertThat(dir.resolve("data/audit.db")).doesNotExist();
+    }
+
+    @Test
     void d3_aDirectoryThatCannotBeWritten_isRefused() throws Exception {
         Tool.requireRoot("starting a gateway as another user");
         List<String> asNobody = List.of(Tool.SETPRIV.path(), "--reuid=65534", "--regid=65534", "--clear-groups");

@@ -112,10 +112,6 @@ public final class RegistryService {
                 request.getIpAddress(), request.getPort(), request.getCapabilitiesList(), request.getMetadataMap());
         long memberOfEpoch = NodeFields.atLeast("member_of_epoch", request.getMemberOfEpoch(), 0);
         NodeRole role = NodeFields.role(request.getJoining(), request.getLeaderIneligible(), request.getIncarnation());
-        if (role != NodeRole.MEMBER && !registry.acceptsRoles()) {
-            throw Refusal.NOT_READY.because("joining and leader_ineligible cannot be used until shortly after all"
-                    + " gateways have been upgraded; try again later");
-        }
         long limit = request.hasNodesLimit()
                 ? NodeFields.atLeast("nodes_limit", request.getNodesLimit(), 0)
                 : Long.MAX_VALUE;

@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * @param untrusted the configured namespaces whose callers the gateway cannot authenticate, because it has not loaded
  *     their trust files. The gateway may still serve such a namespace for other gateways.
  * @param canWrite false while the gateway cannot write its audit log, and therefore refuses all changes
- * @param configured the namespaces in the gateway's configuration file, or null if its version does not publish them
+ * @param configured the namespaces in the gateway's configuration file, or null if they are unknown
  */
 public record Fitness(
         @Nullable Set<String> namespaces,
         Set<String> untrusted,
         boolean canWrite,
         @Nullable Set<String> configured) {
-    /** The fitness of an older gateway version, which publishes none. Such a gateway is assumed to serve everything. */
+    /** The fitness of a gateway that has not reported one yet, and is assumed to serve everything. */
     public static final Fitness UNKNOWN = new Fitness(null, Set.of(), true, null);
 
     private static final Row<Fitness> ROW = Row.acrossVersions("fitness", Fitness.class);
@@ -46,7 +46,7 @@ public record Fitness(
 
     /** Returns whether the gateway's configuration file defines the namespace, or may define it. */
     public boolean hasConfigured(String namespace) {
-        return configured != null ? configured.contains(namespace) : serves(namespace) || untrusted.contains(namespace);
+        return configured == null || configured.contains(namespace);
     }
 
     /** Returns whether the gateway accepts calls from the namespace's nodes. */

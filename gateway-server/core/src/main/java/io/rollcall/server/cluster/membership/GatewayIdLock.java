@@ -48,17 +48,15 @@ public final class GatewayIdLock {
 
     /** Attaches the lock to the lease, and returns false if another process uses the id. */
     boolean tryAcquire(long lease) throws EtcdException {
-        // Earlier versions do not take the lock, but they do publish a membership record.
         return etcd.txn(TxnRequest.newBuilder()
                         .addCompare(Requests.hasModRevision(key, 0))
-                        .addCompare(Requests.hasModRevision(memberKey, 0))
                         .addSuccess(Requests.put(key, directory, lease))
                         .build())
                 .getSucceeded();
     }
 
     boolean isFree() throws EtcdException {
-        return read(key).getModRevision() == 0 && read(memberKey).getModRevision() == 0;
+        return read(key).getModRevision() == 0;
     }
 
     /**

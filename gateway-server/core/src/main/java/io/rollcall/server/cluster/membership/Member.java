@@ -21,10 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param console the address to which browsers connect
  * @param peers the address to which other gateways connect
  * @param peerId the SPIFFE ID that the gateway presents on its peer port
- * @param format the newest {@link StoredFormat} that the gateway can read, or 0 if the gateway runs an older
- *     version that does not publish this field
- * @param settings the settings that must match on all gateways, by name, or null if the gateway runs an older
- *     version that does not publish this field
+ * @param format the newest {@link StoredFormat} that the gateway can read
+ * @param settings the settings that must match on all gateways, by name
  * @param fitness the work that the gateway can do as an owner. It lists all namespaces, and is therefore stored in
  *     a separate key that is written only when it changes.
  * @param reachability the peers that the gateway cannot reach
@@ -43,7 +41,7 @@ public record Member(
         String version,
         int format,
         Instant since,
-        @Nullable Map<String, String> settings,
+        Map<String, String> settings,
         @JsonIgnore Fitness fitness,
         Reachability reachability,
         boolean hasSteppedDown,
@@ -54,8 +52,6 @@ public record Member(
 
     public Member {
         fitness = Objects.requireNonNullElse(fitness, Fitness.UNKNOWN);
-        // Records written by earlier gateway versions lack this field.
-        reachability = Objects.requireNonNullElse(reachability, Reachability.FULL);
     }
 
     Member withFitness(Fitness published) {

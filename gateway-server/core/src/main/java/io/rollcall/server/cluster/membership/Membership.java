@@ -103,8 +103,8 @@ public final class Membership implements KeyListener {
         int min = running.values().stream()
                 .mapToInt(member -> member.gateway().format())
                 .min()
-                .orElse(0);
-        return running.containsKey(self) ? Math.max(min, StoredFormat.FIRST) : StoredFormat.FIRST;
+                .orElse(StoredFormat.FIRST);
+        return running.containsKey(self) ? min : StoredFormat.FIRST;
     }
 
     /** Returns the names of the settings whose values differ between this gateway and any other. */
@@ -112,13 +112,11 @@ public final class Membership implements KeyListener {
         SortedSet<String> differing = new TreeSet<>();
         for (RunningGateway other : running.values()) {
             Map<String, String> theirs = other.gateway().settings();
-            if (theirs != null) {
-                own.forEach((name, value) -> {
-                    if (!value.equals(theirs.getOrDefault(name, value))) {
-                        differing.add(name);
-                    }
-                });
-            }
+            own.forEach((name, value) -> {
+                if (!value.equals(theirs.getOrDefault(name, value))) {
+                    differing.add(name);
+                }
+            });
         }
         if (differing.contains("namespace names")) {
             // Quota settings are compared by hash, and each hash includes the names of the configured namespaces. If

@@ -72,15 +72,11 @@ public final class PartialPartition {
      * not change owners needlessly.
      */
     private static Optional<Member> next(List<Member> remaining) {
-        // Older versions ignore the fitness, and all gateways must make the same choice.
-        boolean usesFitness =
-                remaining.stream().noneMatch(gateway -> gateway.fitness().equals(Fitness.UNKNOWN));
         return remaining.stream()
                 .filter(gateway -> brokenLinks(gateway, remaining) > 0)
                 .max(Comparator.comparing((Member gateway) -> isRevoked(gateway, remaining))
                         .thenComparingLong(gateway -> brokenLinks(gateway, remaining))
-                        .thenComparing(
-                                gateway -> usesFitness && !gateway.fitness().canWrite())
+                        .thenComparing(gateway -> !gateway.fitness().canWrite())
                         .thenComparing(Member::hasSteppedDown)
                         .thenComparing(Member::since)
                         .thenComparing(Member::id));

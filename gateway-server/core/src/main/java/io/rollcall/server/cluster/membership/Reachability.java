@@ -1,6 +1,5 @@
 package io.rollcall.server.cluster.membership;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Set;
 
 /**
@@ -8,11 +7,9 @@ import java.util.Set;
  * {@code host:port} of its peer port.
  *
  * @param unreachable the peers that have not responded for some time, or that reject requests from this gateway
- * @param revoked the peers whose certificates are on this gateway's revocation list. The JSON field keeps its original
- *     name, because existing records in etcd use that name.
+ * @param revoked the peers whose certificates are on this gateway's revocation list
  */
-public record Reachability(
-        Set<String> unreachable, @JsonProperty("withdrawn") Set<String> revoked) {
+public record Reachability(Set<String> unreachable, Set<String> revoked) {
     /** The report of a gateway that can reach all of its peers. */
     public static final Reachability FULL = new Reachability(Set.of(), Set.of());
 

@@ -67,13 +67,11 @@ final class SlotAssignment {
     }
 
     /**
-     * Every current gateway version serves a managed namespace. Gateways report its creation or deletion at slightly
+     * Every gateway serves a managed namespace. Gateways report its creation or deletion at slightly
      * different times, which must not move the other tenants of its slot (I4).
      */
     private static boolean mayBeUnservable(String namespace, List<Member> members) {
-        return members.stream()
-                .map(Member::fitness)
-                .anyMatch(fitness -> fitness.configured() == null || fitness.hasConfigured(namespace));
+        return members.stream().map(Member::fitness).anyMatch(fitness -> fitness.hasConfigured(namespace));
     }
 
     /**

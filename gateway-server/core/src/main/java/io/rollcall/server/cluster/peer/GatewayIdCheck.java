@@ -24,8 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Ensures that a call reaches the gateway that it is meant for. TLS alone cannot ensure this, because gateways may
  * share a peer certificate. The caller sends the id of the intended gateway. Any other gateway refuses the call with
- * {@code NOT_OWNER} before running it, and returns its own id. Earlier versions neither send nor check the id.
- * Thread-safe.
+ * {@code NOT_OWNER} before running it, and returns its own id. Thread-safe.
  */
 final class GatewayIdCheck implements ServerInterceptor {
     private static final Metadata.Key<String> INTENDED =
@@ -46,8 +45,7 @@ final class GatewayIdCheck implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        String intended = headers.get(INTENDED);
-        if (intended == null || intended.equals(self)) {
+        if (self.equals(headers.get(INTENDED))) {
             return next.startCall(call, headers);
         }
         StatusRuntimeException refusal = RefusalStatus.of(NamespaceRegistry.notOwner());

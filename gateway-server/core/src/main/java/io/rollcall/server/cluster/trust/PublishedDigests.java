@@ -87,7 +87,7 @@ public final class PublishedDigests {
         return new Shard(self, new HashMap<>());
     }
 
-    /** Returns the shards of the other running gateways. Gateways of earlier versions publish none. */
+    /** Returns the shards of the other running gateways. */
     List<Shard> ofOthers() {
         return received.all().stream()
                 .filter(shard -> !self.equals(shard.gateway()))

@@ -62,9 +62,8 @@ public final class OwnerOnly {
     }
 
     /**
-     * Removes all group and other permissions from a file. The file may have such permissions if it was copied, created
-     * by an earlier gateway version, or is on a volume that Kubernetes has mounted. Logs a warning if the file remains
-     * accessible to every user.
+     * Removes all group and other permissions from a file. The file may have such permissions if it was copied, or is
+     * on a volume that Kubernetes has mounted. Logs a warning if the file remains accessible to every user.
      */
     public static void restrict(Path file) throws IOException {
         Set<PosixFilePermission> before = permissions(file);

@@ -14,9 +14,7 @@ import io.rollcall.server.store.Row.LogEntryBody;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The stored form of a namespace's latest commit: the namespace's state without its nodes, and the log entries of the
@@ -25,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the number of nodes, used to detect that a node's key is missing from etcd
  * @param ended the number of nodes that have at least one ended session
  * @param entries the latest log entries, ending at {@code revision}
- * @param format the {@link StoredFormat} of this record and of the node records in the same commit; null means
- *     format 1
+ * @param format the {@link StoredFormat} of this record and of the node records in the same commit
  */
 record Commit(
         long revision,
@@ -36,7 +33,7 @@ record Commit(
         LeaderRegister leader,
         List<Branches.Branch> branches,
         List<LogEntryBody> entries,
-        @Nullable Integer format) {
+        int format) {
     private static final Row<Commit> ROW = new Row<>("commit", Commit.class);
 
     /**
@@ -53,14 +50,14 @@ record Commit(
                 after.leader(),
                 after.branches().oldestFirst(),
                 entries.stream().map(LogEntryBody::of).toList(),
-                format == StoredFormat.FIRST ? null : format);
+                format);
         return ChecksummedValue.write(ROW, namespace.value(), 0, commit);
     }
 
     /** @throws IOException if the value is corrupt or was written in a newer format */
     static Commit read(NamespaceName namespace, ByteString value) throws IOException {
         Commit commit = ChecksummedValue.read(ROW, namespace.value(), 0, value);
-        StoredFormat.requireSupported(Objects.requireNonNullElse(commit.format, StoredFormat.FIRST));
+        StoredFormat.requireSupported(commit.format);
         return commit;
     }
 
@@ -76,10 +73,7 @@ record Commit(
         }
     }
 
-    /**
-     * Returns whether this commit erased the namespace. An erasure needs no new {@link StoredFormat}: a version that
-     * does not know it finds a gap in the history, and reloads the registry.
-     */
+    /** Returns whether this commit erased the namespace. */
     boolean isErasure() {
         return entries.isEmpty() && nodes == 0 && ended == 0;
     }

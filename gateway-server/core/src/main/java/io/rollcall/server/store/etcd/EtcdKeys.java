@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * <pre>
  *   w/meta            the registry id
- *   w/format          the storage format; format 1 if the key is missing
+ *   w/format          the storage format
  *   w/slot/2a         the owner of slot 42 (a slot is a group of namespaces); attached to the owner's lease
  *   w/gateway/ID      a running gateway; attached to its lease
  *   w/fitness/ID      the work that a running gateway can do as an owner; attached to its lease
@@ -52,7 +52,6 @@ public record EtcdKeys(String prefix) {
         return key("w/meta");
     }
 
-    /** Earlier versions use this key for an unfinished import, so they also refuse to start while it exists. */
     ByteString restoreMarker() {
         return key("import");
     }

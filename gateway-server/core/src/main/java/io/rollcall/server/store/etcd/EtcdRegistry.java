@@ -12,7 +12,6 @@ import io.rollcall.server.store.UnfinishedException;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.Optional;
 
 /** Operations on a whole registry in etcd, for the commands that run outside a gateway. Not thread-safe. */
 public final class EtcdRegistry {
@@ -62,8 +61,7 @@ public final class EtcdRegistry {
                     + String.join("; ", snapshot.damaged().values())
                     + "); restore an earlier backup, or delete the damaged namespace and try again");
         }
-        return new StoreContent(
-                snapshot.namespaces(), Optional.of(EtcdConsoleStore.readAll(etcd, keys, snapshot.revision())));
+        return new StoreContent(snapshot.namespaces(), EtcdConsoleStore.readAll(etcd, keys, snapshot.revision()));
     }
 
     /** Reads only the console's records, which works even if the registry is damaged. */
@@ -72,6 +70,7 @@ public final class EtcdRegistry {
     }
 
     private void requireRegistry() throws IOException {
+        StoredFormat.requireReleased(etcd, keys);
         if (!RegistryPresence.check(etcd, keys)) {
             throw noRegistry();
         }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.TxnRequest;
-import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NamespaceState;
@@ -56,14 +55,12 @@ public final class EtcdRestore {
     /** @throws IOException if a gateway holds an etcd lease; the message explains what to do */
     public void requireNoGateway() throws IOException {
         Set<String> running = new TreeSet<>();
-        // Earlier versions have no id lock, and a starting gateway has no membership record yet.
-        for (ByteString prefix : List.of(keys.idLock(""), keys.gateways())) {
-            Snapshot.forEach(
-                    etcd,
-                    prefix,
-                    0,
-                    value -> running.add(value.getKey().substring(prefix.size()).toStringUtf8()));
-        }
+        ByteString locks = keys.idLock("");
+        Snapshot.forEach(
+                etcd,
+                locks,
+                0,
+                value -> running.add(value.getKey().substring(locks.size()).toStringUtf8()));
         if (!running.isEmpty()) {
             throw new IOException("gateways are running on this etcd (ids " + String.join(", ", running)
                     + "); stop all gateways. If a gateway was killed, wait for cluster-lease-ttl");
@@ -71,7 +68,7 @@ public final class EtcdRestore {
     }
 
     /**
-     * Replaces the registry, and the console's records if the content has any. Ends all console sessions.
+     * Replaces the registry and the console's records. Ends all console sessions.
      *
      * @throws UnfinishedException if the restore may have been committed
      * @throws IOException if the restore failed, and the old content is still in effect
@@ -95,7 +92,7 @@ public final class EtcdRestore {
             throw e;
         }
         try {
-            require(commit(ifUnchanged, content, record));
+            require(commit(ifUnchanged, record));
             complete();
         } catch (EtcdException e) {
             throw new UnfinishedException(
@@ -130,17 +127,14 @@ public final class EtcdRestore {
         }
     }
 
-    private TxnRequest.Builder commit(TxnRequest ifUnchanged, StoreContent content, RestoreRecord record) {
-        ByteString records =
-                content.records().isPresent() ? keys.consoleRecords() : keys.console(ConsoleStore.Kind.SESSION.name());
+    private TxnRequest.Builder commit(TxnRequest ifUnchanged, RestoreRecord record) {
         TxnRequest.Builder commit = ifUnchanged.toBuilder()
                 // If a concurrent restore has discarded any of these batches, it has discarded the first one.
                 .addCompare(Requests.exists(keys.staged(record.registry(), 0)))
+                .addSuccess(StoredFormat.putNewest(keys))
                 .addSuccess(Requests.put(keys.restoreMarker(), ByteString.copyFromUtf8(record.registry()), 0));
-        Stream.of(keys.meta(), keys.format(), keys.rollbackMarker())
-                .map(Requests::delete)
-                .forEach(commit::addSuccess);
-        Stream.of(keys.commits(), keys.rows(), keys.slots(), records)
+        Stream.of(keys.meta(), keys.rollbackMarker()).map(Requests::delete).forEach(commit::addSuccess);
+        Stream.of(keys.commits(), keys.rows(), keys.slots(), keys.consoleRecords())
                 .map(Requests::deleteAll)
                 .forEach(commit::addSuccess);
         return commit;
@@ -168,7 +162,6 @@ public final class EtcdRestore {
 
     private List<RequestOp> puts(StoreContent content) throws IOException {
         List<RequestOp> puts = new ArrayList<>();
-        puts.add(StoredFormat.putNewest(keys));
         for (Map.Entry<NamespaceName, StoredNamespace> namespace :
                 content.namespaces().entrySet()) {
             NamespaceName name = namespace.getKey();
@@ -181,21 +174,21 @@ public final class EtcdRestore {
             }
             puts.add(Requests.put(keys.commit(name), Commit.write(name, state, List.of(), StoredFormat.newest()), 0));
         }
-        for (ConsoleRecord record : content.records().orElse(List.of())) {
+        for (ConsoleRecord record : content.records()) {
             puts.add(EtcdConsoleStore.put(keys, record));
         }
         return puts;
     }
 
-    /** Completes a restore that was committed and then interrupted, if there is one. */
+    /** Completes a restore that was committed and then interrupted, if there is one. Refuses unreleased formats. */
     public void completeInterrupted() throws IOException {
+        StoredFormat.requireReleased(etcd, keys);
         if (!read(keys.restoreMarker()).getValue().isEmpty()) {
             log.warn("completing a restore into etcd that was interrupted or is still running");
             complete();
         }
     }
 
-    /** An empty marker belongs to an unfinished import of an earlier version, which staged nothing. */
     private void complete() throws IOException {
         for (KeyValue marker = read(keys.restoreMarker());
                 !marker.getValue().isEmpty();

@@ -163,16 +163,6 @@ public final class EtcdStore implements RegistryStore {
         return LIMITS;
     }
 
-    @Override
-    public boolean acceptsNodeZeroAndReaders() {
-        return format.written() >= StoredFormat.WITH_NODE_ZERO_AND_READERS;
-    }
-
-    @Override
-    public boolean acceptsRoles() {
-        return format.written() >= StoredFormat.WITH_ROLES;
-    }
-
     /** Returns the negotiation of the format in which gateways write the registry. */
     public StoredFormat format() {
         return format;

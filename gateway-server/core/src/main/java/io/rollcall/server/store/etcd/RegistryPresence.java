@@ -83,7 +83,7 @@ final class RegistryPresence {
         return etcd.range(Requests.all(prefix).setCountOnly(true).build()).getCount() > 0;
     }
 
-    private static boolean exists(Etcd etcd, ByteString key) throws EtcdException {
+    static boolean exists(Etcd etcd, ByteString key) throws EtcdException {
         return etcd.range(Requests.get(key)).getKvsCount() > 0;
     }
 

@@ -13,7 +13,7 @@ import java.security.SecureRandom;
 
 /**
  * The files in the data directory that record this gateway's id, and what the {@link RollbackDetector} has seen in
- * etcd. The {@link SeenKeys} have their own file, because earlier versions refuse unknown fields in {@value #FILE}.
+ * etcd. The {@link SeenKeys} have their own file, which an operator can delete without changing the id.
  *
  * <p>Thread-safe. The lock of {@link io.rollcall.server.store.DataDirectory} ensures that only one process uses the
  * files.

@@ -1,6 +1,7 @@
 package io.rollcall.server.store.etcd;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.RequestOp;
@@ -14,9 +15,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Negotiates the format in which gateways write the registry. Gateways write the newest format that all of them can
  * read, which allows rolling upgrades. For example, while gateways are being upgraded to a version that supports format
- * 2, they all keep writing format 1. They switch only after every gateway has supported format 2 for some time.
+ * 5, they all keep writing format 4. They switch only after every gateway has supported format 5 for some time.
  *
- * <p>The format is never lowered. Once format 2 is in use, a gateway that can read only format 1 refuses to start. Any
+ * <p>The format is never lowered. Once format 5 is in use, a gateway that can read only format 4 refuses to start. Any
  * release that changes the stored data must increase {@link #newest}. Such a release must not write the new format
  * until {@link #written} returns the new format's number.
  *
@@ -25,16 +26,10 @@ import org.slf4j.LoggerFactory;
 public final class StoredFormat {
     private static final Logger log = LoggerFactory.getLogger(StoredFormat.class);
 
-    /** The format assumed for a registry, commit or gateway that does not specify one. */
-    public static final int FIRST = 1;
+    /** The oldest format that this version can read. Unreleased builds used the lower numbers. */
+    public static final int FIRST = 4;
 
-    /** The first format that may contain node 0, and blocks of the certificates of node 0 or of a reader. */
-    static final int WITH_NODE_ZERO_AND_READERS = 2;
-
-    /** The first format that may contain nodes that are joining or not leader-eligible. */
-    static final int WITH_ROLES = 3;
-
-    private static final int NEWEST = 3;
+    private static final int NEWEST = 4;
 
     private final Etcd etcd;
     private final ByteString key;
@@ -47,7 +42,7 @@ public final class StoredFormat {
     /** The monotonic time at which {@code agreed} last changed. */
     private long agreedSince;
 
-    /** @param modRevision the mod revision of the format key, or 0 if the key does not exist */
+    /** @param modRevision the mod revision of the format key, or 0 until the key has been read */
     private record Written(int format, long modRevision) {}
 
     /** Thrown when the registry has a format that this version cannot read. */
@@ -66,7 +61,7 @@ public final class StoredFormat {
         this.ticker = ticker;
     }
 
-    /** Returns the newest format that this gateway version can read. This version can also read all earlier formats. */
+    /** Returns the newest format that this gateway version can read. */
     public static int newest() {
         return NEWEST;
     }
@@ -95,6 +90,21 @@ public final class StoredFormat {
         }
     }
 
+    /** Refuses a registry or a committed restore of an unreleased build, which has a lower format or none (D3). */
+    static void requireReleased(Etcd etcd, EtcdKeys keys) throws IOException {
+        // The format is read last, because another process may write it together with either of these keys.
+        boolean isUsed =
+                RegistryPresence.exists(etcd, keys.restoreMarker()) || RegistryPresence.exists(etcd, keys.meta());
+        String text = RegistryPresence.read(etcd, keys.format()).getValue().toStringUtf8();
+        Integer format = Ints.tryParse(text);
+        if ((isUsed && text.isEmpty()) || (format != null && format < FIRST)) {
+            throw new IOException(
+                    "the registry in etcd under " + keys.prefix() + " was written by an unreleased build ("
+                            + keys.format().toStringUtf8() + " is " + (text.isEmpty() ? "missing" : text)
+                            + "), which this version cannot read; nothing was changed. Use a new etcd-prefix");
+        }
+    }
+
     private static int number(KeyValue value) {
         return value.getValue().isEmpty()
                 ? FIRST
@@ -108,9 +118,13 @@ public final class StoredFormat {
 
     /** Updates the current format from a value read from etcd. Keys other than the format key are ignored. */
     void apply(KeyValue value) {
-        if (value.getKey().equals(key) && number(value) > written()) {
+        if (value.getKey().equals(key)
+                && value.getModRevision() > written.modRevision()
+                && number(value) >= written()) {
+            if (number(value) > written()) {
+                log.info("the registry in etcd now uses storage format {}", number(value));
+            }
             written = new Written(number(value), value.getModRevision());
-            log.info("the registry in etcd now uses storage format {}", written());
         }
     }
 

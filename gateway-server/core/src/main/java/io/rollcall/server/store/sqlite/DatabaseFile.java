@@ -25,10 +25,11 @@ final class DatabaseFile {
     /** The application id in the header of a store that a gateway has opened: "Roll" in ASCII. */
     static final int LIVE = 0x526F6C6C;
 
-    /** The application id in the header of a backup that no gateway has opened yet: "Copy" in ASCII. */
+    /** The application id in the header of the registry in a backup: "Copy" in ASCII. */
     static final int BACKUP = 0x436F7079;
 
     private static final byte[] MAGIC = "SQLite format 3\0".getBytes(StandardCharsets.US_ASCII);
+    private static final int USER_VERSION_OFFSET = 60;
     private static final int APPLICATION_ID_OFFSET = 68;
     private static final int HEADER_BYTES = 100;
 
@@ -109,9 +110,37 @@ final class DatabaseFile {
         return Files.exists(file) && Files.size(file) > 0;
     }
 
-    /** Returns whether the file is a backup that no gateway has opened. The WAL is ignored. */
-    boolean isBackup() throws IOException {
-        return isNonEmpty(path) && ByteBuffer.wrap(header()).getInt(APPLICATION_ID_OFFSET) == BACKUP;
+    /** Refuses a file that was extracted from a backup, because only a restore assigns a new registry id (W1). */
+    void requireNotBackup() throws IOException {
+        if (headerField(APPLICATION_ID_OFFSET) == BACKUP) {
+            throw new UnusableDatabaseException(
+                    path + " is part of a backup; pass the whole backup to 'rollcall-gateway restore --replace'",
+                    "it is part of a backup",
+                    null);
+        }
+    }
+
+    /** Refuses the database of an unreleased build by its header, so that SQLite does not open the file. */
+    void requireReleasedSchema() throws IOException {
+        requireReleasedSchema(headerField(USER_VERSION_OFFSET));
+    }
+
+    /** The exception is not an {@link UnusableDatabaseException}, because a restore must not move such a file. */
+    void requireReleasedSchema(long version) throws IOException {
+        if (version > 0 && version < Schema.FIRST_VERSION) {
+            throw new IOException(path + " was written by an unreleased build (schema version " + version
+                    + "), which this version cannot read; nothing was changed. Use a new data-dir");
+        }
+    }
+
+    /** Returns 0 if the file has no readable SQLite header. */
+    private int headerField(int offset) throws IOException {
+        byte[] header = Files.isRegularFile(path) && Files.isReadable(path) ? header() : new byte[0];
+        return isSqlite(header) ? ByteBuffer.wrap(header).getInt(offset) : 0;
+    }
+
+    private static boolean isSqlite(byte[] header) {
+        return header.length == HEADER_BYTES && Arrays.equals(header, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
     }
 
     /**
@@ -184,13 +213,14 @@ final class DatabaseFile {
             throw damaged("it is empty, possibly because copying it was interrupted");
         }
         byte[] header = header();
-        if (header.length < HEADER_BYTES || !Arrays.equals(header, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
+        if (!isSqlite(header)) {
             throw damaged("it has no SQLite header");
         }
         int application = ByteBuffer.wrap(header).getInt(APPLICATION_ID_OFFSET);
         if (application != LIVE && application != BACKUP && application != 0) {
             throw new IOException(path + " is another program's database; use a different --data-dir");
         }
+        requireReleasedSchema();
     }
 
     IOException missing() {

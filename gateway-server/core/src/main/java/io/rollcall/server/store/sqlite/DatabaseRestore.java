@@ -1,6 +1,5 @@
 package io.rollcall.server.store.sqlite;
 
-import io.rollcall.records.ConsoleStore;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import io.rollcall.server.store.ConsoleRecord;
@@ -50,6 +49,7 @@ public final class DatabaseRestore {
     public static Optional<String> verifyRegistry(Path directory) throws IOException {
         DatabaseFile file = DatabaseFile.in(directory);
         file.inspect();
+        file.requireNotBackup();
         return file.exists()
                 ? Optional.of(RegistryCopy.read(file, connection -> {
                     var unused = SqliteStore.read(file, connection);
@@ -124,33 +124,16 @@ public final class DatabaseRestore {
         }
     }
 
-    /**
-     * Replaces the console's records.
-     *
-     * @param records the new records, or empty to remove only the sessions
-     */
-    public void replaceRecords(Optional<List<ConsoleRecord>> records) throws IOException {
-        Optional<List<ConsoleRecord>> kept = Optional.empty();
+    /** Replaces the console's records. */
+    public void replaceRecords(List<ConsoleRecord> records) throws IOException {
         try {
-            kept = SqliteConsoleStore.readAll(directory).map(DatabaseRestore::withoutSessions);
+            SqliteConsoleStore.readAll(directory);
         } catch (UnusableDatabaseException e) {
-            // Without new records, the file must stay. An empty database would silently unblock all certificates (D3).
-            if (records.isPresent()) {
-                moveAside(SqliteConsoleStore.FILE, e);
-            }
+            moveAside(SqliteConsoleStore.FILE, e);
         }
-        Optional<List<ConsoleRecord>> replacement = records.isPresent() ? records : kept;
-        if (replacement.isPresent()) {
-            try (SqliteConsoleStore store = SqliteConsoleStore.open(directory)) {
-                store.replaceAll(replacement.get());
-            }
+        try (SqliteConsoleStore store = SqliteConsoleStore.open(directory)) {
+            store.replaceAll(records);
         }
-    }
-
-    private static List<ConsoleRecord> withoutSessions(List<ConsoleRecord> records) {
-        return records.stream()
-                .filter(record -> !record.hasKind(ConsoleStore.Kind.SESSION))
-                .toList();
     }
 
     /** Moves the database before its write-ahead log, because the database might seem intact without that log. */

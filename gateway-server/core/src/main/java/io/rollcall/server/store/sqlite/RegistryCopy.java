@@ -14,11 +14,10 @@ import java.sql.SQLException;
 import java.util.Map;
 
 /**
- * Writes and reads a copy of the registry as a single SQLite file. Such a file is a part of every backup, and was the
- * whole backup in earlier versions. The copy has no audit records, so restoring it cannot fork the audit log.
+ * Writes and reads a copy of the registry as a single SQLite file. Such a file is a part of every backup.
+ * The copy has no audit records, so restoring it cannot fork the audit log.
  *
- * <p>The file is marked, so that a gateway that finds it as {@code registry.db} assigns a new registry id
- * ({@link BackupAdoption}).
+ * <p>The file is marked, so that a gateway that finds it as {@code registry.db} refuses it.
  */
 public final class RegistryCopy {
     private RegistryCopy() {}
@@ -136,7 +135,6 @@ public final class RegistryCopy {
             Queries.execute(copy, "INSERT INTO main." + table + " SELECT * FROM original." + table);
         }
         Queries.execute(copy, "PRAGMA user_version = " + Queries.number(copy, "PRAGMA original.user_version"));
-        // The first gateway that opens a file with this mark assigns a new registry id.
         Queries.execute(copy, "PRAGMA application_id = " + DatabaseFile.BACKUP);
     }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The database tables and their migrations. Each migration step runs in a transaction that also increments SQLite's
@@ -16,19 +17,19 @@ import java.util.List;
  *   namespace    name                        the namespace's numeric id, revision, bootstrap state and leader
  *   node         namespace, node id          the node
  *   ended        namespace, node id          how the node's latest sessions ended
- *   step         namespace, revision         an entry of the namespace's change log
+ *   log_entry    namespace, revision         an entry of the namespace's change log
  *   branch       namespace, first revision   a branch of the history (comparable to a PostgreSQL timeline)
  *   audit_record id                          a record of the audit log (see the audit package)
  *   audit_chain  name                        the state of one of the audit log's hash chains
  * </pre>
  *
  * A {@code body} column contains JSON (see {@link Row}). A {@code checksum} column covers the row's key and body.
- *
- * <p>The tables {@code audit_head} and {@code audit_lines} are no longer written. They are kept, because after a
- * machine crash they may hold the only copy of the last lines of an earlier version's audit files.
  */
 final class Schema {
-    private static final List<String> FIRST = List.of(
+    /** The first version of every database. Unreleased builds used the lower numbers. */
+    static final int FIRST_VERSION = 8;
+
+    private static final List<String> REGISTRY_TABLES = List.of(
             "CREATE TABLE registry (one INTEGER PRIMARY KEY CHECK (one = 1), id TEXT NOT NULL) STRICT",
             """
             CREATE TABLE namespace (
@@ -45,26 +46,14 @@ final class Schema {
               PRIMARY KEY (namespace, id)
             ) STRICT, WITHOUT ROWID""",
             """
-            CREATE TABLE step (
+            CREATE TABLE log_entry (
               namespace INTEGER NOT NULL, revision INTEGER NOT NULL, body TEXT NOT NULL, checksum INTEGER NOT NULL,
               PRIMARY KEY (namespace, revision)
-            ) STRICT, WITHOUT ROWID""");
-
-    private static final List<String> BRANCHES = List.of("""
+            ) STRICT, WITHOUT ROWID""",
+            """
             CREATE TABLE branch (
               namespace INTEGER NOT NULL, first INTEGER NOT NULL, body TEXT NOT NULL, checksum INTEGER NOT NULL,
               PRIMARY KEY (namespace, first)
-            ) STRICT, WITHOUT ROWID""");
-
-    private static final List<String> AUDIT_HEAD = List.of("""
-            CREATE TABLE audit_head (
-              one INTEGER PRIMARY KEY CHECK (one = 1), registry TEXT NOT NULL, head TEXT NOT NULL
-            ) STRICT""");
-
-    private static final List<String> AUDIT_LINES = List.of("""
-            CREATE TABLE audit_lines (
-              file INTEGER NOT NULL, position INTEGER NOT NULL, registry TEXT NOT NULL, text TEXT NOT NULL,
-              PRIMARY KEY (file, position)
             ) STRICT, WITHOUT ROWID""");
 
     /** The index on chain and seq is not unique, so that a row that was tampered with cannot block all writes. */
@@ -82,23 +71,14 @@ final class Schema {
               deleted_seq INTEGER NOT NULL, bytes INTEGER NOT NULL
             ) STRICT, WITHOUT ROWID""");
 
-    /** Changes no table. An earlier gateway then refuses the database as too new, not node 0 as corrupt. */
-    private static final List<String> NODE_ZERO = List.of();
-
-    /** Changes no table, for the same reason: a node's body may now have a role. */
-    private static final List<String> ROLES = List.of();
-
-    /** The first schema version that has the table named {@code branch}. */
-    static final int WITH_BRANCHES = 2;
-
-    static final List<List<String>> STEPS =
-            List.of(FIRST, BRANCHES, AUDIT_HEAD, AUDIT_LINES, AUDIT_TABLES, NODE_ZERO, ROLES);
+    static final List<List<String>> STEPS = List.of(
+            Stream.concat(REGISTRY_TABLES.stream(), AUDIT_TABLES.stream()).toList());
 
     private final List<List<String>> steps;
 
     /**
-     * @param steps the migrations: element n holds the SQL statements that upgrade version n to n + 1. Version 0 is an
-     *     empty database.
+     * @param steps the SQL statements of each version. The first step creates {@link #FIRST_VERSION} in an empty
+     *     database, and each further step upgrades it by one version.
      */
     Schema(List<List<String>> steps) {
         this.steps = steps;
@@ -111,16 +91,17 @@ final class Schema {
 
     /**
      * Upgrades the database to this schema's version.
-     *
-     * @return the version before the upgrade
      * @throws IOException if the database was written by a newer gateway; the message explains what to do
      */
-    int upgrade(Connection connection) throws SQLException, IOException {
-        int before = requireSupported(connection);
-        for (int version = before; version < steps.size(); version++) {
-            upgradeFrom(version, connection);
+    void upgrade(Connection connection) throws SQLException, IOException {
+        int next = Math.max(FIRST_VERSION, requireSupported(connection) + 1);
+        for (int version = next; version <= newestVersion(); version++) {
+            upgradeTo(version, connection);
         }
-        return before;
+    }
+
+    private int newestVersion() {
+        return FIRST_VERSION + steps.size() - 1;
     }
 
     /**
@@ -129,9 +110,9 @@ final class Schema {
      */
     int requireSupported(Connection connection) throws SQLException, IOException {
         int version = (int) Queries.number(connection, "PRAGMA user_version");
-        if (version > steps.size()) {
+        if (version > newestVersion()) {
             String problem = "it has schema version " + version + ", but this gateway supports only up to version "
-                    + steps.size();
+                    + newestVersion();
             throw new UnusableDatabaseException(
                     "the store was written by a newer gateway (" + problem
                             + "); start the newer gateway, or restore a backup from before the upgrade",
@@ -141,12 +122,12 @@ final class Schema {
         return version;
     }
 
-    private void upgradeFrom(int version, Connection connection) throws SQLException, IOException {
+    private void upgradeTo(int version, Connection connection) throws SQLException, IOException {
         Sqlite.inTransaction(connection, open -> {
-            for (String sql : steps.get(version)) {
+            for (String sql : steps.get(version - FIRST_VERSION)) {
                 Queries.execute(open, sql);
             }
-            Queries.execute(open, "PRAGMA user_version = " + (version + 1));
+            Queries.execute(open, "PRAGMA user_version = " + version);
         });
     }
 }

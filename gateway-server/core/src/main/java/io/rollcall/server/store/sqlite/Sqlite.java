@@ -165,7 +165,9 @@ final class Sqlite {
                 throw file.damaged(result);
             }
         }
-        if (Queries.number(connection, "PRAGMA user_version") == 0) {
+        long version = Queries.number(connection, "PRAGMA user_version");
+        file.requireReleasedSchema(version); // The version may be only in the write-ahead log.
+        if (version == 0) {
             throw file.damaged("it has no Rollcall tables");
         }
     }

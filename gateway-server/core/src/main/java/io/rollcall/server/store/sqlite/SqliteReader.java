@@ -30,12 +30,10 @@ import java.util.Map;
  */
 final class SqliteReader {
     private final Connection connection;
-    private final boolean hasBranches;
 
-    /** @param connection a connection to a database of the current or an earlier schema version */
-    SqliteReader(Connection connection) throws SQLException {
+    /** @param connection a connection to a database of the current schema version */
+    SqliteReader(Connection connection) {
         this.connection = connection;
-        this.hasBranches = Queries.number(connection, "PRAGMA user_version") >= Schema.WITH_BRANCHES;
     }
 
     /** @param damaged the problem of each namespace that is corrupt, and therefore absent from {@code intact} */
@@ -81,23 +79,20 @@ final class SqliteReader {
 
     /** Every checksum covers the namespace's name, so any intact row proves it. Every namespace has a branch row. */
     private boolean isNameIntact(int number, String name) throws SQLException {
-        return hasBranches
-                && Queries.rows(
-                                connection,
-                                "SELECT first, body, checksum FROM branch WHERE namespace = ?",
-                                row -> Row.BRANCH.checksum(name, row.getLong(1), row.getString(2)) == row.getLong(3),
-                                number)
-                        .contains(true);
+        return Queries.rows(
+                        connection,
+                        "SELECT first, body, checksum FROM branch WHERE namespace = ?",
+                        row -> Row.BRANCH.checksum(name, row.getLong(1), row.getString(2)) == row.getLong(3),
+                        number)
+                .contains(true);
     }
 
     private StoredNamespace read(int number, String name, NamespaceBody body) throws SQLException, IOException {
         NodeMap nodes = nodes(number, name);
         List<LogEntry> history = history(number, name, nodes);
         List<Branches.Branch> branches = new ArrayList<>();
-        if (hasBranches) {
-            rows(Row.BRANCH, "first", number, name)
-                    .forEach((first, branch) -> branches.add(new Branches.Branch(branch.number(), first)));
-        }
+        rows(Row.BRANCH, "first", number, name)
+                .forEach((first, branch) -> branches.add(new Branches.Branch(branch.number(), first)));
         NamespaceState state = NamespaceState.of(
                 body.revision(),
                 body.bootstrap(),
@@ -110,10 +105,7 @@ final class SqliteReader {
                 name,
                 state.endedSessions().byNode().size() == body.ended(),
                 "has an ended-session count that does not match its stored rows");
-        require(
-                name,
-                body.branches() == null || body.branches() == branches.size(),
-                "has a branch count that does not match its stored rows");
+        require(name, body.branches() == branches.size(), "has a branch count that does not match its stored rows");
         require(
                 name,
                 history.isEmpty() || history.get(history.size() - 1).revision() == body.revision(),

@@ -10,14 +10,12 @@ import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.store.ChangedNodes;
-import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.store.RetainedEntries;
 import io.rollcall.server.store.Row;
 import io.rollcall.server.store.Row.BranchBody;
 import io.rollcall.server.store.Row.LogEntryBody;
 import io.rollcall.server.store.Row.NamespaceBody;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -58,13 +56,13 @@ final class SqliteSession {
         putEnded = connection.prepareStatement(
                 "INSERT OR REPLACE INTO ended (namespace, id, body, checksum) VALUES (?, ?, ?, ?)");
         addEntry = connection.prepareStatement(
-                "INSERT INTO step (namespace, revision, body, checksum) VALUES (?, ?, ?, ?)");
-        dropEntries = connection.prepareStatement("DELETE FROM step WHERE namespace = ? AND revision <= ?");
+                "INSERT INTO log_entry (namespace, revision, body, checksum) VALUES (?, ?, ?, ?)");
+        dropEntries = connection.prepareStatement("DELETE FROM log_entry WHERE namespace = ? AND revision <= ?");
         putBranch = connection.prepareStatement(
                 "INSERT INTO branch (namespace, first, body, checksum) VALUES (?, ?, ?, ?)");
         dropBranches = connection.prepareStatement("DELETE FROM branch WHERE namespace = ? AND first < ?");
         sizesOfEntries = connection.prepareStatement(
-                "SELECT revision, octet_length(body) FROM step WHERE namespace = ? ORDER BY revision");
+                "SELECT revision, octet_length(body) FROM log_entry WHERE namespace = ? ORDER BY revision");
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT name, number FROM namespace")) {
             while (row.next()) {
@@ -172,24 +170,6 @@ final class SqliteSession {
                 Queries.update(dropBranches, number, branches.get(0).first());
             }
         }
-    }
-
-    /**
-     * Migrates namespaces that were written before the schema recorded history branches. Each namespace gets a single
-     * branch that covers its whole history.
-     */
-    void assignInitialBranches(SecureRandom random) throws SQLException, IOException {
-        Sqlite.inTransaction(connection, open -> {
-            for (Map.Entry<NamespaceName, Integer> namespace : numbers.entrySet()) {
-                put(
-                        putBranch,
-                        Row.BRANCH,
-                        namespace.getValue(),
-                        namespace.getKey().value(),
-                        1,
-                        new BranchBody(RegistryIds.newBranch(random)));
-            }
-        });
     }
 
     private void putNamespace(int number, String name, NamespaceBody body) throws SQLException, IOException {

@@ -100,22 +100,16 @@ public final class SqliteStore implements RegistryStore {
         try {
             boolean isNew = new DatabaseCreation(file).createIfMissing(created -> {
                 schema.upgrade(created);
-                registryId(created, random);
+                DatabaseFile.mark(created, RegistryIds.newId(random), DatabaseFile.LIVE);
             });
             file.createOwnerOnly();
-            if (file.isBackup()) {
-                new BackupAdoption(file, schema).adopt(random);
-            }
+            file.requireNotBackup();
             Namespaces preloaded = isNew ? null : checkIntegrity(file, schema);
             Connection connection = Sqlite.connect(file);
             try {
-                int version = schema.upgrade(connection);
-                String registryId = registryId(connection, random);
+                schema.upgrade(connection);
+                String registryId = readId(connection);
                 SqliteSession session = new SqliteSession(connection);
-                if (version < Schema.WITH_BRANCHES) {
-                    session.assignInitialBranches(random);
-                    preloaded = null; // the migration above has made the preloaded namespaces stale
-                }
                 log.atLevel(level)
                         .log(
                                 "{} the store {} with registry id {}",
@@ -192,14 +186,6 @@ public final class SqliteStore implements RegistryStore {
         } catch (IOException e) {
             throw file.damaged(String.valueOf(e.getMessage()), e);
         }
-    }
-
-    /** Returns the registry id. If the store is new, an id is generated and stored first. */
-    private static String registryId(Connection connection, SecureRandom random) throws SQLException, IOException {
-        if (Queries.number(connection, "PRAGMA application_id") != DatabaseFile.LIVE) {
-            DatabaseFile.mark(connection, RegistryIds.newId(random), DatabaseFile.LIVE);
-        }
-        return readId(connection);
     }
 
     static String readId(Connection connection) throws SQLException {

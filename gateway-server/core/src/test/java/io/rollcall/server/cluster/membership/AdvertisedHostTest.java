@@ -123,7 +123,7 @@ class AdvertisedHostTest {
                 .doesNotThrowAnyException();
     }
 
-    /** Publishes the record of gateway b, as an earlier version that has fewer fields would. */
+    /** Publishes the record of gateway b, with only the fields that these tests need. */
     private void publish(String address, Duration ttl) {
         publish("b", address, Instant.EPOCH, ttl);
     }

@@ -112,16 +112,6 @@ class GatewayIdLockTest {
     }
 
     @Test
-    void aCopyOfAVersionWithoutTheLock_isRefused() throws IOException {
-        new Process("original").tick();
-        etcd.txn(TxnRequest.newBuilder()
-                .addSuccess(Requests.delete(keys.idLock("a")))
-                .build());
-
-        assertThatThrownBy(() -> new Process("copy")).hasMessageContaining(IN_USE);
-    }
-
-    @Test
     void ofTwoCopiesThatStartTogether_oneIsRefused() throws IOException {
         beforeNextTxn = () -> new Process("first");
 

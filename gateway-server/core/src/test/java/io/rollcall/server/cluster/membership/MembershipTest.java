@@ -22,9 +22,16 @@ class MembershipTest {
     private final EtcdKeys keys = new EtcdKeys("/rollcall/");
     private final Membership gateways = new Membership(keys, "a", () -> etcd.now);
 
-    /** The membership record of a hypothetical later gateway version, which adds one field and omits several others. */
+    /** The membership record of a hypothetical later gateway version, which adds one field and omits optional ones. */
     private record LaterVersionRecord(
-            String id, String nodes, HostPort peers, String newer, Instant since, Instant at) {}
+            String id,
+            String nodes,
+            HostPort peers,
+            String newer,
+            Map<String, String> settings,
+            Reachability reachability,
+            Instant since,
+            Instant at) {}
 
     private void publish(String id, Map<String, String> settings, boolean isLeaving) throws IOException {
         publish(id, StoredFormat.FIRST, settings, isLeaving);
@@ -60,8 +67,8 @@ class MembershipTest {
     @Test
     void aRecordOfAnotherVersion_isReadWithItsCommonFields() throws IOException {
         Row<LaterVersionRecord> row = new Row<>("gateway", LaterVersionRecord.class);
-        LaterVersionRecord later =
-                new LaterVersionRecord("b", "b:8090", new HostPort("b", 8092), "?", Instant.EPOCH, Instant.EPOCH);
+        LaterVersionRecord later = new LaterVersionRecord(
+                "b", "b:8090", new HostPort("b", 8092), "?", Map.of(), Reachability.FULL, Instant.EPOCH, Instant.EPOCH);
         etcd.txn(TxnRequest.newBuilder()
                 .addSuccess(Requests.put(keys.gateway("b"), ChecksummedValue.write(row, "", 0, later), 0))
                 .build());
@@ -71,7 +78,7 @@ class MembershipTest {
             assertThat(found.id()).isEqualTo("b");
             assertThat(found.nodes()).isEqualTo("b:8090");
             assertThat(found.isLeaving()).isFalse();
-            assertThat(found.settings()).isNull();
+            assertThat(found.settings()).isEmpty();
             assertThat(found.fitness()).isEqualTo(Fitness.UNKNOWN);
             assertThat(found.reachability()).isEqualTo(Reachability.FULL);
         });
@@ -118,17 +125,13 @@ class MembershipTest {
 
     @Test
     void theCommonFormat_isTheLowest_includingLeavingGateways() throws IOException {
-        publish("b", 3, Map.of(), false);
+        publish("b", 6, Map.of(), false);
         assertThat(gateways.commonFormat())
                 .as("this gateway's own record is missing")
-                .isOne();
-        publish("a", 3, Map.of(), false);
-        assertThat(gateways.commonFormat()).isEqualTo(3);
-        publish("c", 2, Map.of(), true);
-        assertThat(gateways.commonFormat()).isEqualTo(2);
-        publish("d", 0, Map.of(), false);
-        assertThat(gateways.commonFormat())
-                .as("one gateway does not publish its format")
-                .isOne();
+                .isEqualTo(StoredFormat.FIRST);
+        publish("a", 6, Map.of(), false);
+        assertThat(gateways.commonFormat()).isEqualTo(6);
+        publish("c", 5, Map.of(), true);
+        assertThat(gateways.commonFormat()).isEqualTo(5);
     }
 }

@@ -7,6 +7,7 @@ import io.rollcall.server.store.etcd.StoredFormat;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -25,7 +26,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <li>{@code ends:a}: gateway {@code a} is shutting down.
  * <li>{@code down:a}: gateway {@code a} has already stepped down.
  * <li>{@code full:a}: gateway {@code a} cannot write its audit log.
- * <li>{@code old:a}: gateway {@code a} runs a version that publishes no fitness.
  * </ul>
  */
 class PartialPartitionTest {
@@ -47,7 +47,6 @@ class PartialPartitionTest {
             the unreachable peer is shutting down, ab,   b>a ends:a,      ''
             a stepped-down gateway stays down,     ab,   a>b down:a,      a
             a full disk outweighs age,             ab,   a>b full:a,      a
-            an old version ignores a full disk,    ab,   a>b full:a old:b, b
             a gateway cannot reach itself,         a,    a>a,             ''
             """)
     void gatewaysStepDown_untilTheOthersReachEachOther(String name, String ids, String reports, String expected) {
@@ -90,10 +89,8 @@ class PartialPartitionTest {
                         "1",
                         StoredFormat.FIRST,
                         Instant.ofEpochSecond(ids.indexOf(id)),
-                        null,
-                        reports.contains("old:" + id)
-                                ? Fitness.UNKNOWN
-                                : new Fitness(Set.of(), Set.of(), !reports.contains("full:" + id), null),
+                        Map.of(),
+                        new Fitness(Set.of(), Set.of(), !reports.contains("full:" + id), null),
                         new Reachability(addresses(reports, id + ">"), addresses(reports, id + "!")),
                         reports.contains("down:" + id),
                         reports.contains("ends:" + id),

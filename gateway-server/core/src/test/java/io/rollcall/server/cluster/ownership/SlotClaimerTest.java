@@ -412,16 +412,16 @@ class SlotClaimerTest {
     }
 
     @Test
-    void aGatewayOfTheOlderVersion_isAssumedToServeEverything() throws IOException {
+    void aGatewayWithoutAFitnessReport_isAssumedToServeEverything() throws IOException {
         Gateway first = new Gateway("a", "a:1").serving("alpha");
         advance(Duration.ofSeconds(5));
-        Gateway older = new Gateway("b", "b:1");
+        Gateway second = new Gateway("b", "b:1");
         advance(MOMENT);
-        assertThat(older.owned).isEmpty();
+        assertThat(second.owned).isEmpty();
 
         first.unableToWrite("alpha");
         advance(MOMENT);
-        assertThat(older.owned).hasSize(RULES.slots());
+        assertThat(second.owned).hasSize(RULES.slots());
     }
 
     @Test

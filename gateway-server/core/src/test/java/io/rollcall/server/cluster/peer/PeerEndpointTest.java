@@ -4,6 +4,7 @@ import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.ServerInterceptors;
 import io.grpc.Status;
@@ -136,11 +137,16 @@ class PeerEndpointTest {
         return channel;
     }
 
+    private ClientInterceptor toThisGateway() {
+        return new GatewayIdCheck("a").callsTo(new PeerAddress(new HostPort("localhost", endpoint.port()), DEV, "b"));
+    }
+
     /** Returns a channel that presents the given credential and trusts every server. */
     private ManagedChannel channelWith(Credential credential) throws IOException {
         Path certificate = Files.writeString(directory.resolve("client.pem"), credential.certificatePem());
         Path key = Files.writeString(directory.resolve("client.key"), credential.keyPem());
         return track(NettyChannelBuilder.forAddress("localhost", endpoint.port())
+                .intercept(toThisGateway())
                 .sslContext(GrpcSslContexts.forClient()
                         .keyManager(certificate.toFile(), key.toFile())
                         .trustManager(InsecureTrustManagerFactory.INSTANCE)
@@ -168,11 +174,10 @@ class PeerEndpointTest {
 
     @Test
     void aPeerGateway_canForwardCalls() {
-        ManagedChannel peer = track(tls.connect(new HostPort("localhost", endpoint.port()), DEV));
+        ManagedChannel peer = track(tls.connect(new HostPort("localhost", endpoint.port()), DEV, toThisGateway()));
         assertThat(callOnBehalfOf(NODE, peer)).isEqualTo("alpha/node/1");
     }
 
-    /** The other tests send no gateway id, like a gateway of an earlier version. */
     @Test
     void aCallForAnotherGateway_isRefused_althoughTheCertificateMatches() {
         GatewayIdCheck caller = new GatewayIdCheck("a");
@@ -182,6 +187,9 @@ class PeerEndpointTest {
         assertThat(callStatus(track(tls.connect(address, DEV, caller.callsTo(right)))))
                 .isEqualTo(Status.Code.OK);
         assertThat(callStatus(track(tls.connect(address, DEV, caller.callsTo(wrong)))))
+                .isEqualTo(Status.Code.UNAVAILABLE);
+        assertThat(callStatus(track(tls.connect(address, DEV))))
+                .as("a call without a gateway id")
                 .isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(caller.reachedInsteadOf(right)).isEmpty();
         assertThat(caller.reachedInsteadOf(wrong)).hasValue("gateway b");
@@ -236,7 +244,7 @@ class PeerEndpointTest {
             }
             await().until(() -> listener.events().contains("connection limit reached"));
 
-            ManagedChannel peer = track(tls.connect(new HostPort("localhost", endpoint.port()), DEV));
+            ManagedChannel peer = track(tls.connect(new HostPort("localhost", endpoint.port()), DEV, toThisGateway()));
             assertThat(callOnBehalfOf(NODE, peer)).isEqualTo("alpha/node/1");
         } finally {
             for (Socket socket : sockets) {
@@ -265,7 +273,7 @@ class PeerEndpointTest {
 
     @Test
     void i2_theChannelToARevokedGateway_isClosed() throws Exception {
-        ManagedChannel peer = track(tls.connect(new HostPort("localhost", endpoint.port()), DEV));
+        ManagedChannel peer = track(tls.connect(new HostPort("localhost", endpoint.port()), DEV, toThisGateway()));
         assertThat(callOnBehalfOf(NODE, peer)).isEqualTo("alpha/node/1");
         tls.sweep();
         assertThat(peer.isShutdown()).isFalse();
@@ -308,7 +316,8 @@ class PeerEndpointTest {
         Files.writeString(directory.resolve("gateway/peer/key.pem"), renamed.keyPem());
         assertThatThrownBy(tls::reload)
                 .hasMessageContaining("gateway/other, but the other gateways know this gateway as " + DEV);
-        assertThat(callOnBehalfOf(NODE, track(tls.connect(new HostPort("localhost", endpoint.port()), DEV))))
+        assertThat(callOnBehalfOf(
+                        NODE, track(tls.connect(new HostPort("localhost", endpoint.port()), DEV, toThisGateway()))))
                 .isEqualTo("alpha/node/1");
     }
 
@@ -318,7 +327,7 @@ class PeerEndpointTest {
      */
     @Test
     void i2_aDeregisteredGateway_isRefusedOnItsOpenStream() {
-        ManagedChannel peer = track(tls.connect(new HostPort("localhost", endpoint.port()), DEV));
+        ManagedChannel peer = track(tls.connect(new HostPort("localhost", endpoint.port()), DEV, toThisGateway()));
         BlockingQueue<String> received = new LinkedBlockingQueue<>();
         StreamObserver<HeartbeatRequest> stream = GatewayServiceGrpc.newStub(peer)
                 .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(ForwardedCallerInterceptor.header(NODE)))

@@ -11,7 +11,6 @@ import io.rollcall.records.ConsoleStore.Kind;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.testing.ScriptedNamespace;
@@ -31,8 +30,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests on a real etcd that a gateway never starts on an incomplete registry, such as an unfinished import (D3). */
+/** Tests on a real etcd that a gateway never starts on an incomplete registry, such as an unfinished restore (D3). */
 class EtcdRegistryTest {
     private final SecureRandom random = new SecureRandom();
     private final EtcdKeys keys = new EtcdKeys("/" + UUID.randomUUID() + "/");
@@ -72,11 +73,11 @@ class EtcdRegistryTest {
         StoreInternals.restore(etcd, keys, namespaces);
     }
 
-    /** Writes the marker and a node, as an earlier version did at the start of an import. */
-    private void beginImport() throws IOException {
+    /** Writes the marker and the format, as a restore does when it commits. */
+    private void commitRestore() throws IOException {
         etcd.txn(TxnRequest.newBuilder()
-                .addSuccess(Requests.put(keys.restoreMarker(), ByteString.EMPTY, 0))
-                .addSuccess(Requests.put(keys.node(new NamespaceName("alpha"), NodeId.of(1)), ByteString.EMPTY, 0))
+                .addSuccess(Requests.put(keys.restoreMarker(), ByteString.copyFromUtf8("0123"), 0))
+                .addSuccess(StoredFormat.putNewest(keys))
                 .build());
     }
 
@@ -98,16 +99,34 @@ class EtcdRegistryTest {
                 .store;
     }
 
-    @Test
-    void d3_anInterruptedImportOfAnEarlierVersion_isRefused_untilARestoreReplacesIt() throws IOException {
-        beginImport();
+    @ParameterizedTest
+    @CsvSource({"w/meta,", "w/meta, 3", "import,", "import, 3"})
+    void d3_theKeysOfAnUnreleasedBuild_areRefused_andLeftUntouched(String key, String format) throws IOException {
+        put(keys.key(key), "0123");
+        put(keys.staged("0123", 0), "");
+        if (format != null) {
+            put(keys.format(), format);
+        }
+        var before = etcd.range(Requests.all(keys.all()).build()).getKvsList();
+
         for (Executable use :
                 List.<Executable>of(() -> startGateway(etcd), registry::read, () -> registry.adopt(random))) {
-            assertThatThrownBy(use::execute).hasMessageContainingAll("has not finished", "restore --replace");
+            assertThatThrownBy(use::execute).hasMessageContainingAll("unreleased build", "new etcd-prefix");
         }
-        Map<NamespaceName, StoredNamespace> other = backup("beta", 2);
-        restore(other);
-        assertThat(startGateway(etcd).keySet()).isEqualTo(other.keySet());
+        assertThat(etcd.range(Requests.all(keys.all()).build()).getKvsList()).isEqualTo(before);
+    }
+
+    private void put(ByteString key, String value) throws IOException {
+        etcd.txn(TxnRequest.newBuilder()
+                .addSuccess(Requests.put(key, ByteString.copyFromUtf8(value), 0))
+                .build());
+    }
+
+    @Test
+    void d3_anUnfinishedRestore_isNeitherBackedUpNorAdopted() throws IOException {
+        commitRestore();
+        assertThatThrownBy(registry::read).hasMessageContaining("has not finished");
+        assertThatThrownBy(() -> registry.adopt(random)).hasMessageContaining("has not finished");
     }
 
     @Test
@@ -119,14 +138,14 @@ class EtcdRegistryTest {
     }
 
     @Test
-    void d3_anImportThatBeginsWhileAGatewayStarts_stopsTheGateway() {
-        assertThatThrownBy(() -> startGateway(beforeTxn(1, this::beginImport)))
+    void d3_aRestoreThatCommitsWhileAGatewayStarts_stopsTheGateway() {
+        assertThatThrownBy(() -> startGateway(beforeTxn(1, this::commitRestore)))
                 .hasMessageContaining("has not finished");
     }
 
     @Test
     void d3_aCommittedRestoreWhoseBatchesWereDeleted_isRefused() throws Exception {
-        SharedEtcd.get().ctl("put", keys.restoreMarker().toStringUtf8(), "0123");
+        commitRestore();
         assertThatThrownBy(() -> startGateway(etcd)).hasMessageContainingAll("cannot be completed", "restore/0123/");
     }
 

@@ -317,7 +317,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void theFileOfEarlierVersions_keepsItsFormat_andIsSufficient() throws IOException {
+    void theFileWithTheGatewayId_keepsItsFormat_andIsSufficient() throws IOException {
         createRegistry();
         assertThat(dir.resolve("a/etcd.json"))
                 .content()

@@ -1,20 +1,16 @@
 package io.rollcall.server.store.etcd;
 
+import static io.rollcall.server.store.etcd.StoredFormat.FIRST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
-import io.rollcall.etcd.TxnRequest;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.SteppedRegistry;
 import io.rollcall.server.testing.DiscardingAuditSink;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,14 +38,15 @@ class RollingUpgradeTest {
 
     @Test
     void theFormat_risesOnceAllHaveSupportedItForAWhile_andNeverFalls() throws IOException {
-        assertThat(formatAfterAllSupport(2, STABLE_FOR.minusSeconds(1))).isOne();
-        assertThat(formatAfterAllSupport(1, STABLE_FOR))
+        open().store.close();
+        assertThat(formatAfterAllSupport(FIRST + 1, STABLE_FOR.minusSeconds(1))).isEqualTo(FIRST);
+        assertThat(formatAfterAllSupport(FIRST, STABLE_FOR))
                 .as("a gateway of an earlier version has rejoined")
-                .isOne();
-        assertThat(formatAfterAllSupport(2, STABLE_FOR.minusSeconds(1))).isOne();
-        assertThat(formatAfterAllSupport(2, Duration.ofSeconds(1))).isEqualTo(2);
-        assertThat(formatAfterAllSupport(1, STABLE_FOR)).isEqualTo(2);
-        assertThat(formatAfterAllSupport(3, STABLE_FOR)).isEqualTo(3);
+                .isEqualTo(FIRST);
+        assertThat(formatAfterAllSupport(FIRST + 1, STABLE_FOR.minusSeconds(1))).isEqualTo(FIRST);
+        assertThat(formatAfterAllSupport(FIRST + 1, Duration.ofSeconds(1))).isEqualTo(FIRST + 1);
+        assertThat(formatAfterAllSupport(FIRST, STABLE_FOR)).isEqualTo(FIRST + 1);
+        assertThat(formatAfterAllSupport(FIRST + 2, STABLE_FOR)).isEqualTo(FIRST + 2);
     }
 
     private SteppedGateway open() throws IOException {
@@ -61,30 +58,6 @@ class RollingUpgradeTest {
                 new SecureRandom(),
                 EtcdStore.TimeSource.real(() -> etcd.now),
                 Runnable::run);
-    }
-
-    @Test
-    void nodeZero_isAcceptedImmediatelyInANewRegistry() throws IOException {
-        EtcdStore store = open().store;
-        new SteppedRegistry(store, new DiscardingAuditSink(), List.of(), List.of(), () -> etcd.now);
-
-        assertThat(store.acceptsNodeZeroAndReaders()).isTrue();
-        assertThat(store.acceptsRoles()).isTrue();
-    }
-
-    @Test
-    void roles_areRefusedWhileAGatewayMayReadOnlyFormat2() throws IOException {
-        etcd.txn(TxnRequest.newBuilder()
-                .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8("0123456789abcdef"), 0))
-                .build());
-        formatAfterAllSupport(2, STABLE_FOR);
-        EtcdStore store = open().store;
-        new SteppedRegistry(store, new DiscardingAuditSink(), List.of(), List.of(), () -> etcd.now);
-        assertThat(store.acceptsRoles()).isFalse();
-
-        formatAfterAllSupport(3, STABLE_FOR);
-        etcd.range(Requests.get(keys.format())).getKvsList().forEach(store.format()::apply);
-        assertThat(store.acceptsRoles()).isTrue();
     }
 
     @Test
@@ -114,12 +87,5 @@ class RollingUpgradeTest {
         }
         assertThat(gateway.store.isOutdated()).isTrue();
         assertThat(gateway.loop.isIsolated()).isTrue();
-    }
-
-    @Test
-    void theFirstFormat_isWrittenWithoutItsNumber_asVersionsBeforeFormatsReadIt() throws IOException {
-        ByteString commit = Commit.write(
-                new NamespaceName("alpha"), NamespaceState.empty(Instant.EPOCH), List.of(), StoredFormat.FIRST);
-        assertThat(commit.toStringUtf8()).doesNotContain("format");
     }
 }

@@ -58,9 +58,9 @@ public final class StoreInternals {
                 new EtcdRegistry(etcd, keys.prefix()).id(),
                 Instant.EPOCH,
                 "ana",
-                null,
+                Instant.EPOCH,
                 "");
-        new EtcdRestore(etcd, keys).run(new StoreContent(namespaces, Optional.empty()), record);
+        new EtcdRestore(etcd, keys).run(new StoreContent(namespaces, List.of()), record);
     }
 
     /** Records in the data directory that its gateway uses the registry. */

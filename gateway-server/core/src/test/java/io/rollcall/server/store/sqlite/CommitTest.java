@@ -49,7 +49,8 @@ class CommitTest {
     @Test
     void d2_aBatchThatFailsInTheMiddle_leavesNothing() throws Exception {
         NamespaceState before = alpha.state();
-        sql("CREATE TRIGGER fails BEFORE INSERT ON step WHEN NEW.revision = 3 BEGIN SELECT RAISE(ABORT, 'no'); END");
+        sql(
+                "CREATE TRIGGER fails BEFORE INSERT ON log_entry WHEN NEW.revision = 3 BEGIN SELECT RAISE(ABORT, 'no'); END");
         try (RegistryStore store = open()) {
             assertThatThrownBy(() -> store.commit(List.of(
                             beta.register(1, 1).take(),
@@ -63,7 +64,7 @@ class CommitTest {
 
     @Test
     void afterAFailure_theNextCommitSucceeds_onceTheCauseIsFixed() throws Exception {
-        sql("CREATE TRIGGER fails BEFORE INSERT ON step BEGIN SELECT RAISE(ABORT, 'no'); END");
+        sql("CREATE TRIGGER fails BEFORE INSERT ON log_entry BEGIN SELECT RAISE(ABORT, 'no'); END");
         try (RegistryStore store = open()) {
             RegistryStore.NamespaceChanges batch = beta.register(1, 1).take();
             assertThatThrownBy(() -> store.commit(List.of(batch))).isInstanceOf(IOException.class);
@@ -71,26 +72,6 @@ class CommitTest {
             store.probe();
             store.commit(List.of(batch));
             assertThat(store.load().get(beta.name()).state()).isEqualTo(beta.state());
-        }
-    }
-
-    @Test
-    void aBackup_getsANewRegistryId_whenFirstOpened() throws Exception {
-        String id;
-        try (RegistryStore store = open()) {
-            id = store.registryId();
-        }
-        sql("PRAGMA application_id = " + DatabaseFile.BACKUP);
-        String newId;
-        try (RegistryStore copy = open()) {
-            newId = copy.registryId();
-            assertThat(newId).isNotEqualTo(id);
-            assertThat(copy.load().get(alpha.name()).state()).isEqualTo(alpha.state());
-        }
-        try (RegistryStore again = open()) {
-            assertThat(again.registryId())
-                    .as("the id changes only on the first open")
-                    .isEqualTo(newId);
         }
     }
 }

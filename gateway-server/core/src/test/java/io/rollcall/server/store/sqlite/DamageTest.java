@@ -126,8 +126,8 @@ class DamageTest {
         sql("DELETE FROM branch");
         assertThat(damageOfAlpha()).contains("alpha has a branch count that does not match its stored rows");
         Files.write(database(), original);
-        sql("DELETE FROM step WHERE revision = 290");
-        assertThat(damageOfAlpha()).contains("alpha has a row out of sequence (table \"step\", key 291)");
+        sql("DELETE FROM log_entry WHERE revision = 290");
+        assertThat(damageOfAlpha()).contains("alpha has a row out of sequence (table \"log_entry\", key 291)");
     }
 
     @Test

@@ -41,17 +41,14 @@ class RegistryCopyTest {
     }
 
     @Test
-    void aRestoredBackup_hasTheSameState_andANewId() throws Exception {
+    void aCopy_hasTheStateAtItsTime() throws Exception {
         Path copy = dir.resolve("copy.db");
         try (RegistryStore store = open(dir)) {
             store.commit(List.of(alpha.register(1, 11).lead(1, 7).raiseEpoch().take()));
             NamespaceState stateAtBackup = alpha.state();
             RegistryCopy.copy(dir, copy);
             store.commit(List.of(alpha.register(2, 22).take()));
-            try (RegistryStore restored = open(restored(copy, "restored"))) {
-                assertThat(restored.load().get(alpha.name()).state()).isEqualTo(stateAtBackup);
-                assertThat(restored.registryId()).isNotEqualTo(store.registryId());
-            }
+            assertThat(RegistryCopy.read(copy).get(alpha.name()).state()).isEqualTo(stateAtBackup);
         }
         assertThat(dir.resolve("copy.db-wal")).doesNotExist();
         assertThat(dir.resolve("copy.db.unfinished")).doesNotExist();
@@ -82,12 +79,13 @@ class RegistryCopyTest {
         }
         long last = 0;
         for (int i = 0; i < 10; i++) {
-            try (RegistryStore restored = open(restored(dir.resolve("copy" + i), "restored" + i))) {
-                // Loading verifies that no row is missing and that the history ends at the current revision.
-                long revision = restored.load().get(alpha.name()).state().revision();
-                assertThat(revision).isGreaterThanOrEqualTo(last);
-                last = revision;
-            }
+            // Loading verifies that no row is missing and that the history ends at the current revision.
+            long revision = RegistryCopy.read(dir.resolve("copy" + i))
+                    .get(alpha.name())
+                    .state()
+                    .revision();
+            assertThat(revision).isGreaterThanOrEqualTo(last);
+            last = revision;
         }
         assertThat(last).isGreaterThan(1);
     }

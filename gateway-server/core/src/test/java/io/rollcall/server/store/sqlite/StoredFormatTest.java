@@ -54,7 +54,7 @@ class StoredFormatTest {
             + ",\"details\":{\"host\":\"10.0.0.7\",\"port\":5000,\"capabilities\":[\"raft\"],"
             + "\"metadata\":{\"zone\":\"\\\"ä\\u0000\"}},\"status\":\"SUSPECTED\","
             + "\"statusSince\":\"2026-11-01T12:00:00.000000001Z\",\"epoch\":2,"
-            + "\"joinedAt\":\"2026-11-01T12:00:00.000000001Z\",\"revision\":9}";
+            + "\"joinedAt\":\"2026-11-01T12:00:00.000000001Z\",\"revision\":9,\"role\":\"MEMBER\"}";
     private static final String LEADER_TEXT = "{\"term\":3,\"elected\":7,\"leader\":" + SESSION_TEXT
             + ",\"since\":\"2026-11-01T12:00:00.000000001Z\",\"conflict\":{\"term\":3,\"claimant\":8,\"reporter\":9,"
             + "\"since\":\"2026-11-01T12:00:00.000000001Z\"}}";
@@ -70,7 +70,7 @@ class StoredFormatTest {
     void aRoleOtherThanMember_isStoredByName() throws IOException {
         for (String role : List.of("JOINING", "INELIGIBLE", "JOINING_INELIGIBLE")) {
             Node node = new Node(SESSION, NODE.details(), NODE.status(), AT, 2, AT, 9, NodeRole.valueOf(role));
-            assertRoundTrip(Row.NODE, node, NODE_TEXT.replace(":9}", ":9,\"role\":\"" + role + "\"}"));
+            assertRoundTrip(Row.NODE, node, NODE_TEXT.replace("MEMBER", role));
         }
     }
 
@@ -79,7 +79,7 @@ class StoredFormatTest {
         assertRoundTrip(
                 Row.NAMESPACE,
                 new NamespaceBody(9, 3, 1, new Bootstrap(2, SESSION, true), LEADER, 2),
-                "{\"revision\":9,\"nodes\":3,\"ended\":1,\"bootstrap\":{\"epoch\":2,\"founder\":" + SESSION_TEXT
+                "{\"revision\":9,\"nodes\":3,\"ended\":1,\"bootstrap\":{\"epoch\":2,\"bootstrapNode\":" + SESSION_TEXT
                         + ",\"confirmed\":true},\"leader\":" + LEADER_TEXT + ",\"branches\":2}");
     }
 
@@ -87,9 +87,9 @@ class StoredFormatTest {
     void anEmptyNamespace_roundTrips() throws IOException {
         assertRoundTrip(
                 Row.NAMESPACE,
-                new NamespaceBody(0, 0, 0, new Bootstrap(1, null, false), LeaderRegister.empty(AT), null),
+                new NamespaceBody(0, 0, 0, new Bootstrap(1, null, false), LeaderRegister.empty(AT), 0),
                 "{\"revision\":0,\"nodes\":0,\"ended\":0,\"bootstrap\":{\"epoch\":1,\"confirmed\":false},"
-                        + "\"leader\":{\"term\":0,\"since\":\"2026-11-01T12:00:00.000000001Z\"}}");
+                        + "\"leader\":{\"term\":0,\"since\":\"2026-11-01T12:00:00.000000001Z\"},\"branches\":0}");
     }
 
     @Test
@@ -111,7 +111,7 @@ class StoredFormatTest {
         assertEntryRoundTrip(
                 new Change.NodeChanged(NODE, Optional.of(ENDING)),
                 "{\"epoch\":2,\"node\":" + NODE_TEXT + ",\"ended\":" + ENDING_TEXT + "}");
-        assertEntryRoundTrip(new Change.NodeRemoved(9, NodeId.of(7), Optional.empty()), "{\"epoch\":2,\"gone\":7}");
+        assertEntryRoundTrip(new Change.NodeRemoved(9, NodeId.of(7), Optional.empty()), "{\"epoch\":2,\"removed\":7}");
         assertEntryRoundTrip(new Change.LeaderChanged(9, LEADER), "{\"epoch\":2,\"leader\":" + LEADER_TEXT + "}");
         assertEntryRoundTrip(
                 new Change.BootstrapChanged(9, new Bootstrap(2, null, false)),
@@ -125,12 +125,12 @@ class StoredFormatTest {
 
     @Test
     void anUnknownComponent_isRefused() {
-        assertRefused("{\"epoch\":2,\"gone\":7,\"more\":1}");
+        assertRefused("{\"epoch\":2,\"removed\":7,\"more\":1}");
     }
 
     @Test
     void aMissingComponent_isRefused() {
-        assertRefused("{\"gone\":7}");
+        assertRefused("{\"removed\":7}");
     }
 
     @Test
@@ -147,7 +147,7 @@ class StoredFormatTest {
         long checksum = Row.LOG_ENTRY.checksum("alpha", 9, body);
         assertThatThrownBy(() -> Row.LOG_ENTRY.read("alpha", 9, body.getBytes(StandardCharsets.UTF_8), checksum))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("\"step\" row 9 of namespace alpha cannot be read");
+                .hasMessageContaining("\"log_entry\" row 9 of namespace alpha cannot be read");
     }
 
     private static void assertEntryRoundTrip(Change change, String text) throws IOException {
