@@ -94,7 +94,7 @@ final class AdsRelay implements AutoCloseable {
     static AdsRelay atSocket(Path file, Channel gateway, Listener listener) throws IOException {
         EventLoopGroup threads = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         Runnable shutDownThreads = () -> {
-            var unused = threads.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+            threads.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         };
         try {
             PrivateSocket socket = new PrivateSocket(file);

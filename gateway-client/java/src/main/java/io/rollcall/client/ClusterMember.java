@@ -251,8 +251,8 @@ public final class ClusterMember implements AutoCloseable {
             requireNotEnded();
             return;
         }
-        var unused = result.whenComplete((acknowledged, failure) -> waiter.wakeUp());
-        unused = await(timeout, () -> Optional.of(result).filter(Future::isDone), this::describeGateway);
+        result.whenComplete((acknowledged, failure) -> waiter.wakeUp());
+        await(timeout, () -> Optional.of(result).filter(Future::isDone), this::describeGateway);
         try {
             result.join();
         } catch (CompletionException e) {

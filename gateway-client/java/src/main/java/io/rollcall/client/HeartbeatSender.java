@@ -110,7 +110,7 @@ final class HeartbeatSender {
                         || token.filter(validity -> validity.expiresSoon(Instant.now()))
                                 .isPresent())) {
             try {
-                var unused = sendUnary(request, timeout);
+                sendUnary(request, timeout);
             } catch (GatewayException e) {
                 // The stream remains usable for as long as its own token is valid.
                 if (e.hasCode(Status.Code.RESOURCE_EXHAUSTED)) {

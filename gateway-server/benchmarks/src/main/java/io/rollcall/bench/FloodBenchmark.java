@@ -149,7 +149,7 @@ final class FloodBenchmark {
         ExecutorService pollers = Executors.newFixedThreadPool(2);
         try (BufferedReader output = process.inputReader()) {
             long revision = target.node.revision();
-            var unused = output.readLine();
+            output.readLine();
             long start = System.nanoTime();
             Future<Double> slowestConnection = pollers.submit(() -> slowest(process, () -> connect(target)));
             Future<Double> slowestConsole = pollers.submit(
@@ -206,7 +206,7 @@ final class FloodBenchmark {
 
     private void connect(Target target) throws IOException {
         try (Bystander newcomer = new Bystander(certs, target.gateway.port())) {
-            var unused = newcomer.revision();
+            newcomer.revision();
         }
     }
 

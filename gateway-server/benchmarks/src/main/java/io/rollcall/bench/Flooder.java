@@ -44,7 +44,7 @@ final class Flooder {
             channels.add(Channels.open(Path.of(arguments[0]), Nodes.NAMESPACE, node, Integer.parseInt(arguments[1])));
         }
         for (ManagedChannel channel : channels) {
-            var unused = GatewayServiceGrpc.newBlockingStub(channel).getLeader(GetLeaderRequest.getDefaultInstance());
+            GatewayServiceGrpc.newBlockingStub(channel).getLeader(GetLeaderRequest.getDefaultInstance());
         }
         System.out.println();
         Flooder flooder = new Flooder(Duration.ofSeconds(Long.parseLong(arguments[2])));

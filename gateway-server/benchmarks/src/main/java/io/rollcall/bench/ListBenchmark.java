@@ -104,7 +104,7 @@ final class ListBenchmark {
             nodes.register();
             heartbeats = Load.paced(nodes.channels(), HeartbeatBenchmark.HEARTBEAT, Nodes::heartbeat, 100);
             AtomicInteger turn = new AtomicInteger();
-            var unused = changes.scheduleAtFixedRate(() -> change(turn.incrementAndGet()), 1, 1, TimeUnit.SECONDS);
+            changes.scheduleAtFixedRate(() -> change(turn.incrementAndGet()), 1, 1, TimeUnit.SECONDS);
         }
 
         int replyBytes(String method, Load.Requests requests) {

@@ -72,7 +72,7 @@ final class Load implements AutoCloseable {
         MethodDescriptor<byte[], Integer> descriptor = RawMethod.of(method, RawMethod.LENGTH);
         long callsPerTick = Math.max(1, perSecond * TICK_MILLIS / 1000);
         long period = TimeUnit.SECONDS.toMicros(1) * callsPerTick / perSecond;
-        var unused = scheduler.scheduleAtFixedRate(
+        scheduler.scheduleAtFixedRate(
                 () -> {
                     for (int i = 0; i < callsPerTick; i++) {
                         int connection = load.nextConnection++ % channels.size();

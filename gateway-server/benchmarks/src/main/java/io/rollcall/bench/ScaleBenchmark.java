@@ -92,13 +92,13 @@ final class ScaleBenchmark {
     /** Sends one heartbeat, and schedules the next. After a disconnect, gRPC reconnects with its default backoff. */
     private void sendHeartbeat(Fleet fleet, int node, HeartbeatStream current) {
         HeartbeatStream stream = current.whenClosed().isDone() ? fleet.openStream(node) : current;
-        var unused = stream.send().whenComplete((acknowledged, failure) -> {
+        stream.send().whenComplete((acknowledged, failure) -> {
             if (failure == null) {
                 acknowledgedAt.set(node, System.nanoTime());
             } else if (failure instanceof IOException notAcknowledged) {
                 sessionLost.completeExceptionally(notAcknowledged);
             }
-            var unusedNext = timer.schedule(
+            timer.schedule(
                     () -> sendHeartbeat(fleet, node, stream), HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         });
     }

@@ -76,7 +76,7 @@ final class WatchedServer implements Closeable {
         ScheduledExecutorService publisher = Executors.newSingleThreadScheduledExecutor();
         try {
             int[] turn = {0};
-            var unused = publisher.scheduleAtFixedRate(
+            publisher.scheduleAtFixedRate(
                     () -> publish(turn[0]++ % PUBLISHERS + 1),
                     0,
                     TimeUnit.SECONDS.toMicros(1) / workload.perSecond,
@@ -103,7 +103,7 @@ final class WatchedServer implements Closeable {
     }
 
     private void publish(int node) {
-        var unused = client.publish(nodes.channels().get(node - 1), node, DeliveryRecorder.now());
+        client.publish(nodes.channels().get(node - 1), node, DeliveryRecorder.now());
     }
 
     @Override

@@ -35,7 +35,7 @@ final class PendingRequest {
 
     /** Runs the action when the connection closes, or now if it has already closed. Needs no lock. */
     void onAbandoned(Runnable action) {
-        var unused = abandoned.thenRun(action);
+        abandoned.thenRun(action);
     }
 
     void abandon() {

@@ -50,7 +50,7 @@ final class Resources {
         // Encode a dummy service to load the protobuf classes now. Class loading takes longer than most encodings, so
         // it would inflate the measured duration of the first real encoding. The measured duration determines how often
         // clients are updated.
-        var unused = EncodedEndpoints.of(
+        EncodedEndpoints.of(
                 ALL,
                 new Endpoints(List.of(new Endpoints.Endpoint(NodeId.of(1), "127.0.0.1", 1, "", true)), new TreeMap<>()),
                 EncodedEndpoints.MAX_SHARD_BYTES);

@@ -109,7 +109,7 @@ final class ResponseBudget<S> {
     private void scheduleStallCheck(long delayNanos) {
         if (!isCheckScheduled) {
             isCheckScheduled = true;
-            var unused = timers.schedule(this::checkForStall, delayNanos, TimeUnit.NANOSECONDS);
+            timers.schedule(this::checkForStall, delayNanos, TimeUnit.NANOSECONDS);
         }
     }
 

@@ -123,7 +123,7 @@ final class SharedResources {
     }
 
     private void schedule(long delayNanos, Runnable task) {
-        var unused = timers.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        timers.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     /**

@@ -121,7 +121,7 @@ final class Membership implements Extension {
                 return;
             }
             log.error("Shutting down the actor system, because {}", cause.getMessage());
-            var unused = shutdown.runAll(RollcallReason.ROLLCALL_MEMBERSHIP_ENDED);
+            shutdown.runAll(RollcallReason.ROLLCALL_MEMBERSHIP_ENDED);
         }
         ready.completeExceptionally(cause);
     }

@@ -151,7 +151,7 @@ public final class Audit implements AutoCloseable {
     }
 
     private static void repeat(SharedTimer timer, Duration period, Runnable task) {
-        var unused = timer.scheduleWithFixedDelay(
+        timer.scheduleWithFixedDelay(
                 () -> ThreadHeartbeat.whileWaitingFor(DISK, task),
                 period.toMillis(),
                 period.toMillis(),

@@ -43,7 +43,7 @@ public final class TimeLimitedAuditSink implements AuditSink {
     public void recordIntent(List<CommandOutcome> outcomes) throws IOException {
         requireIdle();
         if (!completesInTime(() -> delegate.recordIntent(outcomes))) {
-            var unused = start(delegate::retract);
+            start(delegate::retract);
             throw timedOut(timeout);
         }
     }
@@ -51,7 +51,7 @@ public final class TimeLimitedAuditSink implements AuditSink {
     @Override
     public void retract() {
         try {
-            var unused = completesInTime(delegate::retract); // after a timeout, the retraction is written later
+            completesInTime(delegate::retract); // after a timeout, the retraction is written later
         } catch (IOException e) {
             throw new AssertionError("retract() throws no checked exception", e);
         }

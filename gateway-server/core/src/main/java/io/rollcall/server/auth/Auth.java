@@ -62,7 +62,7 @@ public record Auth(
 
         ConnectionSweeper sweeper = new ConnectionSweeper(connections, threads.sweeps, ticker);
         policies.onChange(sweeper::sweepSoon);
-        var unused = threads.sweeps.scheduleWithFixedDelay(sweeper::sweep, 1, 1, TimeUnit.SECONDS);
+        threads.sweeps.scheduleWithFixedDelay(sweeper::sweep, 1, 1, TimeUnit.SECONDS);
         threads.repeat(
                 () -> {
                     if (freshness.isBehind()) {

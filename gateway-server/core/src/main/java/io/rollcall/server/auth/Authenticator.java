@@ -99,7 +99,7 @@ public final class Authenticator {
         if (connection == null) {
             throw Refusal.CERTIFICATE_REQUIRED.because("this connection has no client certificate; reconnect with one");
         }
-        var unused = connections.requireValid(connection, connections.now());
+        connections.requireValid(connection, connections.now());
         return connection.certificateOnly();
     }
 

@@ -259,7 +259,7 @@ public final class Connections {
         if (token != null) {
             requireNotBehind(connection, RequiredCredentials.CERTIFICATE_AND_TOKEN);
             try {
-                var unused = tokens.verify(connection.presenter(), policy, token.header(), token, now);
+                tokens.verify(connection.presenter(), policy, token.header(), token, now);
             } catch (RefusedException e) {
                 closeIfRevoked(connection, e);
                 throw e;
@@ -310,7 +310,7 @@ public final class Connections {
     /** Closes the connection if the reason for the refusal is CREDENTIAL_REVOKED. */
     void closeIfRevoked(Connection connection, RefusedException refused) {
         if (refused.refusal() == Refusal.CREDENTIAL_REVOKED) {
-            var unused = close(connection, refused);
+            close(connection, refused);
         }
     }
 

@@ -87,7 +87,7 @@ public final class ConfigCheck {
             SortedMap<NamespaceName, List<String>> namespaces = new NamespaceCheck(policies, alarms, idle, clock)
                     .run(config.identity(), config.get(Setting.MASTER_KEY).isPresent());
             // The constructor raises the alarms about files that will soon expire.
-            var unused = new FileExpiry(config, policies, () -> serverChain, () -> peerFiles, alarms, clock);
+            new FileExpiry(config, policies, () -> serverChain, () -> peerFiles, alarms, clock);
             return new CheckReport(problems.all(), namespaces, capture.warnings(), hasXds, notChecked());
         }
     }
@@ -114,7 +114,7 @@ public final class ConfigCheck {
         problems.check(() -> {
             ServerCertificate loaded =
                     ServerCertificate.load(settings.tlsCertificate(), settings.tlsKey(), clock.instant());
-            var unused = ServerTls.context(loaded, new ClientTrustManager(policies, clock), settings);
+            ServerTls.context(loaded, new ClientTrustManager(policies, clock), settings);
             serverChain = loaded.chainInfo();
         });
     }

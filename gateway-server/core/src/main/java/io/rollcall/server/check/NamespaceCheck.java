@@ -52,7 +52,7 @@ final class NamespaceCheck {
                 .toList();
         // If all namespaces have problems, skip this step, whose alarm would claim that none is configured.
         if (!usable.isEmpty() || (config.namespaces().isEmpty() && !mayHaveManaged)) {
-            var unused = TrustPolicyReload.begin(config.withNamespaces(usable), loader, policies, reports, clock);
+            TrustPolicyReload.begin(config.withNamespaces(usable), loader, policies, reports, clock);
         }
         usable.stream()
                 .map(NamespaceConfig::name)

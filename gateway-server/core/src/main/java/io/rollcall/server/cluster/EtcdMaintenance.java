@@ -61,10 +61,9 @@ final class EtcdMaintenance {
     }
 
     void start() {
-        var unusedCheck = timer.scheduleWithFixedDelay(this::check, 0, CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS);
-        var unusedAbsent = timer.scheduleWithFixedDelay(this::checkAbsentGateways, 0, 1, TimeUnit.SECONDS);
-        var unusedCompaction =
-                timer.scheduleWithFixedDelay(this::compact, 0, EtcdCompactor.INTERVAL.toSeconds(), TimeUnit.SECONDS);
+        timer.scheduleWithFixedDelay(this::check, 0, CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+        timer.scheduleWithFixedDelay(this::checkAbsentGateways, 0, 1, TimeUnit.SECONDS);
+        timer.scheduleWithFixedDelay(this::compact, 0, EtcdCompactor.INTERVAL.toSeconds(), TimeUnit.SECONDS);
     }
 
     /** Returns a warning about etcd for administrators, or an empty string if there is none. */

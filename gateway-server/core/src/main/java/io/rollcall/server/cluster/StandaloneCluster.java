@@ -57,7 +57,7 @@ final class StandaloneCluster implements Cluster {
     @Override
     public void checkAddress(GatewayConfig changed) {
         if (changed.isShared()) {
-            var unused = AdvertisedHost.of(changed, new LocalNetwork());
+            AdvertisedHost.of(changed, new LocalNetwork());
         }
     }
 

@@ -85,7 +85,7 @@ public final class AdmissionConsole implements ConsoleAdmission {
                 .findFirst()
                 .orElseThrow(() -> refused("there is no quota named " + quota));
         try {
-            var unused = quotas.configured(name).withText(setting, value);
+            quotas.configured(name).withText(setting, value);
         } catch (IllegalArgumentException e) {
             throw refused(quota + ": '" + value + "' (" + e.getMessage() + ")");
         }

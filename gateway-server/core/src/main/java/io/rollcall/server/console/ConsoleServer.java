@@ -112,7 +112,7 @@ public final class ConsoleServer implements Reloadable, AutoCloseable {
                                 metrics::scrape,
                                 scrapeToken(apiTokens::isValidForAllNamespaces),
                                 apiTokens::recordFailure)));
-        var unused = resets.scheduleWithFixedDelay(
+        resets.scheduleWithFixedDelay(
                 console::pollPasswordReset, RESET_POLL_MILLIS, RESET_POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 

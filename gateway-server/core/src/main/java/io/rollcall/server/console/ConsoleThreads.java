@@ -33,6 +33,6 @@ public final class ConsoleThreads implements ThreadMonitor {
     public void requestFailed(Error error) {
         // exitOrRefuse() exits the process if the heap is exhausted, and returns true if only off-heap memory ran out.
         // The result is ignored here, because the console always responds with HTTP 500.
-        var unused = OutOfMemory.exitOrRefuse(error);
+        OutOfMemory.exitOrRefuse(error);
     }
 }

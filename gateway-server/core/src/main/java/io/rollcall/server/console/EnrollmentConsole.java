@@ -136,7 +136,7 @@ public final class EnrollmentConsole implements ConsoleEnrollment {
     @Override
     public void revokeJoinToken(Actor actor, String namespace, String id, String reason)
             throws IOException, ActionRefusedException {
-        var unused = change(namespace, managed -> {
+        change(namespace, managed -> {
             state.tokens().revoke(administrator(actor), managed.ref(), id, reason);
             return id;
         });
@@ -186,7 +186,7 @@ public final class EnrollmentConsole implements ConsoleEnrollment {
 
     @Override
     public void forget(Actor actor, String namespace, IdentityName name) throws IOException, ActionRefusedException {
-        var unused = change(namespace, managed -> {
+        change(namespace, managed -> {
             state.identities().forget(administrator(actor), managed.ref(), name);
             return name;
         });

@@ -57,7 +57,7 @@ final class DeletionWorker {
 
     /** @param records the records to remove, in this order */
     void start(List<NamespaceRecords> records) {
-        var unused = thread.scheduleWithFixedDelay(() -> poll(records), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(() -> poll(records), 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void poll(List<NamespaceRecords> records) {

@@ -94,7 +94,7 @@ public final class NamespaceDeleter {
         Optional<ManagedNamespace> namespace = managed.findLatest(name.value());
         if (namespace.isPresent()) {
             managed.remove(namespace.get(), by.and(List.of(deletions.change(name, previous, deletion))));
-            var unused = deletions.refresh(name);
+            deletions.refresh(name);
             return;
         }
         requireNotConfigured(name, "; remove it from the configuration files of all gateways first");
@@ -108,7 +108,7 @@ public final class NamespaceDeleter {
     /** Implements {@link ManagedNamespaces.NameCheck}. */
     public List<Change> requireUnused(NamespaceName name) throws IOException, ChangeRefusedException {
         requireNotConfigured(name, "; choose another name");
-        var unused = deletions.refresh(name);
+        deletions.refresh(name);
         boolean hasEnded = awaitEnd(name);
         NamespaceDeletion last = deletions.find(name).orElse(null);
         if (!hasEnded || (last != null && !last.isComplete())) {

@@ -45,7 +45,7 @@ final class CredentialIssuer {
 
     /** Call this method before an enrollment, so that a gateway that cannot issue does not use up a token. */
     void requireCanIssue(ManagedNamespace namespace) throws EnrollmentRefusedException {
-        var unused = signer(namespace, namespace.signing(clock.instant()));
+        signer(namespace, namespace.signing(clock.instant()));
     }
 
     IssuedCredentials issue(ManagedNamespace namespace, EnrolledIdentity identity, PublicKey key)

@@ -139,7 +139,7 @@ public final class Enroller {
             // A script may have created the token at another gateway only milliseconds ago.
             Optional<ManagedNamespace> latest = state.namespaces().findLatest(name);
             if (latest.isPresent()) {
-                var unused = state.tokens().findLatest(latest.get().ref(), secret.id());
+                state.tokens().findLatest(latest.get().ref(), secret.id());
             }
         }
         ManagedNamespace namespace = state.namespaces().find(name).orElseThrow(TokenEnrollment::unknownToken);

@@ -137,9 +137,8 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         applyChanges();
         onNamespaceChange = () -> threads.timers.execute(this::applyChanges);
         threads.repeat(this::applyChanges, UPDATE_INTERVAL);
-        var unused = writer.scheduleWithFixedDelay(state.renewals()::flush, 1, 1, TimeUnit.SECONDS);
-        unused = writer.scheduleWithFixedDelay(
-                state::prune, PRUNE_INTERVAL_SECONDS, PRUNE_INTERVAL_SECONDS, TimeUnit.SECONDS);
+        writer.scheduleWithFixedDelay(state.renewals()::flush, 1, 1, TimeUnit.SECONDS);
+        writer.scheduleWithFixedDelay(state::prune, PRUNE_INTERVAL_SECONDS, PRUNE_INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
 
     public EnrollmentState state() {
@@ -197,7 +196,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
 
     /** Like {@link #applyChanges}, but first reads the namespace's record from the store. */
     public void refresh(NamespaceName name) throws IOException {
-        var unused = state.namespaces().findLatest(name.value());
+        state.namespaces().findLatest(name.value());
         managedPolicies.update();
     }
 

@@ -51,7 +51,7 @@ public final class NoOwnerRetry {
      */
     public static NoOwnerRetry of(Duration timeout, Ticker ticker, ScheduledExecutorService timer, Executor workers) {
         return new NoOwnerRetry(timeout, ticker, (attempt, delay) -> {
-            var unused = timer.schedule(() -> workers.execute(attempt), delay.toNanos(), TimeUnit.NANOSECONDS);
+            timer.schedule(() -> workers.execute(attempt), delay.toNanos(), TimeUnit.NANOSECONDS);
         });
     }
 
@@ -92,7 +92,7 @@ public final class NoOwnerRetry {
     }
 
     private <T> void execute(Supplier<CompletableFuture<T>> attempt, long deadline, CompletableFuture<T> result) {
-        var unused = attempt.get().whenComplete((value, failure) -> {
+        attempt.get().whenComplete((value, failure) -> {
             if (failure == null) {
                 result.complete(value);
             } else if (!scheduleRetry(failure, deadline, () -> execute(attempt, deadline, result))) {

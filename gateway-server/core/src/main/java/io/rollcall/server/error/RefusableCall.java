@@ -103,7 +103,7 @@ final class RefusableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (cause instanceof RefusedException || (cause != null && status.getCode() == Status.Code.UNKNOWN)) {
             refuse(cause);
         } else {
-            var unused = closeOnce(status, trailers);
+            closeOnce(status, trailers);
         }
     }
 

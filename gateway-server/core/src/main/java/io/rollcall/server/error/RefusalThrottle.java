@@ -74,7 +74,7 @@ public final class RefusalThrottle {
      */
     public RefusalThrottle(Function<Attributes, Object> tenant, Ticker ticker, ScheduledExecutorService scheduler) {
         this(tenant, ticker, (task, after) -> {
-            var unused = scheduler.schedule(task, after, TimeUnit.NANOSECONDS);
+            scheduler.schedule(task, after, TimeUnit.NANOSECONDS);
         });
     }
 

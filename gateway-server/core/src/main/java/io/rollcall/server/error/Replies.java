@@ -29,7 +29,7 @@ public final class Replies {
      * with the exception, which {@link RefusalInterceptor} converts to a status.
      */
     public static <R, M> void send(StreamObserver<M> observer, CompletableFuture<R> result, Function<R, M> message) {
-        var unused = result.thenApply(message).whenComplete((reply, failure) -> {
+        result.thenApply(message).whenComplete((reply, failure) -> {
             if (failure == null) {
                 sendOrFail(observer, reply);
             } else {

@@ -83,8 +83,7 @@ public final class LeaseSweeper implements AutoCloseable {
     public void start(Supplier<CompletableFuture<?>> eventLoopsCaughtUp, BooleanSupplier hasHandshakeBacklog) {
         this.hasHandshakeBacklog = hasHandshakeBacklog;
         long period = period(settings.nodeTimeout()).toNanos();
-        var unused = executor.scheduleWithFixedDelay(
-                () -> sweepAfter(eventLoopsCaughtUp), period, period, TimeUnit.NANOSECONDS);
+        executor.scheduleWithFixedDelay(() -> sweepAfter(eventLoopsCaughtUp), period, period, TimeUnit.NANOSECONDS);
     }
 
     /** Schedules a sweep, unless the previous one is still waiting for the event loops. */

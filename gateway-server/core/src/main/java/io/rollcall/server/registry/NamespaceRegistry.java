@@ -175,7 +175,7 @@ public final class NamespaceRegistry {
         } else if (currentOwnership.hasLatestState()) {
             responder.run();
         } else {
-            var unused = currentOwnership.confirm().whenComplete((confirmed, failure) -> {
+            currentOwnership.confirm().whenComplete((confirmed, failure) -> {
                 if (failure == null) {
                     responder.run();
                 } else {

@@ -44,7 +44,7 @@ public final class ReadBarrier {
     @FunctionalInterface
     interface Timeout {
         Timeout THREE_SECONDS = wait -> {
-            var unused = wait.orTimeout(3, TimeUnit.SECONDS);
+            wait.orTimeout(3, TimeUnit.SECONDS);
         };
 
         /** Arranges for the future to fail if it does not complete in time. */
@@ -162,14 +162,14 @@ public final class ReadBarrier {
         add(revision, isUnverified, reached);
         CompletableFuture<NamespaceState> result =
                 reached.exceptionallyCompose(timedOut -> CompletableFuture.failedFuture(late.get()));
-        var unused = result.whenComplete((state, canceled) -> reached.cancel(false));
+        result.whenComplete((state, canceled) -> reached.cancel(false));
         return result;
     }
 
     private void add(long revision, boolean isUnverified, CompletableFuture<NamespaceState> reached) {
         Waiter waiter = new Waiter(revision, waiterCount.incrementAndGet(), isUnverified, reached);
         waiters.add(waiter);
-        var unused = reached.whenComplete((state, failure) -> waiters.remove(waiter));
+        reached.whenComplete((state, failure) -> waiters.remove(waiter));
         completeWaiters(); // The revision may have been applied just before the waiter was added.
     }
 

@@ -60,7 +60,7 @@ public final class DamagedRecords implements ConsoleStore {
     public void discard(NamespaceName namespace, Set<Kind> kinds) throws IOException {
         for (Change removal : removals.getOrDefault(namespace, List.of())) {
             if (kinds.contains(removal.kind())) {
-                var unused = store.commit(List.of(removal));
+                store.commit(List.of(removal));
             }
         }
     }

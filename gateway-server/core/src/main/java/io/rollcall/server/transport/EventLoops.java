@@ -63,7 +63,7 @@ public final class EventLoops implements AutoCloseable {
      */
     private static Executor afterNextPoll(EventExecutor loop) {
         return task -> {
-            var unused = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
+            loop.schedule(task, 0, TimeUnit.NANOSECONDS);
         };
     }
 
@@ -123,14 +123,14 @@ public final class EventLoops implements AutoCloseable {
         for (EventExecutor loop : group) {
             ThreadHeartbeat heartbeat = new ThreadHeartbeat(name);
             watchdog.watch(heartbeat);
-            var unused = loop.scheduleWithFixedDelay(heartbeat::beat, 0, 1, TimeUnit.SECONDS);
+            loop.scheduleWithFixedDelay(heartbeat::beat, 0, 1, TimeUnit.SECONDS);
         }
     }
 
     /** Shuts down the threads without waiting for them. */
     @Override
     public void close() {
-        var unusedAcceptor = acceptor.shutdownGracefully(0, 0, TimeUnit.SECONDS);
-        var unused = workers.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        acceptor.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        workers.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 }

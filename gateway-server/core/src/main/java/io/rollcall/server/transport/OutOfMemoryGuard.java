@@ -21,7 +21,7 @@ final class OutOfMemoryGuard {
                 try {
                     return tracers.newServerStreamTracer(fullMethodName, headers);
                 } catch (RuntimeException | Error e) {
-                    var unused = OutOfMemory.exitOrRefuse(e); // Exits if the heap is exhausted.
+                    OutOfMemory.exitOrRefuse(e); // Exits if the heap is exhausted.
                     throw e;
                 }
             }
@@ -35,7 +35,7 @@ final class OutOfMemoryGuard {
                 try {
                     return connections.transportReady(attributes);
                 } catch (RuntimeException | Error e) {
-                    var unused = OutOfMemory.exitOrRefuse(e); // Exits if the heap is exhausted.
+                    OutOfMemory.exitOrRefuse(e); // Exits if the heap is exhausted.
                     throw e;
                 }
             }
@@ -45,7 +45,7 @@ final class OutOfMemoryGuard {
                 try {
                     connections.transportTerminated(attributes);
                 } catch (RuntimeException | Error e) {
-                    var unused = OutOfMemory.exitOrRefuse(e); // Exits if the heap is exhausted.
+                    OutOfMemory.exitOrRefuse(e); // Exits if the heap is exhausted.
                     throw e;
                 }
             }

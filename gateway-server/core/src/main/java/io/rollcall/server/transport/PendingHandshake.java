@@ -87,7 +87,7 @@ final class PendingHandshake extends ChannelDuplexHandler {
         countedUntil = worker.loop().schedule(this::stopCounting, MAX_COUNTED_TIME.toNanos(), TimeUnit.NANOSECONDS);
         if (socket.isOpen()) {
             socket.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true); // See userEventTriggered().
-            var unused = worker.loop().register(registered);
+            worker.loop().register(registered);
         } else {
             stopCounting();
         }
@@ -206,7 +206,7 @@ final class PendingHandshake extends ChannelDuplexHandler {
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
         discardInput();
-        var unused = context.close(promise);
+        context.close(promise);
     }
 
     private void discardInput() {

@@ -157,8 +157,8 @@ public final class SocketTracker implements AutoCloseable {
     private static void gracefulClose(Channel channel) {
         // Close the channel in an event loop task, so that writes that are already queued on the loop run first.
         channel.eventLoop().execute(() -> {
-            var unusedClose = channel.close();
-            var unused = channel.eventLoop()
+            channel.close();
+            channel.eventLoop()
                     .schedule(() -> closeForcibly(channel), CLOSE_GRACE_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
         });
     }
@@ -167,7 +167,7 @@ public final class SocketTracker implements AutoCloseable {
     static void closeForcibly(Channel channel) {
         ChannelHandlerContext firstContext = channel.pipeline().firstContext();
         if (channel.isOpen() && firstContext != null) {
-            var unused = firstContext.close();
+            firstContext.close();
         }
     }
 

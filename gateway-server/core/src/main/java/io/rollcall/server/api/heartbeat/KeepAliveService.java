@@ -97,7 +97,7 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
         // If the outcome is not known yet, another thread will complete the future. That thread may hold another
         // stream's lock, so use the executor to send the error if the heartbeat is refused.
         Executor refusalExecutor = outcome.isDone() ? Runnable::run : deferredExecutor;
-        var unused = outcome.whenComplete((renewal, failure) -> {
+        outcome.whenComplete((renewal, failure) -> {
             if (failure != null) {
                 refusalExecutor.execute(() -> refuse(failure.getCause() == null ? failure : failure.getCause()));
             } else {

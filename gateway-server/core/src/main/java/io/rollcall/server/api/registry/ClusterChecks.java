@@ -65,7 +65,7 @@ public final class ClusterChecks {
         if (!pending.add(namespace.name())) {
             return;
         }
-        var unused = namespace.submit(command).whenComplete((applied, failure) -> {
+        namespace.submit(command).whenComplete((applied, failure) -> {
             pending.remove(namespace.name());
             if (failure != null) {
                 // The store raises its own alarm, so a warning four times per second would add nothing.

@@ -63,7 +63,7 @@ public final class WatchService {
         // The gateway may close the call itself, for example when the caller's credentials expire.
         stream.setOnCloseHandler(subscription::cancel);
         stream.setOnReadyHandler(subscription::onReady);
-        var unused = subscribed.thenAccept(subscription::attach).exceptionally(failure -> {
+        subscribed.thenAccept(subscription::attach).exceptionally(failure -> {
             reply.onError(failure.getCause() == null ? failure : failure.getCause());
             return null;
         });

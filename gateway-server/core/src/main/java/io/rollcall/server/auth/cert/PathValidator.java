@@ -76,7 +76,7 @@ final class PathValidator {
             parameters.setRevocationEnabled(false);
             parameters.setDate(Date.from(at));
             parameters.setSigProvider(SignatureProviders.forChain(path));
-            var unused = CertPathValidator.getInstance("PKIX")
+            CertPathValidator.getInstance("PKIX")
                     .validate(CertificateFactory.getInstance("X.509").generateCertPath(path), parameters);
         } catch (CertPathValidatorException e) {
             throw refused(path, e);

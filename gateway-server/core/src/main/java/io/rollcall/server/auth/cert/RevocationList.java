@@ -143,7 +143,7 @@ public record RevocationList(
                     + crl.getThisUpdate().toInstant() + "); check the clocks of the CA and the gateway");
         }
         try {
-            var unused = Extensions.crlNumber(crl);
+            Extensions.crlNumber(crl);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(name + "has a malformed cRLNumber; issue a new CRL", e);
         }

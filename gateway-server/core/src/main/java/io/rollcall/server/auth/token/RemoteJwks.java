@@ -292,7 +292,7 @@ public final class RemoteJwks implements KeySource {
      * running out of threads or direct memory only fails this fetch.
      */
     private void failedUnexpectedly(Throwable error) {
-        var unused = OutOfMemory.exitOrRefuse(error);
+        OutOfMemory.exitOrRefuse(error);
         log.atError()
                 .addKeyValue("namespace", namespace)
                 .setCause(error)

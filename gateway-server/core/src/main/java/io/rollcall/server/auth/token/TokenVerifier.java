@@ -129,7 +129,7 @@ public final class TokenVerifier {
         SignedJWT token = parse(jwt);
         SignatureVerifier signatures = new SignatureVerifier(true, keys::onUnknownKey);
         signatures.checkHeader(token.getHeader());
-        var unused = signatures.check(token, keys.keys().keys(), () -> {});
+        signatures.check(token, keys.keys().keys(), () -> {});
         return TokenClaims.of(token.getPayload());
     }
 

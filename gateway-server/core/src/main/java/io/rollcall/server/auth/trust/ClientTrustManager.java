@@ -189,11 +189,11 @@ public final class ClientTrustManager extends ChainTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
         try {
-            var unused = validate(chain);
+            validate(chain);
         } catch (RuntimeException | Error e) {
             // Exit the process if the heap is exhausted. If the error were only rethrown, the TLS layer would swallow
             // it and fail only this handshake.
-            var unused = OutOfMemory.exitOrRefuse(e);
+            OutOfMemory.exitOrRefuse(e);
             throw e;
         }
     }

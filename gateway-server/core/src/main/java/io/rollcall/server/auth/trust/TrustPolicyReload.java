@@ -126,7 +126,7 @@ public final class TrustPolicyReload implements Reloadable {
         boolean sharedSettingsUnchanged = appliedConfig.hasSameTrustSettings(changed);
         current.forEach((name, namespace) -> {
             if (!sharedSettingsUnchanged || !namespace.equals(previous.get(name))) {
-                var unused = watch(changed, namespace);
+                watch(changed, namespace);
             }
         });
         // Record the configuration as applied only now, so that if a step above throws, the next call repeats all of

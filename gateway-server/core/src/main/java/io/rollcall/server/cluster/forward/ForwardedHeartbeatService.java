@@ -86,7 +86,7 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
                 if (outcome.isDone()) {
                     known.addOutcomes(outcome.join());
                 } else {
-                    var unused = outcome.thenAccept(late -> send(
+                    outcome.thenAccept(late -> send(
                             HeartbeatOutcomes.newBuilder().addOutcomes(late).build()));
                 }
             }
@@ -162,7 +162,7 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
                                 .map(state -> state.revision())
                                 .orElse(0L)))
                 .exceptionally(refused -> {
-                    var unused = OutOfMemory.exitOrRefuse(refused); // The future would swallow the error.
+                    OutOfMemory.exitOrRefuse(refused); // The future would swallow the error.
                     return HeartbeatOutcome.newBuilder();
                 })
                 .thenApply(outcome -> outcome.setNumber(heartbeat.getNumber()).build());

@@ -156,7 +156,7 @@ final class ForwardingInterceptor implements ServerInterceptor {
                     ? () -> send(received)
                     : () -> RefusalStatus.close(
                             call, PeerLink.refusal(status, trailers).orElseGet(this::noResponseError));
-            var unused = namespace
+            namespace
                     .barrier()
                     .beforeAnswering(OwnerRevisionInterceptor.revisionIn(trailers))
                     .thenRunAsync(answer, replyExecutor);

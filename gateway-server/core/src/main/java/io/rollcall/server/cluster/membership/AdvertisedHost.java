@@ -33,7 +33,7 @@ public record AdvertisedHost(String name, AdvertisedPorts ports) {
     public static AdvertisedHost of(GatewayConfig config, LocalNetwork network) {
         String name = chooseName(config, network);
         try {
-            var unused = Host.advertisable(name);
+            Host.advertisable(name);
         } catch (BadAddressException e) {
             throw new IllegalArgumentException(
                     "host: other gateways cannot connect to " + e.getMessage()

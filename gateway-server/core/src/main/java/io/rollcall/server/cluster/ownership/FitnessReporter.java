@@ -61,8 +61,7 @@ public final class FitnessReporter {
         trusted.addAll(policies.served());
         policies.onServed(namespace -> trust(registry, namespace), namespace -> drop(registry, namespace));
         update(registry);
-        var unused = timer.scheduleWithFixedDelay(
-                () -> update(registry), INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(() -> update(registry), INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     public synchronized void configure(GatewayConfig config) {

@@ -74,7 +74,7 @@ public final class OwnershipLoop {
     /** Starts the loop. Then waits up to 10 seconds until this gateway or any other gateway owns some namespaces. */
     public void join(Registry registry) {
         startupRenewals.cancel(false);
-        var unused = timer.scheduleWithFixedDelay(this::tickAndLog, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(this::tickAndLog, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
         long deadline = System.nanoTime() + JOIN_TIMEOUT.toNanos();
         try {
             while (!registry.ownsAnySlot() && !isOwnedByPeer() && System.nanoTime() < deadline) {

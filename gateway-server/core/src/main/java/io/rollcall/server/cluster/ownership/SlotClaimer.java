@@ -166,7 +166,7 @@ public final class SlotClaimer implements CommitFence, KeyListener {
         if (!isClosed) {
             Slot.Transition transition = slots.get(slot).changed(event, ticker.read());
             if (transition.ended().isPresent()) {
-                var unused = listener().demoted(slot);
+                listener().demoted(slot);
             }
             transition.gained().ifPresent(gained -> listener().promoted(slot, gained));
         }
@@ -182,7 +182,7 @@ public final class SlotClaimer implements CommitFence, KeyListener {
         }
         partition.update(gateways.all(), ticker.read());
         if (!lease.tick() || !isCandidate()) {
-            var unused = handOver(all());
+            handOver(all());
         }
         release();
         if (isCandidate()) {
@@ -205,7 +205,7 @@ public final class SlotClaimer implements CommitFence, KeyListener {
 
     @Override
     public void lose(int slot) {
-        var unused = handOver(List.of(slot));
+        handOver(List.of(slot));
     }
 
     private void claim() throws EtcdException {
@@ -234,7 +234,7 @@ public final class SlotClaimer implements CommitFence, KeyListener {
                     .toList();
             if (!yielded.isEmpty()) {
                 log.info("handing over {} slots, because another gateway can serve more of them", yielded.size());
-                var unused = handOver(yielded);
+                handOver(yielded);
             }
         }
     }
@@ -262,7 +262,7 @@ public final class SlotClaimer implements CommitFence, KeyListener {
                     .findFirst()
                     .ifPresent(slot -> {
                         handedOver = slot;
-                        var unused = handOver(List.of(slot));
+                        handOver(List.of(slot));
                     });
         }
     }

@@ -38,8 +38,7 @@ final class FreshnessMonitor {
     }
 
     void start() {
-        var unused = timer.scheduleWithFixedDelay(
-                this::check, 0, ReplicaFreshness.PROBE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(this::check, 0, ReplicaFreshness.PROBE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     void check() {

@@ -21,7 +21,7 @@ record PositionVerifier(EtcdStore store, ScheduledExecutorService timer) {
     private static final long INTERVAL_MILLIS = 500;
 
     void start(Registry registry) {
-        var unused = timer.scheduleWithFixedDelay(
+        timer.scheduleWithFixedDelay(
                 () -> registry.all().forEach(this::verify), INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 

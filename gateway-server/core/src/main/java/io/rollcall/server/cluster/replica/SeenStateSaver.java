@@ -29,9 +29,8 @@ final class SeenStateSaver {
     }
 
     void start() {
-        var unused = timer.scheduleWithFixedDelay(this::saveAndLog, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-        var unusedUrgent =
-                timer.scheduleWithFixedDelay(this::saveIfUrgent, 0, URGENT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(this::saveAndLog, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(this::saveIfUrgent, 0, URGENT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     void save() throws IOException {

@@ -60,7 +60,7 @@ public final class TrustComparison {
     }
 
     public void start(TrustPolicies policies) {
-        var unused = timer.scheduleWithFixedDelay(() -> check(policies), 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(() -> check(policies), 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     public void configure(GatewayConfig changed) {

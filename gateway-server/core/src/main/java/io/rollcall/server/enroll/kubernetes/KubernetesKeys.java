@@ -63,7 +63,7 @@ public final class KubernetesKeys {
 
     /** @throws IllegalArgumentException if the rule cannot work at this gateway; the message has the remedy */
     public void check(KubernetesRule rule) {
-        var unused = ClusterKeySource.of(rule, local);
+        ClusterKeySource.of(rule, local);
     }
 
     /** Starts and stops fetching keys, so that exactly these rules, by namespace, have keys. Opens no connection. */

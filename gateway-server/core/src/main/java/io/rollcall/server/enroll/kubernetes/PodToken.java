@@ -47,7 +47,7 @@ public record PodToken(Pod pod, long ordinal) {
         if (!claims.requiredStrings("aud").contains(audience)) {
             throw refused("it lacks the audience " + audience + "; use a projected token with this audience");
         }
-        var unused = claims.checkTimes(MAX_LIFETIME, true, now);
+        claims.checkTimes(MAX_LIFETIME, true, now);
         String subject = claims.requiredString("sub");
         if (!subject.equals("system:serviceaccount:" + rule.namespace() + ":" + rule.serviceAccount())) {
             throw notInRule("the service account", subject, namespace);

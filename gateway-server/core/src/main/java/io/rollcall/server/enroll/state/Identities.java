@@ -183,7 +183,7 @@ public final class Identities {
      * key remains so permanently, because enrolling the same directory again would also readmit a thief's copy (E4).
      */
     public void forget(Administrator by, Ref namespace, IdentityName name) throws IOException, ChangeRefusedException {
-        var unused = Conflicts.retry(() -> {
+        Conflicts.retry(() -> {
             EnrolledIdentity identity = require(namespace, name);
             Optional<EnrolledKey> key =
                     identity.revocation() == null ? Optional.empty() : findKey(namespace, identity.key());

@@ -109,7 +109,7 @@ public final class JoinTokens {
 
     public void revoke(Administrator by, Ref namespace, String id, String reason)
             throws IOException, ChangeRefusedException {
-        var unused = Conflicts.retry(() -> {
+        Conflicts.retry(() -> {
             JoinTokenRecord token = findLatest(namespace, id)
                     .orElseThrow(
                             () -> new ChangeRefusedException(namespace.name() + " has no join token with this id"));

@@ -93,7 +93,7 @@ public final class ManagedNamespaces {
 
     /** @throws ChangeRefusedException if {@link #canIssue} is false; the message distinguishes the causes */
     public void requireCanIssue(ManagedNamespace namespace) throws ChangeRefusedException {
-        var unused = requireMasterKey();
+        requireMasterKey();
         if (!canIssue(namespace)) {
             throw new ChangeRefusedException("this gateway's master key does not decrypt the CA of " + namespace.name()
                     + "; restart the gateway with the right key, or, if that key is lost, run 'rollcall namespace rotate-ca "

@@ -73,7 +73,7 @@ final class NamespaceRateLimiter {
      * balance may become negative, in which case later reads are refused until it has refilled.
      */
     void chargeReads(long count) {
-        var unused = reads.consumeIgnoringRateLimits(count);
+        reads.consumeIgnoringRateLimits(count);
     }
 
     private void admit(Bucket bucket, String kind, int perSecond) {

@@ -44,7 +44,7 @@ public final class OpenFilesAlarm {
     }
 
     static void raise(Alarms alarms) {
-        var unused = alarms.raise(
+        alarms.raise(
                 SUBJECT,
                 OpenFiles.EXHAUSTED_MESSAGE,
                 "new connections and file reloads are delayed, but existing connections keep working",

@@ -55,7 +55,7 @@ public final class ScrapeToken {
     /** Checks the token that an earlier start has generated, if there is one. Changes nothing. */
     public static void check(Path dataDir) throws IOException {
         if (Files.exists(dataDir.resolve(DataDirectory.METRICS_TOKEN_FILE))) {
-            var unused = read(dataDir.resolve(DataDirectory.METRICS_TOKEN_FILE));
+            read(dataDir.resolve(DataDirectory.METRICS_TOKEN_FILE));
         }
     }
 

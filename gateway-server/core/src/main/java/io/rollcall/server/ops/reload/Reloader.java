@@ -65,7 +65,7 @@ public final class Reloader implements AutoCloseable {
     /** Starts to check the files every second. */
     public Reloader start() {
         long period = CHECK_INTERVAL.toMillis();
-        var unused = thread.scheduleWithFixedDelay(this::check, period, period, TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(this::check, period, period, TimeUnit.MILLISECONDS);
         return this;
     }
 

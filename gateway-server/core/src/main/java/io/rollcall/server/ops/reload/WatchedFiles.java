@@ -102,7 +102,7 @@ public final class WatchedFiles {
 
     /** Reloads the files immediately, whether or not they have changed. */
     void reloadNow() {
-        var unused = watch.isDue();
+        watch.isDue();
         load(Trigger.SIGHUP);
     }
 

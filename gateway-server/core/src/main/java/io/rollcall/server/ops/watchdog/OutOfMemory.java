@@ -78,7 +78,7 @@ public final class OutOfMemory {
 
     static void arm(@Nullable OutOfMemory handler) {
         armed = handler;
-        var unused = find(new OutOfMemoryError("not a real error: created only to preload the out-of-memory handler"));
+        find(new OutOfMemoryError("not a real error: created only to preload the out-of-memory handler"));
     }
 
     /**

@@ -47,7 +47,7 @@ public final class SharedExecutors implements AutoCloseable {
     /** Schedules a periodic task on the {@link #timers} thread. The first run is after one interval. */
     public void repeat(Runnable task, Duration interval) {
         long millis = interval.toMillis();
-        var unused = timers.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+        timers.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     /** Returns a factory of daemon threads that all have the given name. */

@@ -91,8 +91,7 @@ public final class EtcdClient implements Etcd {
     }
 
     private void repeat(Runnable task, Duration interval) {
-        var unused = endpointChecks.scheduleWithFixedDelay(
-                task, interval.toSeconds(), interval.toSeconds(), TimeUnit.SECONDS);
+        endpointChecks.scheduleWithFixedDelay(task, interval.toSeconds(), interval.toSeconds(), TimeUnit.SECONDS);
     }
 
     /**
@@ -317,7 +316,7 @@ public final class EtcdClient implements Etcd {
             // A channel that is not ready is about to reconnect, and another etcd may have taken over its address.
             if (member != checked || member.getState(false) != ConnectivityState.READY) {
                 checked = null;
-                var unused = memberList(member, CALL_TIMEOUT);
+                memberList(member, CALL_TIMEOUT);
                 checked = member;
             }
             return login.isEmpty() ? member : login.get().withToken(member);
@@ -329,10 +328,10 @@ public final class EtcdClient implements Etcd {
 
     /** Reads the configured certificate, key and login files without contacting etcd. */
     private void checkCredentialFiles() throws EtcdException {
-        var unusedBuilder = channels.builder(new MemberAddress(
+        channels.builder(new MemberAddress(
                 address.members().get(0), new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
         if (login.isPresent()) {
-            var unusedCredentials = login.get().readCredentials();
+            login.get().readCredentials();
         }
     }
 

@@ -186,7 +186,7 @@ final class EtcdWatch implements Etcd.WatchHandle {
 
     private void scheduleReconnect() {
         if (!timer.isShutdown()) {
-            var unused = timer.schedule(this::connect, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            timer.schedule(this::connect, RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

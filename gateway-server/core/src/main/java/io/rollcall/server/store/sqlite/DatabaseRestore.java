@@ -52,7 +52,7 @@ public final class DatabaseRestore {
         file.requireNotBackup();
         return file.exists()
                 ? Optional.of(RegistryCopy.read(file, connection -> {
-                    var unused = SqliteStore.read(file, connection);
+                    SqliteStore.read(file, connection);
                     return SqliteStore.readId(connection);
                 }))
                 : Optional.empty();
