@@ -40,7 +40,7 @@ final class ReadinessRules {
     ReadinessRules(NamespaceState state, BootstrapPolicy policy) {
         this.state = state;
         this.policy = policy;
-        this.waitForMembers = Suppliers.memoize(this::waitForMembers)::get;
+        this.waitForMembers = Suppliers.memoize(this::waitForMembers);
     }
 
     NodeReadiness of(Node node) {
