@@ -54,7 +54,7 @@ class ResetAdminPasswordCommandTest {
     void aGatewayThatDoesNotRespond_leavesNoRequestBehind() throws IOException {
         try (DataDirectory running = DataDirectory.lock(data)) {
             assertThatThrownBy(new PasswordReset(data, Duration.ZERO, new SecureRandom())::run)
-                    .hasMessageContainingAll("did not respond", "restart it");
+                    .hasMessageContainingAll("did not respond", "run this command again");
         }
         assertThat(request()).doesNotExist();
     }

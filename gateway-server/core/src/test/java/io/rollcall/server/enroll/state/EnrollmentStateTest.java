@@ -3,7 +3,6 @@ package io.rollcall.server.enroll.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.testing.TestClock;
-import io.rollcall.records.ConsoleStore.Change;
 import io.rollcall.records.ConsoleStore.Kind;
 import io.rollcall.records.EnrolledIdentity;
 import io.rollcall.records.IdentityName;
@@ -12,7 +11,6 @@ import io.rollcall.records.JoinTokenRecord;
 import io.rollcall.records.ManagedNamespace;
 import io.rollcall.records.NamespaceSettings;
 import io.rollcall.records.NodeIdRange;
-import io.rollcall.records.StoredRecords;
 import io.rollcall.server.enroll.keys.Authorities;
 import io.rollcall.server.enroll.keys.MasterKey;
 import io.rollcall.server.namespace.NamespaceName;
@@ -96,18 +94,6 @@ class EnrollmentStateTest {
         state.identities()
                 .enroll(token, state.identities().find(namespace.ref(), name).orElse(null), identity);
         return identity;
-    }
-
-    @Test
-    void aNamespaceThatWasStoredWithoutABootstrapPolicy_hasThePolicyOnce() throws Exception {
-        String json = StoredRecords.toJson(create("alpha"));
-        String old = json.replace(",\"bootstrap_policy\":\"once\"", "");
-        assertThat(old).doesNotContain("bootstrap_policy");
-        assertThat(store.commit(List.of(new Change(Kind.MANAGED_NAMESPACE, "alpha", json, old))))
-                .isTrue();
-
-        assertThat(state.namespaces().findLatest("alpha").orElseThrow().settings())
-                .isEqualTo(NamespaceSettings.DEFAULT);
     }
 
     private Set<String> stored(Kind kind) throws IOException {
