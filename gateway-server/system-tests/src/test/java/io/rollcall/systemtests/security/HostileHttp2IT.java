@@ -49,8 +49,9 @@ class HostileHttp2IT {
     private static final String STATS = "rollcall.v1.GatewayService/GetStats";
     private static final int FLOOD_SIZE = 20_000;
 
+    /** The attacks share a namespace, and must not use up the read rate that the next test's control needs. */
     @RegisterExtension
-    static final GatewayExtension EXTENSION = GatewayExtension.with();
+    static final GatewayExtension EXTENSION = GatewayExtension.with("--quota-read-rate=1000000");
 
     private static InProcessGateway gateway;
     private static MemberChannel bystander;
