@@ -30,14 +30,16 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
-    <grpc.version>1.83.1</grpc.version>
+    <grpc.version>1.85.1</grpc.version>
+    <!-- gRPC is tested with these two versions, and uses their internals. -->
     <netty.version>4.2.17.Final</netty.version>
+    <tcnative.version>2.0.81.Final</tcnative.version>
     <protobuf.version>4.36.2</protobuf.version>
     <junit.version>5.14.4</junit.version>
     <jackson.version>2.23.0</jackson.version>
-    <jetty.version>12.1.14</jetty.version>
-    <javalin.version>7.2.3</javalin.version>
-    <jte.version>3.2.3</jte.version>
+    <jetty.version>12.1.15</jetty.version>
+    <javalin.version>7.3.0</javalin.version>
+    <jte.version>3.2.5</jte.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
     <ratis.version>3.3.0</ratis.version>
@@ -252,22 +254,22 @@
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
-        <version>2.0.18</version>
+        <version>2.0.20</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-nop</artifactId>
-        <version>2.0.18</version>
+        <version>2.0.20</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>jul-to-slf4j</artifactId>
-        <version>2.0.18</version>
+        <version>2.0.20</version>
       </dependency>
       <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
-        <version>1.6.6</version>
+        <version>1.6.8</version>
       </dependency>
       <dependency>
         <!-- Version 9 needs Jackson 3, which would be a second copy of Jackson in the distribution. -->
@@ -284,6 +286,59 @@
         <groupId>com.nimbusds</groupId>
         <artifactId>oauth2-oidc-sdk</artifactId>
         <version>11.39</version>
+      </dependency>
+      <!-- Each of these jars would add those of all other platforms, including Windows, which the programs omit. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>linux-x86_64</classifier>
+        <scope>runtime</scope>
+        <exclusions>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-tcnative-boringssl-static</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>linux-aarch_64</classifier>
+        <scope>runtime</scope>
+        <exclusions>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-tcnative-boringssl-static</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>osx-x86_64</classifier>
+        <scope>runtime</scope>
+        <exclusions>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-tcnative-boringssl-static</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-tcnative-boringssl-static</artifactId>
+        <version>${tcnative.version}</version>
+        <classifier>osx-aarch_64</classifier>
+        <scope>runtime</scope>
+        <exclusions>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-tcnative-boringssl-static</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.conscrypt</groupId>
@@ -319,7 +374,7 @@
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
-        <version>1.17.2</version>
+        <version>1.18.0</version>
         <exclusions>
           <!-- This library adds the protobuf format. The gateway serves only text. -->
           <exclusion>
@@ -331,12 +386,12 @@
       <dependency>
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-        <version>1.7.0</version>
+        <version>1.10.0</version>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-core</artifactId>
-        <version>1.17.2</version>
+        <version>1.18.0</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>
@@ -361,7 +416,7 @@
       <dependency>
         <groupId>org.pcollections</groupId>
         <artifactId>pcollections</artifactId>
-        <version>4.0.2</version>
+        <version>5.0.0</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>
@@ -758,14 +813,14 @@
                         <exclude>io.rollcall:rollcall-certs-dev:*:*:runtime</exclude>
                         <exclude>io.grpc:grpc-netty-shaded:*:*:compile</exclude>
                         <exclude>io.grpc:grpc-netty-shaded:*:*:runtime</exclude>
-                        <exclude>io.netty:*:(,4.2.17.Final)</exclude>
-                        <exclude>io.netty:*:(4.2.17.Final,)</exclude>
-                        <exclude>io.grpc:*:(,1.83.1)</exclude>
-                        <exclude>io.grpc:*:(1.83.1,)</exclude>
+                        <exclude>io.netty:*:(,${netty.version})</exclude>
+                        <exclude>io.netty:*:(${netty.version},)</exclude>
+                        <exclude>io.grpc:*:(,${grpc.version})</exclude>
+                        <exclude>io.grpc:*:(${grpc.version},)</exclude>
                       </excludes>
                       <includes>
-                        <include>io.netty:netty-tcnative-boringssl-static:[2.0.81.Final]</include>
-                        <include>io.netty:netty-tcnative-classes:[2.0.81.Final]</include>
+                        <include>io.netty:netty-tcnative-boringssl-static:[${tcnative.version}]</include>
+                        <include>io.netty:netty-tcnative-classes:[${tcnative.version}]</include>
                       </includes>
                     </bannedDependencies>
                   </rules>

@@ -14,6 +14,7 @@ import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.io.ArrayByteBufferPool;
 import org.eclipse.jetty.io.ByteArrayEndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.junit.jupiter.api.Test;
 
 /** Tests which connections are evicted when a limit is exceeded, and when connections time out. */
@@ -295,6 +296,7 @@ class ConnectionLimiterTest {
             connection = new SslConnection(
                     new ArrayByteBufferPool(),
                     Runnable::run,
+                    new SslContextFactory.Server(),
                     endPoint,
                     SSLContext.getDefault().createSSLEngine());
         }

@@ -146,7 +146,7 @@ class HostApplicationsIT {
         String adapter = find(DEPENDENCIES, guide("integrations/jgroups")).group(1);
         String xds = find(DEPENDENCIES, guide("guides/xds")).group(1);
         String own = Stream.of("grpc-services", "grpc-stub", "grpc-protobuf")
-                .map(name -> dependency("io.grpc", name, "1.83.1"))
+                .map(name -> dependency("io.grpc", name, "1.85.1"))
                 .reduce("", String::concat);
         String classPath = build("XdsHost", dependencies((isAdapterFirst ? adapter + xds : xds + adapter) + own), "");
         Path bootstrap = project.resolve("xds.json");

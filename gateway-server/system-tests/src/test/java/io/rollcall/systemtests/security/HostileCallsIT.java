@@ -256,7 +256,8 @@ class HostileCallsIT {
                 body("a truncated length prefix", "INTERNAL", new byte[] {0, 0, 0}),
                 body("a truncated message", "INTERNAL", java.util.Arrays.copyOf(valid, valid.length - 1)),
                 body("trailing bytes after the message", "INTERNAL", java.util.Arrays.copyOf(valid, valid.length + 3)),
-                body("two messages", "INTERNAL", twice),
+                // grpc-java 1.85 resets the stream before any interceptor has received a message.
+                body("two messages", "reset", twice),
                 body("a declared length of 1 GiB", "RESOURCE_EXHAUSTED", new byte[] {0, 0x40, 0, 0, 0}),
                 body("a negative length", "RESOURCE_EXHAUSTED", new byte[] {0, -1, -1, -1, -1}),
                 // Only the start is sent, because the whole message would also exceed the flow control window.
