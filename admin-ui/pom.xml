@@ -10,11 +10,6 @@
   <artifactId>rollcall-admin-ui</artifactId>
   <name>Rollcall admin console</name>
 
-  <properties>
-    <!-- The tests of the gateway's module cannot start until these have finished. -->
-    <test.jvms>2</test.jvms>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.rollcall</groupId>

@@ -133,6 +133,7 @@ class GossipLearningTest(GatewayCase):
             self.assertEqual([], names["fetch"]([f"127.0.0.1:{self.first_port}"]))
             responder.join()
 
+    @long_form
     def test_all_nodes_learn_the_pooled_data_despite_failures_and_restarts(self):
         learning = runpy.run_path(str(EXAMPLE / "learning.py"))
         parts = [learning["training_data"](part, len(NODE_IDS)) for part in NODE_IDS]

@@ -85,7 +85,7 @@ public class LeaseLincheckTest {
                 .actorsPerThread(2)
                 .actorsBefore(1)
                 .actorsAfter(2)
-                .iterations(Boolean.getBoolean("rollcall.all") ? 25 : 12)
+                .iterations(25)
                 .invocationsPerIteration(500)
                 .check(LeaseLincheckTest.class);
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * run, or {@code -Drollcall.commands=…} to set the total number of commands.
  */
 class RegistryModelTest {
-    private static final int COMMANDS = Boolean.getBoolean("rollcall.all") ? 150_000 : 75_000;
+    private static final int COMMANDS = Boolean.getBoolean("rollcall.all") ? 150_000 : 20_000;
     private static final int SHOWN_ON_FAILURE = 25;
 
     @Test

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * error must tell the operator what to do, and the file must be left unchanged.
  */
 class DamageTest {
-    private static final int FLIPS = Boolean.getBoolean("rollcall.all") ? 400 : 150;
+    private static final int FLIPS = Boolean.getBoolean("rollcall.all") ? 400 : 50;
 
     @TempDir
     private Path dir;

@@ -117,7 +117,8 @@ public abstract class RegistryStoreContract {
 
     @Test
     void d1_randomBatches_surviveAReopen() throws IOException {
-        for (int seed = 1; seed <= 20; seed++) {
+        int seeds = Boolean.getBoolean("rollcall.all") ? 20 : 4;
+        for (int seed = 1; seed <= seeds; seed++) {
             Random random = new Random(seed);
             for (int batch = 0; batch < 10; batch++) {
                 List<NamespaceChanges> changes = new ArrayList<>();
