@@ -3,6 +3,7 @@ package io.rollcall.systemtests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.devcerts.NodeRange;
@@ -126,15 +127,17 @@ class ClusterFaultsIT {
 
         /** Returns whether the gateway owns the nodes' namespace, according to its audit log. */
         boolean isOwner() {
-            Instant opened = latest("namespace-opened", "alpha");
-            return opened.isAfter(latest("namespace-closed", "alpha")) && opened.isAfter(latest("gateway-started", ""));
-        }
-
-        private Instant latest(String event, String namespace) {
-            return new AuditLines(gateway.dataDir())
-                    .of(event, record -> record.path("namespace").asText().equals(namespace)).stream()
-                            .map(record -> Instant.parse(record.path("time").asText()))
-                            .reduce(Instant.MIN, (earlier, later) -> later);
+            boolean isOpen = false;
+            for (JsonNode record : new AuditLines(gateway.dataDir()).all()) {
+                String event = record.path("event").asText();
+                boolean isAlpha = record.path("namespace").asText().equals("alpha");
+                if (isAlpha && event.equals("namespace-opened")) {
+                    isOpen = true;
+                } else if ((isAlpha && event.equals("namespace-closed")) || event.equals("gateway-started")) {
+                    isOpen = false;
+                }
+            }
+            return isOpen;
         }
     }
 
@@ -245,9 +248,9 @@ class ClusterFaultsIT {
     }
 
     private Server awaitOwner() {
-        awaitCondition("exactly one gateway to be the owner")
-                .until(() -> servers.get(0).isOwner() != servers.get(1).isOwner());
-        return servers.get(0).isOwner() ? servers.get(0) : servers.get(1);
+        List<Server> owners = awaitCondition("exactly one gateway to be the owner")
+                .until(() -> servers.stream().filter(Server::isOwner).toList(), found -> found.size() == 1);
+        return owners.get(0);
     }
 
     /** Waits for a new heartbeat from every node, and asserts that no session and no acknowledged update was lost. */
@@ -262,10 +265,11 @@ class ClusterFaultsIT {
         startCluster(LONG_NODE_TIMEOUT, true);
         Random random = new Random(7);
         for (int point = 0; point < FAULT_COUNT; point++) {
+            changes.awaitMore();
+            // Rebalancing can move the namespace, so find its owner immediately before the fault.
             Server first = awaitOwner();
             Server other = first == servers.get(0) ? servers.get(1) : servers.get(0);
             int chunk = 1 + random.nextInt(MAX_CHUNKS);
-            changes.awaitMore();
             first.gate.hold(chunk);
             awaitCondition("the relay to hold a chunk").until(first.gate::isHeld);
             changes.pause();
