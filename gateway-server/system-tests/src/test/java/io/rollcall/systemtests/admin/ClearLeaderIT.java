@@ -68,7 +68,7 @@ class ClearLeaderIT {
             member.reportReady(member.awaitStart(JvmSetup.TIMEOUT), JvmSetup.TIMEOUT);
             member.reportLeader(1, OptionalLong.of(5));
             awaitTerm(member, 5);
-            var unused = NodeCalls.register(other, 2, 22);
+            NodeCalls.register(other, 2, 22);
             NodeCalls.reportLeader(other, 2, 22, Long.MAX_VALUE);
             awaitTerm(member, Long.MAX_VALUE);
 

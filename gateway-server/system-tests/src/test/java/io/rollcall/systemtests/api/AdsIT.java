@@ -87,7 +87,7 @@ class AdsIT {
     private static void register(int node, String host, int port) throws Exception {
         INCARNATIONS[node]++;
         try (MemberChannel channel = channel(files.alpha.node(node))) {
-            var unused = GatewayServiceGrpc.newBlockingStub(channel.channel())
+            GatewayServiceGrpc.newBlockingStub(channel.channel())
                     .registerNode(RegisterNodeRequest.newBuilder()
                             .setNodeId(node)
                             .setIpAddress(host)
@@ -101,7 +101,7 @@ class AdsIT {
 
     private static void remove(int node) throws Exception {
         try (MemberChannel channel = channel(files.alpha.node(node))) {
-            var unused = GatewayServiceGrpc.newBlockingStub(channel.channel())
+            GatewayServiceGrpc.newBlockingStub(channel.channel())
                     .removeNode(RemoveNodeRequest.newBuilder()
                             .setNodeId(node)
                             .setIncarnation(INCARNATIONS[node])

@@ -140,7 +140,7 @@ class OpenStreamsIT {
         for (String namespace : new String[] {"alpha", "beta"}) {
             for (int node = 1; node <= NODES; node++) {
                 try (MemberChannel channel = connect(gateway, namespace, node)) {
-                    var unused = stub(channel).registerNode(registration(node, 15));
+                    stub(channel).registerNode(registration(node, 15));
                 }
             }
         }

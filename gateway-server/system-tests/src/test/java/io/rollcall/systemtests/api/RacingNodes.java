@@ -145,7 +145,7 @@ final class RacingNodes implements AutoCloseable {
      * chosen.
      */
     void reset() {
-        var unused = operator.resetBootstrap(ResetBootstrapRequest.newBuilder()
+        operator.resetBootstrap(ResetBootstrapRequest.newBuilder()
                 .setForce(true)
                 .setReason("the next round")
                 .build());

@@ -127,7 +127,7 @@ class RetryPushbackIT {
                 return attempt;
             }
         };
-        var unused = ClientCalls.blockingUnaryCall(
+        ClientCalls.blockingUnaryCall(
                 node.channel(),
                 GatewayServiceGrpc.getGetStatsMethod(),
                 CallOptions.DEFAULT.withDeadlineAfter(JvmSetup.TIMEOUT).withStreamTracerFactory(tracer),

@@ -106,7 +106,7 @@ class AnyGatewayIT {
     /** Advances the owner's frozen clock first, because the owner orders the reports by their times. */
     private static void reportWithoutTerm(InProcessGateway owner, MemberChannel channel, int node, long incarnation) {
         owner.elapse(Duration.ofMillis(1));
-        var unused = stub(channel)
+        stub(channel)
                 .updateLeader(UpdateLeaderRequest.newBuilder()
                         .setLeaderId(node)
                         .setIncarnation(incarnation)

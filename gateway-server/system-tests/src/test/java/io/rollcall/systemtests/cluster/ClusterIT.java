@@ -89,7 +89,7 @@ class ClusterIT {
     @Test
     void gatewaysThatStartTogether_writeOnePasswordFile_whichAChangeAtEitherGatewayDeletes() throws Exception {
         GatewayBuilder a = first(dir);
-        var unusedArguments = a.arguments(); // Issues the certificates that both gateways use.
+        a.arguments(); // Issues the certificates that both gateways use.
         GatewayBuilder b = GatewayBuilder.in(dir.resolve("b"))
                 .onEtcd()
                 .certs(DevCerts.in(dir.resolve("a/certs")))

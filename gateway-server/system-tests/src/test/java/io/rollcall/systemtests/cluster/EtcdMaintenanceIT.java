@@ -52,7 +52,7 @@ class EtcdMaintenanceIT {
     private static void registerLarge(MemberChannel channel, int incarnation) {
         Map<String, String> metadata =
                 IntStream.range(0, 15).boxed().collect(Collectors.toMap(key -> "key" + key, key -> "x".repeat(1_000)));
-        var unused = stub(channel)
+        stub(channel)
                 .registerNode(RegisterNodeRequest.newBuilder()
                         .setNodeId(1)
                         .setIpAddress("10.0.0.1")

@@ -98,7 +98,7 @@ class ConsoleIsolationIT {
     private static void register(InProcessGateway gateway, String namespace, int id, String note) throws Exception {
         try (MemberChannel channel =
                 new MemberChannel(gateway, gateway.certs().namespace(namespace).node(id))) {
-            var unused = NodeCalls.stub(channel)
+            NodeCalls.stub(channel)
                     .registerNode(RegisterNodeRequest.newBuilder()
                             .setNodeId(id)
                             .setIpAddress("10.0.0.1")

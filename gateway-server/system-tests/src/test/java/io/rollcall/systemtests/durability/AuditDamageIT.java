@@ -35,7 +35,7 @@ class AuditDamageIT {
     private static void register(RunningGateway gateway, long incarnation) throws Exception {
         DevCredentials node = gateway.certs().namespace("alpha").node(1);
         try (MemberChannel channel = new MemberChannel(gateway, node.credential(), node.token())) {
-            var unused = GatewayServiceGrpc.newBlockingStub(channel.channel())
+            GatewayServiceGrpc.newBlockingStub(channel.channel())
                     .registerNode(RegisterNodeRequest.newBuilder()
                             .setNodeId(1)
                             .setIpAddress("10.0.0.1")

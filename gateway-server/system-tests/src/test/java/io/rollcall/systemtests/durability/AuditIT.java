@@ -149,7 +149,7 @@ class AuditIT {
         ClientCall<GetStatsRequest, GetStatsResponse> call =
                 channel.channel().newCall(GatewayServiceGrpc.getGetStatsMethod(), CallOptions.DEFAULT);
         try {
-            var unused = ClientCalls.futureUnaryCall(call, GetStatsRequest.getDefaultInstance())
+            ClientCalls.futureUnaryCall(call, GetStatsRequest.getDefaultInstance())
                     .get();
         } catch (java.util.concurrent.ExecutionException refused) {
             // Ignore the refusal, because the local address is available even if the call failed.

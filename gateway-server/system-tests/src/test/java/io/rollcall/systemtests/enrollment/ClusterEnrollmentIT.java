@@ -170,7 +170,7 @@ class ClusterEnrollmentIT {
                 await().until(() -> tryRegister(node, 1, 11).isEmpty());
                 gate.set(new CountDownLatch(1));
 
-                var unused = admin.admin().revoke(ADMIN, namespace, IdentityName.node(1), "stolen");
+                admin.admin().revoke(ADMIN, namespace, IdentityName.node(1), "stolen");
 
                 assertThat(tryRegister(node, 1, 12)).isEqualTo("UNAVAILABLE GATEWAY_BEHIND");
                 assertThat(NodeCalls.listed(reader)).isEmpty();
@@ -216,7 +216,7 @@ class ClusterEnrollmentIT {
                 .toList();
         try {
             await().until(() -> incarnations.get() > 20);
-            var unused = admin.admin().revoke(ADMIN, namespace, IdentityName.node(id), "stolen");
+            admin.admin().revoke(ADMIN, namespace, IdentityName.node(id), "stolen");
         } finally {
             isRevoked.set(true);
         }
@@ -232,7 +232,7 @@ class ClusterEnrollmentIT {
     /** Returns the reason for the refusal, or an empty string if the node was registered. */
     private static String tryRegister(MemberChannel node, int id, long incarnation) {
         try {
-            var unused = NodeCalls.register(node, id, incarnation);
+            NodeCalls.register(node, id, incarnation);
             return "";
         } catch (StatusRuntimeException e) {
             return LongLivedClient.reason(e);
@@ -248,7 +248,7 @@ class ClusterEnrollmentIT {
             assertThat(watch.next().hasSnapshot()).isTrue();
             Stopwatch elapsed = Stopwatch.createStarted();
 
-            var unused = admin.admin().revoke(ADMIN, namespace, IdentityName.node(1), "stolen");
+            admin.admin().revoke(ADMIN, namespace, IdentityName.node(1), "stolen");
 
             assertThatThrownBy(() -> watch.forEachRemaining(event -> {}))
                     .extracting(LongLivedClient::reason)

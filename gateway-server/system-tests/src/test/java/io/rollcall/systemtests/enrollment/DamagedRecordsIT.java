@@ -87,7 +87,7 @@ class DamagedRecordsIT {
             }
             revoked = new EnrollmentClient("bad-revocation")
                     .enroll(gateway.gateway(), gateway.token("bad-revocation", 1));
-            var unused = gateway.admin().revoke(ADMIN, "bad-revocation", IdentityName.node(2), "stolen");
+            gateway.admin().revoke(ADMIN, "bad-revocation", IdentityName.node(2), "stolen");
         }
         for (String name : List.of("bad-ca", "bad-ca-field", "bad-definition")) {
             damage.apply(Kind.MANAGED_NAMESPACE, name);

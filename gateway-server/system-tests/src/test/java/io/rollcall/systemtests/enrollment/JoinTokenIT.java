@@ -141,7 +141,7 @@ class JoinTokenIT {
     @Test
     void aKeyWhoseReplyWasLost_mayUseAnotherToken_withoutUsingItUp() throws Exception {
         EnrollmentClient key = newKey();
-        var unused = key.enroll(gateway, admin.token(namespace, 1)).identity();
+        key.enroll(gateway, admin.token(namespace, 1)).identity();
         JoinToken next = admin.token(namespace, 1);
 
         assertThat(key.enroll(gateway, next).identity()).isEqualTo("node/1");
@@ -155,7 +155,7 @@ class JoinTokenIT {
         JoinToken revoked = admin.token(namespace, 1);
         admin.admin().revokeJoinToken(ADMIN, namespace, id(revoked), "a test");
         JoinToken exhausted = token("5-5", 2);
-        var unused = newKey().enroll(gateway, exhausted).identity();
+        newKey().enroll(gateway, exhausted).identity();
         JoinToken expired = admin.token(namespace, 1);
 
         assertThat(newKey().enroll(gateway, revoked).error()).isEqualTo("join_token_revoked");
@@ -169,7 +169,7 @@ class JoinTokenIT {
     void i1_aClientWithoutAProof_cannotFindOutWhichNamespacesExist_orWriteToTheirAuditLogs() throws Exception {
         JoinToken genuine = admin.token(namespace, 1);
         JoinToken foreign = admin.token(admin.newNamespace(), 1);
-        var unused = newKey().enroll(gateway, admin.token(namespace, "node/7")).identity();
+        newKey().enroll(gateway, admin.token(namespace, "node/7")).identity();
         Map<String, String> wrongSecret = Map.of(
                 "id", id(genuine), "secret", foreign.secret().orElseThrow().value());
         EnrollmentClient key = newKey();
@@ -198,20 +198,20 @@ class JoinTokenIT {
         String other = admin.newNamespace();
         EnrollmentClient own = newKey();
         EnrollmentClient foreign = new EnrollmentClient(other);
-        var unused = own.enroll(gateway, admin.token(namespace, "node/1")).identity();
-        unused = foreign.enroll(gateway, admin.token(other, "node/1")).identity();
+        own.enroll(gateway, admin.token(namespace, "node/1")).identity();
+        foreign.enroll(gateway, admin.token(other, "node/1")).identity();
 
         assertThat(foreign.in(namespace).renew(gateway, "node/1").error()).isEqualTo("not_enrolled");
 
-        unused = own.in(other).enroll(gateway, admin.token(other, "node/1")).identity();
-        var revoked = admin.admin().revoke(ADMIN, other, IdentityName.node(1), "a test");
+        own.in(other).enroll(gateway, admin.token(other, "node/1")).identity();
+        admin.admin().revoke(ADMIN, other, IdentityName.node(1), "a test");
         assertThat(own.renew(gateway, "node/1").identity()).isEqualTo("node/1");
     }
 
     @Test
     void aRequest_mustBeRecent() throws Exception {
         EnrollmentClient key = newKey();
-        var unused = key.enroll(gateway, admin.token(namespace, 1)).identity();
+        key.enroll(gateway, admin.token(namespace, 1)).identity();
         Function<Integer, String> dated =
                 minutes -> key.sign("identity", "node/1", Instant.now().plus(Duration.ofMinutes(minutes)));
 
@@ -227,7 +227,7 @@ class JoinTokenIT {
     @Test
     void aKey_renewsLongAfterItsCredentialsHaveExpired_butNotAfterAMonthWithoutARenewal() throws Exception {
         EnrollmentClient key = newKey();
-        var unused = key.enroll(gateway, admin.token(namespace, 1)).identity();
+        key.enroll(gateway, admin.token(namespace, 1)).identity();
 
         for (int month = 0; month < 2; month++) {
             gateway.clock().stepWallClock(Duration.ofDays(30));
@@ -246,7 +246,7 @@ class JoinTokenIT {
         Reply credentials = key.enroll(gateway, token);
         try (MemberChannel node = credentials.connect(gateway);
                 MemberChannel peer = newKey().enroll(gateway, token).connect(gateway)) {
-            var unused = NodeCalls.register(node, 1, 11);
+            NodeCalls.register(node, 1, 11);
             Iterator<WatchNodesResponse> watch =
                     NodeCalls.stub(node).watchNodes(WatchNodesRequest.getDefaultInstance());
             assertThat(watch.next().hasSnapshot()).isTrue();
@@ -272,7 +272,7 @@ class JoinTokenIT {
         JoinToken token = admin.token(namespace, 2);
         try (MemberChannel node = newKey().enroll(gateway, token).connect(gateway);
                 MemberChannel peer = newKey().enroll(gateway, token).connect(gateway)) {
-            var unused = NodeCalls.register(node, 1, 11);
+            NodeCalls.register(node, 1, 11);
             assertThat(NodeCalls.listed(peer)).containsExactly(1);
 
             admin.admin().forget(ADMIN, namespace, IdentityName.node(1));
@@ -320,7 +320,7 @@ class JoinTokenIT {
     void aRotation_distributesTheNewCa_thenSignsWithIt_andThenRetiresTheOldOne() throws Exception {
         EnrollmentClient key = newKey();
         Reply original = key.enroll(gateway, admin.token(namespace, 1));
-        var unused = admin.admin().rotateCa(ADMIN, namespace, false);
+        admin.admin().rotateCa(ADMIN, namespace, false);
         assertThatThrownBy(() -> admin.admin().rotateCa(ADMIN, namespace, false))
                 .hasMessageContaining("in progress");
         // Credentials that are issued now must not outlive the old CA.
@@ -357,7 +357,7 @@ class JoinTokenIT {
     void i4_anIdentityThatRenewsInALoop_isLimited_butOthersAreNot() throws Exception {
         JoinToken token = admin.token(namespace, 2);
         EnrollmentClient greedy = newKey();
-        var unused = greedy.enroll(gateway, token).identity();
+        greedy.enroll(gateway, token).identity();
 
         await().pollInterval(Duration.ZERO)
                 .until(() -> greedy.renew(gateway, "node/1").status() == 429);
@@ -370,8 +370,8 @@ class JoinTokenIT {
         JoinToken token = admin.token(namespace, 1);
         String before = ConsoleHttp.scrape(gateway);
         EnrollmentClient key = newKey();
-        var unused = key.renew(gateway, key.enroll(gateway, token).identity());
-        unused = newKey().enroll(gateway, token);
+        key.renew(gateway, key.enroll(gateway, token).identity());
+        newKey().enroll(gateway, token);
 
         String after = ConsoleHttp.scrape(gateway);
         assertThat(List.of("issued", "join_token_used", "join_token_expired"))

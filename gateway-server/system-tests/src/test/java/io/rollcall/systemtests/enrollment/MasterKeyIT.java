@@ -52,13 +52,13 @@ class MasterKeyIT {
             key = new EnrollmentClient(namespace);
             credentials = key.enroll(gateway, token);
             try (MemberChannel node = credentials.connect(gateway)) {
-                var unused = NodeCalls.register(node, 1, 11);
+                NodeCalls.register(node, 1, 11);
             }
             assertThat(new EnrollmentClient(namespace).enroll(gateway, token).error())
                     .isEqualTo("join_token_used");
             assertThat(backups(gateway.dataDir()).backUp(backup))
                     .contains("1 managed namespace, 1 enrolled key, 1 join token", "does not contain the master key");
-            var unused = admin.admin().revoke(ADMIN, namespace, IdentityName.node(1), "after the backup");
+            admin.admin().revoke(ADMIN, namespace, IdentityName.node(1), "after the backup");
             gateway.shutDown();
 
             assertThat(everythingWrittenBy(gateway, backup))
@@ -71,7 +71,7 @@ class MasterKeyIT {
                             "\\\"d\\\":");
         }
         List<String> warnings = new ArrayList<>();
-        var unused = backups(dir.resolve("a/data")).restore(backup, true, warnings::add);
+        backups(dir.resolve("a/data")).restore(backup, true, warnings::add);
         assertThat(warnings.get(0)).contains(namespace + "/node/1 was revoked");
 
         original.options("--master-key=" + EnrollingGateway.masterKey(dir.resolve("other.key")));

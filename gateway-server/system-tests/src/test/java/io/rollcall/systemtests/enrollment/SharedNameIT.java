@@ -62,7 +62,7 @@ class SharedNameIT {
     private void assertOnlyEnrolledNodesAreServed(InProcessGateway gateway) throws Exception {
         for (int id = 1; id <= nodes.size(); id++) {
             try (MemberChannel node = nodes.get(id - 1).connect(gateway)) {
-                var unused = NodeCalls.register(node, id, 1);
+                NodeCalls.register(node, id, 1);
                 assertThat(NodeCalls.listed(node)).contains(id);
                 assertThat(NodeCalls.bootstrapPolicy(node)).isEqualTo("once");
             }

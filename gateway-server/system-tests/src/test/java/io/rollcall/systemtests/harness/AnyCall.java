@@ -100,10 +100,10 @@ public final class AnyCall extends ClientCall.Listener<byte[]> {
      */
     public String collectFor(Duration time) throws Exception {
         try {
-            var unused = closed.get(time.toMillis(), TimeUnit.MILLISECONDS);
+            closed.get(time.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             call.cancel("the test stopped waiting", null);
-            var unused = closed.get();
+            closed.get();
         }
         return received.toString();
     }

@@ -69,7 +69,7 @@ public final class LongLivedClient implements AutoCloseable {
     }
 
     private static void getStats(MemberChannel member) {
-        var unused = GatewayServiceGrpc.newBlockingStub(member.channel())
+        GatewayServiceGrpc.newBlockingStub(member.channel())
                 .withDeadlineAfter(JvmSetup.TIMEOUT)
                 .getStats(GetStatsRequest.getDefaultInstance());
     }

@@ -98,7 +98,7 @@ public final class MemberChannel implements AutoCloseable {
      * first handshakes and token checks take seconds, so tests with short leases call this before registering.
      */
     public MemberChannel connected() {
-        var unused = GatewayServiceGrpc.newBlockingStub(channel).getNodes(GetNodesRequest.getDefaultInstance());
+        GatewayServiceGrpc.newBlockingStub(channel).getNodes(GetNodesRequest.getDefaultInstance());
         return this;
     }
 

@@ -62,7 +62,7 @@ public final class NodeCalls {
     }
 
     public static void reportReady(MemberChannel channel, int node, long incarnation, long epoch) {
-        var unused = stub(channel)
+        stub(channel)
                 .reportReady(ReportReadyRequest.newBuilder()
                         .setNodeId(node)
                         .setIncarnation(incarnation)
@@ -80,7 +80,7 @@ public final class NodeCalls {
 
     /** Reports, without a term, that a node which was registered with {@link #join} is the leader. */
     public static void reportItself(MemberChannel channel, int node) {
-        var unused = stub(channel)
+        stub(channel)
                 .updateLeader(UpdateLeaderRequest.newBuilder()
                         .setLeaderId(node)
                         .setIncarnation(node + 100)
@@ -88,7 +88,7 @@ public final class NodeCalls {
     }
 
     public static void reportLeader(MemberChannel channel, int node, long incarnation, long term) {
-        var unused = stub(channel)
+        stub(channel)
                 .updateLeader(UpdateLeaderRequest.newBuilder()
                         .setLeaderId(node)
                         .setIncarnation(incarnation)
@@ -109,7 +109,7 @@ public final class NodeCalls {
 
     /** Registers a node with the ready step. Its incarnation is its ID plus 100. */
     public static void join(MemberChannel channel, int node, UnaryOperator<RegisterNodeRequest.Builder> options) {
-        var unused = stub(channel)
+        stub(channel)
                 .registerNode(options.apply(RegisterNodeRequest.newBuilder()
                                 .setNodeId(node)
                                 .setIpAddress(address(node))
@@ -121,7 +121,7 @@ public final class NodeCalls {
 
     /** Reports that a node which was registered with {@link #join} is ready. */
     public static void reportReady(MemberChannel channel, int node, long epoch) {
-        var unused = stub(channel)
+        stub(channel)
                 .reportReady(ReportReadyRequest.newBuilder()
                         .setNodeId(node)
                         .setIncarnation(node + 100)

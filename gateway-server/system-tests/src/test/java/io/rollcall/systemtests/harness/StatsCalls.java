@@ -16,7 +16,7 @@ public final class StatsCalls {
     /** Returns the status code and error reason if the call is refused, or an empty string if it succeeds. */
     public static String refusal(Channel channel) {
         try {
-            var unused = stats(channel);
+            stats(channel);
             return "";
         } catch (StatusRuntimeException e) {
             return LongLivedClient.reason(e);

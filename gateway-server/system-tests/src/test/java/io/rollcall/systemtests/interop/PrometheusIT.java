@@ -88,7 +88,7 @@ class PrometheusIT {
 
     private void join(InProcessGateway gateway, int node, long incarnation) throws Exception {
         try (MemberChannel channel = NodeCalls.node(gateway, node)) {
-            var unused = NodeCalls.stub(channel)
+            NodeCalls.stub(channel)
                     .registerNode(RegisterNodeRequest.newBuilder()
                             .setNodeId(node)
                             .setIpAddress("127.0.0.1")
@@ -104,7 +104,7 @@ class PrometheusIT {
 
     private void leave(InProcessGateway gateway, int node) throws Exception {
         try (MemberChannel channel = NodeCalls.node(gateway, node)) {
-            var unused = NodeCalls.stub(channel)
+            NodeCalls.stub(channel)
                     .removeNode(RemoveNodeRequest.newBuilder()
                             .setNodeId(node)
                             .setIncarnation(node)

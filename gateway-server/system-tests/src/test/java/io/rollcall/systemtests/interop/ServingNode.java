@@ -82,7 +82,7 @@ final class ServingNode implements ServerInterceptor, AutoCloseable {
 
     void sendHeartbeat(RunningGateway gateway) throws IOException, InterruptedException {
         try (MemberChannel channel = NodeCalls.node(gateway, id)) {
-            var unused = NodeCalls.heartbeat(channel, id, session.registration().incarnation());
+            NodeCalls.heartbeat(channel, id, session.registration().incarnation());
         }
     }
 

@@ -233,7 +233,7 @@ class OutOfMemoryIT {
 
     private static void registerLarge(GatewayProcess gateway, int node) throws Exception {
         try (MemberChannel channel = node(gateway, node)) {
-            var unused = stub(channel)
+            stub(channel)
                     .registerNode(RegisterNodeRequest.newBuilder()
                             .setNodeId(node)
                             .setIpAddress(NodeCalls.address(node))

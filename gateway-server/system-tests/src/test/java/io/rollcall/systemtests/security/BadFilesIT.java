@@ -212,8 +212,7 @@ class BadFilesIT {
             assertThat(stub.getNodes(GetNodesRequest.getDefaultInstance()).getNodesList())
                     .extracting(NodeInfo::getNodeId)
                     .containsExactly(1);
-            var unused =
-                    stub.heartbeat(HeartbeatRequest.newBuilder().setNodeId(1).build());
+            stub.heartbeat(HeartbeatRequest.newBuilder().setNodeId(1).build());
         }
     }
 

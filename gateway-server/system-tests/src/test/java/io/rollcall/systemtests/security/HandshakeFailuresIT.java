@@ -440,7 +440,7 @@ class HandshakeFailuresIT {
             socket.setSoTimeout((int) JvmSetup.TIMEOUT.toMillis());
             socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
             if (awaitClose) {
-                var unused = socket.getInputStream().readAllBytes();
+                socket.getInputStream().readAllBytes();
             }
         } catch (SocketException reset) {
             assertThat(reset).hasMessageContaining("reset");

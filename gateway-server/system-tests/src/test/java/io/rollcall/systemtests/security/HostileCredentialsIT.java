@@ -121,7 +121,7 @@ class HostileCredentialsIT {
     }
 
     private static void register(List<String> authorization) {
-        var unused = GatewayServiceGrpc.newBlockingStub(connection.channel())
+        GatewayServiceGrpc.newBlockingStub(connection.channel())
                 .withCallCredentials(TestNodePort.authorization(authorization))
                 .withDeadlineAfter(JvmSetup.TIMEOUT)
                 .registerNode(RegisterNodeRequest.newBuilder()

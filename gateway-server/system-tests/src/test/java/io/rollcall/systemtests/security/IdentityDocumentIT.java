@@ -41,7 +41,7 @@ class IdentityDocumentIT {
 
     @Test
     void i2_theDocumentedCommands_createCredentialsThatWorkUntilRevoked() throws Exception {
-        var unused = Tool.OPENSSL.path(); // Skips the test if openssl is not installed.
+        Tool.OPENSSL.path(); // Skips the test if openssl is not installed.
         Path workDir = Files.createDirectory(dir.resolve("own"));
         run(script("sh"), workDir);
 

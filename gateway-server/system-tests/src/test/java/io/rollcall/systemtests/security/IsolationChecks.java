@@ -151,7 +151,7 @@ abstract class IsolationChecks {
             await(method + " to respond to " + request)
                     .until(() -> !call.received().isEmpty());
         } else {
-            var unused = call.code();
+            call.code();
         }
         return call;
     }
@@ -279,7 +279,7 @@ abstract class IsolationChecks {
             // Register a marker node in beta and wait until the watches report it. Streams deliver changes in order, so
             // any leaked change from alpha would have arrived before the marker.
             try (MemberChannel newcomer = channel(beta.node(5))) {
-                var unused = GatewayServiceGrpc.newBlockingStub(newcomer.channel())
+                GatewayServiceGrpc.newBlockingStub(newcomer.channel())
                         .registerNode(RegisterNodeRequest.newBuilder()
                                 .setNodeId(5)
                                 .setIpAddress("10.0.0.1")

@@ -211,7 +211,7 @@ class ReloadIT {
         awaitLogged(alarm.namespace + ": alarm cleared");
         await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway)).doesNotContain(alarm.metricLine()));
         assertThat(console.page("/")).doesNotContain(alarm.message);
-        var unused = awaitAuditEvent(alarm, "accepted");
+        awaitAuditEvent(alarm, "accepted");
     }
 
     private JsonNode awaitAuditEvent(ExpectedAlarm alarm, String outcome) {

@@ -161,7 +161,7 @@ class RemoteJwksIT {
                 LongLivedClient victim = new LongLivedClient(gateway, holder, 2)) {
             keyServer.serve(keySet(firstIssuer));
 
-            var unused = awaitStreamsClosed(victim, REVOKED);
+            awaitStreamsClosed(victim, REVOKED);
             assertThat(victim.callRefusal()).isNotEmpty();
             assertThat(refusal(holder)).isEqualTo("UNAUTHENTICATED TOKEN_INVALID");
             sibling.assertStillConnected();
@@ -177,7 +177,7 @@ class RemoteJwksIT {
             keyServer.serve(TenantFiles.keySet(
                     TenantFiles.UNSUPPORTED_KEYS, firstIssuer.publicKey().toJSONString()));
 
-            var unused = awaitStreamsClosed(victim, REVOKED);
+            awaitStreamsClosed(victim, REVOKED);
             assertThat(refusal(holder)).isEqualTo("UNAUTHENTICATED TOKEN_INVALID");
             sibling.assertStillConnected();
             await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
@@ -191,7 +191,7 @@ class RemoteJwksIT {
         try (LongLivedClient victim = new LongLivedClient(gateway, files.alpha.node(1), 1)) {
             keyServer.serve(TenantFiles.EMPTY_KEY_SET);
 
-            var unused = awaitStreamsClosed(victim, REVOKED);
+            awaitStreamsClosed(victim, REVOKED);
             assertThat(refusal(files.alpha.node(1))).isEqualTo("UNAUTHENTICATED TOKEN_INVALID");
             assertThat(ConsoleHttp.scrape(gateway)).doesNotContainPattern(ConsoleHttp.ACTIVE_ALARM);
         }
@@ -199,7 +199,7 @@ class RemoteJwksIT {
 
     @Test
     void i2_onSighup_keysAreFetched_althoughTheNextRefreshIsAnHourAway() throws Exception {
-        var unused = revokeOnSighup();
+        revokeOnSighup();
     }
 
     @Test
@@ -284,7 +284,7 @@ class RemoteJwksIT {
     @ParameterizedTest
     @EnumSource
     void i3_afterTheOutageTolerance_allTokensAreRefused_untilTheEndpointRecovers(Outage outage) throws Exception {
-        var unused = exceedTolerance(outage);
+        exceedTolerance(outage);
     }
 
     @ParameterizedTest

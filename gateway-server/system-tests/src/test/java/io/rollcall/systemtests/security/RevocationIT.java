@@ -87,7 +87,7 @@ class RevocationIT {
     @EnumSource
     void i2_aRevokedCredential_stopsWorkingEverywhere_andOtherClientsAreUnaffected(Revocation revocation)
             throws Exception {
-        var unused = revoke(revocation);
+        revoke(revocation);
     }
 
     @ParameterizedTest
@@ -218,7 +218,7 @@ class RevocationIT {
 
     @Test
     void i2_twoConcurrentRevocations_closeAllStreams() throws Exception {
-        var unused = revokeTwice();
+        revokeTwice();
     }
 
     @Test
