@@ -159,10 +159,16 @@ class AdminApiIT {
         }
 
         for (String route : OpenApi.OPERATIONS.keySet()) {
-            if (!route.startsWith("GET ")) {
-                // Recreate what an earlier route has removed.
+            if (route.startsWith("GET ")) {
+                continue;
+            }
+            Response response = send(tenant, route, target(route, own, "alpha"), own);
+            if (response.status() < 300) {
+                // Recreate what the route has removed. Doing so after every route would exceed the burst of 20
+                // enrollments that one identity is allowed.
                 populate(own);
-                send(tenant, route, target(route, own, "alpha"), own);
+            } else {
+                assertThat(response.status()).as("%s: %s", route, response).isIn(403, 404);
             }
         }
         assertThat(tenant.succeeded)

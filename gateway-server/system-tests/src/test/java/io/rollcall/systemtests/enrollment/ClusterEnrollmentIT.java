@@ -189,8 +189,10 @@ class ClusterEnrollmentIT {
                 EnrollingGateway standby =
                         EnrollingGateway.start(further("b", owner, etcd).options(GatewayBuilder.NO_RATE_LIMITS))) {
             String namespace = owner.newNamespace();
+            // The standby creates the join tokens, because its lookups of another gateway's tokens are rate-limited.
+            await().until(() -> standby.admin().namespace(namespace).isPresent());
             for (int id = 1; id <= 20; id++) {
-                try (MemberChannel node = connect(owner, namespace, "node/" + id, standby.gateway())) {
+                try (MemberChannel node = connect(standby, namespace, "node/" + id, standby.gateway())) {
                     revokeWhileRegistering(id % 2 == 0 ? owner : standby, namespace, node, id);
                 }
             }

@@ -46,6 +46,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,6 +86,12 @@ class HandshakeFailuresIT {
         Files.writeString(tenantFiles.crl, alpha.issuer().revocationList(revoked.certificate()));
         gateway = tenantFiles.gateway(dir).options("--handshake-timeout", "2m").start();
         audit = new AuditLines(gateway.dataDir());
+    }
+
+    /** The tests share the limit of ten audit records per second for refused certificates. */
+    @BeforeEach
+    void refillAuditRateLimit() {
+        gateway.clock().jump(Duration.ofSeconds(1));
     }
 
     @AfterAll
@@ -470,6 +477,7 @@ class HandshakeFailuresIT {
         assertThat(logged("PLAINTEXT").count() - lines)
                 .isLessThanOrEqualTo(seconds + 1)
                 .isLessThan(150);
+        gateway.clock().jump(Duration.ofSeconds(1));
         AtomicInteger extraAttempts = new AtomicInteger();
         await().until(() -> {
             sendPlaintext("GET / HTTP/1.1\r\n\r\n", true);
