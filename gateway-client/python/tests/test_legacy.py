@@ -103,7 +103,7 @@ class LegacyClientTest(LegacyCase):
         self.assertIsNone(client.register_node(1, "10.0.0.1", 5000, "raft"))
         self.assertIn("capabilities", failed.call_args[0][0])
         client.register_node(1, "10.0.0.1", 5000, [])
-        self.assertEqual((False, False), (client.update_leader("1"), client.remove_node("2")))
+        self.assertEqual((False, False), (client.update_leader("1"), client.remove_node("1")))
 
     def test_node_zero_registers_leads_and_leaves(self):
         client, other = self.legacy(0), self.legacy(1)
@@ -205,6 +205,7 @@ class LegacyClientTest(LegacyCase):
             self.assertIn("ROLLCALL_CREDENTIALS", client.on_registration_failure.call_args[0][0])
             os.environ["ROLLCALL_CREDENTIALS"] = str(self.node(1))
             self.assertIsNone(client.register_node(2, "10.0.0.1", 5000, []), "the id differs from the certificate's")
+            self.assertIn("node_id: 2 (expected: 1", client.on_registration_failure.call_args[0][0])
             self.assertTrue(client.register_node(1, "10.0.0.1", 5000, []))
 
     def test_a_request_inside_a_callback_does_not_run_that_callback_again(self):

@@ -317,7 +317,7 @@ class MemberTest(GatewayCase):
 
     def test_waiting_call_fails_if_the_first_registration_is_refused_or_the_member_is_closed(self):
         with self.client(1, self.gateway.target).join("not a host", 5000) as invalid:
-            self.assertRaisesRegex(GatewayError, "INVALID_ARGUMENT", invalid.wait_for_start)
+            self.assertRaisesRegex(GatewayError, "INVALID_ARGUMENT.*ip_address", invalid.wait_for_start)
             self.assertRaisesRegex(ValueError, "term: 0", invalid.report_leader, 1, 0)
             self.assertRaisesRegex(ValueError, "leader_id: -1", invalid.report_leader, -1)
         client = self.client(2, self.gateway.target)

@@ -60,7 +60,7 @@ class MigrationGuideTest(GatewayCase):
     def test_new_program_fails_if_its_credentials_are_refused(self):
         credentials = self.files.copy_of_node(1, f"{self.namespace}-refused", self.namespace)
         (credentials / "token.jwt").write_text((self.node(2) / "token.jwt").read_text())
-        with self.assertRaises(GatewayError):
+        with self.assertRaisesRegex(GatewayError, "TOKEN_INVALID"):
             self.start_node(AFTER, 1, on_wait=lambda: self.fail("the program retries"), credentials=credentials)
 
     def test_new_program_sends_heartbeats(self):

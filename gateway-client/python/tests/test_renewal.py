@@ -170,7 +170,7 @@ class RenewalTest(FakeEnrollmentCase):
     def test_a_refusal_by_the_gateway_causes_a_renewal(self):
         self.enroll()
         self.gateway.refuse("UNAUTHENTICATED")
-        self.assertRaises(GatewayError, self.client().stats)
+        self.assertRaisesRegex(GatewayError, "UNAUTHENTICATED", self.client().stats)
         self.await_requests(2)
 
     def test_a_clock_that_is_ahead_shortens_the_time_to_the_renewal(self):

@@ -149,7 +149,7 @@ class SessionTest(GatewayCase):
         session = clients[1].register("10.0.0.2", 5000)
         self.assertTrue(member.report_leader(1, 1).accepted)
         operator = self.operator(gateway)
-        with self.assertRaisesRegex(GatewayError, "FAILED_PRECONDITION"):
+        with self.assertRaisesRegex(GatewayError, "FAILED_PRECONDITION.*NODES_RUNNING"):
             operator.reset_bootstrap("test")
         epoch = operator.reset_bootstrap("test", force=True).epoch
         with self.assertRaisesRegex((GatewayError, ValueError), "(?i)EPOCH_ENDED"):  # A heartbeat may come first.
@@ -311,7 +311,7 @@ class SessionTest(GatewayCase):
 
     def test_first_reply_is_lost_and_the_node_is_removed_before_the_retry(self):
         operator = self.operator(self.shared())
-        with self.assertRaisesRegex(GatewayError, "FAILED_PRECONDITION"):
+        with self.assertRaisesRegex(GatewayError, "FAILED_PRECONDITION.*SESSION_ENDED.*removed"):
             self._register_with_lost_reply(self.shared(), lambda: operator.remove(1))
         self.assertEqual([], operator.nodes())
 

@@ -78,7 +78,7 @@ class WatchTest(GatewayCase):
 
     def test_wait_for_reports_refused_credentials_and_outages(self):
         refused = self.client_of(untrusted_files().node(1), self.shared().target).watch()
-        self.assertRaises(GatewayError, refused.wait_for, bool, TIMEOUT)
+        self.assertRaisesRegex(GatewayError, "is not trusted", refused.wait_for, bool, TIMEOUT)
         self.assertRaisesRegex(GatewayError, "is not trusted", next, iter(refused))
         relay = self.relay(self.shared())
         relay.cut()

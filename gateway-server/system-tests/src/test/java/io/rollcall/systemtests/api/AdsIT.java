@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -194,11 +195,14 @@ class AdsIT {
 
     @Test
     void withoutAValidToken_nothingIsServed() throws Exception {
-        for (String token :
-                new String[] {null, "not.a.token", files.beta.node(1).token()}) {
-            try (AdsClient client = new AdsClient(gateway, files.alpha.node(1), token)) {
-                assertThat(client.awaitClose()).startsWith("UNAUTHENTICATED TOKEN_");
-            }
+        assertTokenRefused(null, "TOKEN_MISSING");
+        assertTokenRefused("not.a.token", "TOKEN_MALFORMED");
+        assertTokenRefused(files.beta.node(1).token(), "TOKEN_INVALID");
+    }
+
+    private static void assertTokenRefused(@Nullable String token, String reason) throws Exception {
+        try (AdsClient client = new AdsClient(gateway, files.alpha.node(1), token)) {
+            assertThat(client.awaitClose()).isEqualTo("UNAUTHENTICATED " + reason);
         }
     }
 

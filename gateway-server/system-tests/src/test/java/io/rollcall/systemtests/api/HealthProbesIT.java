@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.StatusRuntimeException;
 import io.rollcall.systemtests.harness.ConsoleProbes;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.LongLivedClient;
 import io.rollcall.systemtests.harness.MemberChannel;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,7 +39,9 @@ class HealthProbesIT {
             assertThat(probes.ready()).isEqualTo("200 ok");
 
             faults.setFailing(true);
-            assertThatThrownBy(() -> register(channel, 1, 1)).isInstanceOf(StatusRuntimeException.class);
+            assertThatThrownBy(() -> register(channel, 1, 1))
+                    .extracting(LongLivedClient::reason)
+                    .isEqualTo("UNAVAILABLE STORE_UNAVAILABLE");
             assertThat(probes.ready()).isEqualTo("503 not ready");
             assertThat(probes.live()).isEqualTo("200 ok");
 

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeCredentials;
@@ -21,6 +19,7 @@ import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.LongLivedClient;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.RunningGateway;
@@ -91,9 +90,9 @@ class LeasesIT {
 
             assertThat(heartbeat(node, 1).getStatus()).isEqualTo("not_found");
             assertThatThrownBy(() -> register(node, 1))
-                    .isInstanceOfSatisfying(StatusRuntimeException.class, refused -> assertThat(
-                                    refused.getStatus().getCode())
-                            .isEqualTo(Status.Code.FAILED_PRECONDITION));
+                    .hasMessageContaining("(expired)")
+                    .extracting(LongLivedClient::reason)
+                    .isEqualTo("FAILED_PRECONDITION SESSION_ENDED");
             assertThat(status(node, 1)).isEqualTo("failed");
         }
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Channel;
-import io.grpc.Status;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.ClusterWatch;
 import io.rollcall.client.GatewayClient;
@@ -16,6 +15,7 @@ import io.rollcall.server.watch.Replay;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;
+import io.rollcall.systemtests.harness.LongLivedClient;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.v1.GatewayServiceGrpc;
@@ -160,7 +160,7 @@ class WatchIT {
                 MemberChannel admin = operator(gateway, "alpha")) {
             TestWatchClient follower = new TestWatchClient(admin.channel(), new Replay(), 1).awaitInitialMessages();
             gateway.shutDown();
-            assertThat(Status.fromThrowable(follower.awaitClose()).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+            assertThat(LongLivedClient.reason(follower.awaitClose())).isEqualTo("UNAVAILABLE SHUTTING_DOWN");
         }
     }
 }

@@ -179,6 +179,7 @@ class ClusterIT {
                     .isEqualTo(303);
             await().atMost(limit).until(() -> isRefused(blocked));
             assertThat(listed(otherNode)).isEmpty();
+            standby.awaitLogged("Disconnecting alpha/node/1");
         }
     }
 

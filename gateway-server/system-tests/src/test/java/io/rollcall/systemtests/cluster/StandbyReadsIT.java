@@ -162,7 +162,9 @@ class StandbyReadsIT {
             register(atStandby, 1, 11);
             etcdTraffic.acquire();
             long replaced = register(atOwner, 1, 12).getRevision();
-            assertThatThrownBy(() -> register(atStandby, 1, 11)).hasMessageStartingWith("FAILED_PRECONDITION");
+            assertThatThrownBy(() -> register(atStandby, 1, 11))
+                    .extracting(LongLivedClient::reason)
+                    .isEqualTo("FAILED_PRECONDITION SESSION_ENDED");
             assertBehind(CompletableFuture.supplyAsync(() -> healthRevision(atStandby)));
             etcdTraffic.release();
             awaitRevision(atStandby, replaced);

@@ -152,6 +152,13 @@ class UnfitGatewayIT {
                 assertThat(heartbeat(alpha, 1, 11).getStatus()).isEqualTo("acknowledged");
                 register(neighbor, 1, 11);
                 assertThatThrownBy(() -> register(unverifiable, 2, 22)).isInstanceOf(StatusRuntimeException.class);
+                assertThat(new AuditLines(a.dataDir())
+                                .awaitRefusalOf(a.certs()
+                                        .namespace("alpha")
+                                        .node(2)
+                                        .credential()
+                                        .certificate()))
+                        .isEqualTo("NAMESPACE_UNKNOWN");
             }
             // No gateway accepts alpha's heartbeats any more, so its nodes must not expire.
             audit.await(

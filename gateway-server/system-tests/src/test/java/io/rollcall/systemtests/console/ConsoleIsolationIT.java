@@ -84,12 +84,36 @@ class ConsoleIsolationIT {
             }
             for (String namespace : Set.of(OTHER_NAMESPACE, MANAGED_NAMESPACE)) {
                 String path = ConsoleRoutes.path(route, namespace, OTHER_NODE_ID, event);
-                int status = anna.submit(path, Map.of("reason", "isolation test", "confirmed", "yes", "role", "viewer"))
-                        .statusCode();
-                assertThat(status).as("POST " + path).isGreaterThanOrEqualTo(400);
+                int status = submit(anna, path, namespace).statusCode();
+                // Changes through the API require a token, and AdminApiIT tests their isolation.
+                assertThat(status).as("POST " + path).isIn(path.startsWith("/api/") ? List.of(401) : List.of(403, 404));
             }
         }
         assertThat(admin.page("/api/v1/namespaces/" + OTHER_NAMESPACE)).isEqualTo(before);
+
+        // The same requests succeed in the administrator's own namespace.
+        assertThat(content(anna, "/namespaces/alpha", "Accept", "text/html")).contains("data-node-id=\"1\"");
+        assertThat(submit(anna, "/namespaces/alpha/nodes/1/remove", "alpha").statusCode())
+                .isEqualTo(303);
+        assertThat(submit(anna, "/certificates/block", "alpha").statusCode()).isEqualTo(303);
+        assertThat(submit(anna, "/certificates/unblock", "alpha").statusCode()).isEqualTo(303);
+    }
+
+    /** Submits a form with the fields that any route needs to reach its access check. */
+    private static HttpResponse<String> submit(ConsoleHttp user, String path, String namespace) throws Exception {
+        String member = namespace + "/node/1";
+        return user.submit(
+                path + "?serial=1f&member=" + member,
+                Map.ofEntries(
+                        Map.entry("reason", "a test"),
+                        Map.entry("confirmed", "yes"),
+                        Map.entry("role", "viewer"),
+                        Map.entry("member", member),
+                        Map.entry("serial", "1f"),
+                        Map.entry("namespace", namespace),
+                        Map.entry("name", namespace),
+                        Map.entry("lifetime", "1h"),
+                        Map.entry("bootstrap_policy", "once")));
     }
 
     /**

@@ -112,16 +112,26 @@ class ConsoleNonBrowserClientsIT {
         SSLSocketFactory sockets = ConsoleHttp.trusting(gateway.certs().dir().resolve("gateway/ca.pem"))
                 .getSocketFactory();
         int linesBefore = gateway.log().size();
-        for (String headers :
-                List.of("Host: a%zz", "Host: a:port", "Host: a\r\nHost: b", "Host: a\r\nX: " + "x".repeat(40_000))) {
+        Map<String, Integer> statuses = Map.of(
+                "Host: a",
+                200,
+                "Host: a%zz",
+                400,
+                "Host: a:port",
+                400,
+                "Host: a\r\nHost: b",
+                400,
+                "Host: a\r\nX: " + "x".repeat(40_000),
+                431);
+        for (String headers : statuses.keySet()) {
             try (Socket socket = sockets.createSocket(
                     "localhost", URI.create(gateway.consoleUrl()).getPort())) {
                 socket.setSoTimeout(Math.toIntExact(JvmSetup.TIMEOUT.toMillis()));
                 socket.getOutputStream()
                         .write(("GET /signin HTTP/1.1\r\n" + headers + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
-                assertThat(socket.getInputStream().readNBytes(10))
+                assertThat(socket.getInputStream().readNBytes(12))
                         .asString(StandardCharsets.US_ASCII)
-                        .isEqualTo("HTTP/1.1 4");
+                        .isEqualTo("HTTP/1.1 " + statuses.get(headers));
             }
         }
         assertThat(gateway.log().stream().skip(linesBefore))
@@ -131,7 +141,7 @@ class ConsoleNonBrowserClientsIT {
     /** Verifies that malformed requests do not get Jetty's default error page, which lacks the security headers. */
     @Test
     void requestsRejectedByJetty_getTheUsualSecurityHeaders() throws Exception {
-        for (String path : List.of("/%zz", "/a/..;/b", "/" + "x".repeat(40_000))) {
+        for (String path : List.of("/%zz", "/a/..;/b")) {
             try (RawHttp2 connection = RawHttp2.toConsole(gateway).begin()) {
                 connection
                         .frame(
@@ -144,14 +154,18 @@ class ConsoleNonBrowserClientsIT {
                                         Map.entry(":path", path),
                                         Map.entry(":authority", "localhost"))))
                         .flush();
-                String outcome = connection.awaitOutcome(1);
-                assertThat(outcome).as(path).matches("HTTP [34]\\d\\d|reset|disconnected");
-                if (outcome.startsWith("HTTP")) {
-                    assertThat(connection.received())
-                            .contains("content-security-policy: default-src 'none'")
-                            .doesNotContainIgnoringCase("jetty");
-                }
+                assertThat(connection.awaitOutcome(1)).as(path).isEqualTo("HTTP 400");
+                assertThat(connection.received())
+                        .contains("content-security-policy: default-src 'none'")
+                        .doesNotContainIgnoringCase("jetty");
             }
+        }
+        try (RawHttps connection = RawHttps.connect(gateway, "127.0.0.1", JvmSetup.TIMEOUT)) {
+            RawHttps.Response response = connection.get("/" + "x".repeat(40_000), "");
+
+            assertThat(response.status()).isEqualTo(414);
+            assertThat(response.header("content-security-policy")).startsWith("default-src 'none'");
+            assertThat(response.toString()).doesNotContainIgnoringCase("jetty");
         }
     }
 }

@@ -136,7 +136,8 @@ class MetricsTokenIT extends ConsoleTest {
     void everyMethod_requiresTheToken(String method) throws IOException {
         Response response = new RawHttpClient(fixture.certificates, fixture.console.port())
                 .request(method, "/metrics", "Content-Length: 0");
-        assertThat(response.status()).isBetween(400, 499);
+        // Jetty rejects CONNECT with a path before the token is checked.
+        assertThat(response.status()).isEqualTo(method.equals("CONNECT") ? 400 : 401);
         assertThat(response.headers())
                 .containsEntry("cache-control", "no-store")
                 .containsKey("content-security-policy")

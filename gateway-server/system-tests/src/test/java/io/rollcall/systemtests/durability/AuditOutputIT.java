@@ -67,12 +67,12 @@ class AuditOutputIT {
                 Script.output("rollcall-gateway audit export", data, "--namespace", "alpha", "--since=" + since);
         assertThat(export).contains(NodeCalls.address(2)).doesNotContain(NodeCalls.address(1));
         assertThat(export.lines()).allMatch(line -> line.contains("\"chain\":\"alpha\""));
-        assertThat(Script.run("rollcall-gateway audit export", data, "--since=yesterday")
-                        .exit())
-                .isEqualTo(2);
-        assertThat(Script.run("rollcall-gateway audit export", dir.resolve("nowhere"))
-                        .exit())
-                .isEqualTo(2);
+        Script.Result invalidTime = Script.run("rollcall-gateway audit export", data, "--since=yesterday");
+        assertThat(invalidTime.exit()).isEqualTo(2);
+        assertThat(invalidTime.output()).contains("--since", "yesterday");
+        Script.Result missing = Script.run("rollcall-gateway audit export", dir.resolve("nowhere"));
+        assertThat(missing.exit()).isEqualTo(2);
+        assertThat(missing.output()).contains("nowhere", "does not exist");
     }
 
     private static List<String> streamed(GatewayProcess gateway) {

@@ -9,6 +9,7 @@ import io.rollcall.records.IdentityName;
 import io.rollcall.records.ManagedNamespace.Ref;
 import io.rollcall.records.NamespaceSettings;
 import io.rollcall.server.testing.SharedEtcd;
+import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
@@ -100,7 +101,9 @@ class DamagedRecordsIT {
                 MemberChannel stolen = revoked.connect(gateway.gateway())) {
             admin = admin.at(gateway.gateway());
             assertThat(StatsCalls.refusal(intact.channel())).isEmpty();
-            assertThat(StatsCalls.refusal(stolen.channel())).isNotEmpty();
+            assertThat(StatsCalls.refusal(stolen.channel())).isEqualTo("UNAVAILABLE");
+            assertThat(new AuditLines(gateway.gateway().dataDir()).awaitRefusalOf(revoked.certificate()))
+                    .isEqualTo("KEY_NOT_ENROLLED");
             assertThat(admin.unserved())
                     .isEqualTo(DAMAGED.stream().map(name -> name + " damaged").toList());
             for (String name : DAMAGED) {

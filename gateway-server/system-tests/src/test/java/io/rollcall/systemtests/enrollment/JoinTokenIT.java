@@ -359,8 +359,9 @@ class JoinTokenIT {
         EnrollmentClient greedy = newKey();
         greedy.enroll(gateway, token).identity();
 
-        await().pollInterval(Duration.ZERO)
-                .until(() -> greedy.renew(gateway, "node/1").status() == 429);
+        Reply refused = await().pollInterval(Duration.ZERO)
+                .until(() -> greedy.renew(gateway, "node/1"), reply -> reply.status() == 429);
+        assertThat(refused.message()).contains("node/1 has requested credentials too often");
 
         assertThat(newKey().enroll(gateway, token).identity()).isEqualTo("node/2");
     }
@@ -425,17 +426,28 @@ class JoinTokenIT {
 
     @Test
     void aNameThatIsInvalidOrInUse_isRefused() {
-        for (String name : List.of(namespace, "alpha", "gateway", "Alpha")) {
-            assertThatThrownBy(() -> admin.admin().createNamespace(ADMIN, name, NamespaceSettings.DEFAULT))
-                    .as(name)
-                    .isInstanceOf(ActionRefusedException.class);
-        }
+        Map<String, String> problems = Map.of(
+                namespace,
+                "already exists",
+                "alpha",
+                "configuration file",
+                "gateway",
+                "reserved",
+                "Alpha",
+                "characters from a-z");
+        problems.forEach((name, message) -> assertThatThrownBy(
+                        () -> admin.admin().createNamespace(ADMIN, name, NamespaceSettings.DEFAULT))
+                .as(name)
+                .isInstanceOf(ActionRefusedException.class)
+                .hasMessageContaining(message));
     }
 
     private void assertRefused(Reply credentials) throws Exception {
         try (MemberChannel node = credentials.connect(gateway)) {
             assertThat(StatsCalls.refusal(node.channel())).startsWith("UNAVAILABLE");
         }
+        assertThat(new AuditLines(gateway.dataDir()).awaitRefusalOf(credentials.certificate()))
+                .isEqualTo("KEY_NOT_ENROLLED");
     }
 
     private static List<X509Certificate> cas(Reply reply) throws PemException {

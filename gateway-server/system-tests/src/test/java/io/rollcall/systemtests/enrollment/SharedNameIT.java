@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.join.JoinToken;
 import io.rollcall.records.NamespaceSettings;
+import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
@@ -68,7 +69,10 @@ class SharedNameIT {
             }
         }
         try (MemberChannel fromFiles = new MemberChannel(gateway, files.alpha.node(1))) {
-            assertThat(StatsCalls.refusal(fromFiles.channel())).isNotEmpty();
+            assertThat(StatsCalls.refusal(fromFiles.channel())).isEqualTo("UNAVAILABLE");
         }
+        assertThat(new AuditLines(gateway.dataDir())
+                        .awaitRefusalOf(files.alpha.node(1).credential().certificate()))
+                .isEqualTo("CERTIFICATE_UNTRUSTED");
     }
 }

@@ -12,6 +12,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.ConnectivityState;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.records.NamespaceSettings;
+import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
@@ -75,6 +76,8 @@ final class Tenant implements AutoCloseable {
         try (MemberChannel again = credentials.connect(gateway)) {
             assertThatThrownBy(() -> listed(again)).hasMessageContaining("UNAVAILABLE");
         }
+        assertThat(new AuditLines(gateway.dataDir()).awaitRefusalOf(credentials.certificate()))
+                .isEqualTo("CERTIFICATE_UNTRUSTED");
         assertThat(key.renew(gateway, credentials.identity()).error()).isEqualTo("not_enrolled");
     }
 

@@ -99,8 +99,12 @@ class HazelcastIT extends FrameworkScenarios {
                 "credentials", settings(1).get("credentials"),
                 "targets", gateway.target(),
                 "server-name", "other.example.org");
-        assertThatThrownBy(() -> start(config(wrongName))).isInstanceOf(GatewayException.class);
-        assertThatThrownBy(() -> startClient("server-name: other.example.org")).isInstanceOf(GatewayException.class);
+        assertThatThrownBy(() -> start(config(wrongName)))
+                .isInstanceOf(GatewayException.class)
+                .hasMessageContaining("presented a certificate for a different name");
+        assertThatThrownBy(() -> startClient("server-name: other.example.org"))
+                .isInstanceOf(GatewayException.class)
+                .hasMessageContaining("presented a certificate for a different name");
     }
 
     /** After a full restart, the gateway lists the killed members as ready and active until they miss heartbeats. */

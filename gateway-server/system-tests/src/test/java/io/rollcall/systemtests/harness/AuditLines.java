@@ -6,6 +6,7 @@ import io.rollcall.server.audit.AuditSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -79,6 +80,17 @@ public final class AuditLines {
         return Awaitility.await("an audit record for the event " + event)
                 .until(() -> after(skipped, event, filter), found -> !found.isEmpty())
                 .get(0);
+    }
+
+    /**
+     * Waits for the record of a handshake that failed with this certificate, and returns the reason. A gRPC client
+     * reports only UNAVAILABLE, as it does for any other connection failure.
+     */
+    public String awaitRefusalOf(X509Certificate certificate) {
+        String serial = certificate.getSerialNumber().toString(16);
+        return await("certificate-refused", line -> line.path("serial").asText().equals(serial))
+                .path("reason")
+                .asText();
     }
 
     /** Runs SQL statements on the audit log of a gateway with the embedded store. Each must change a row. */

@@ -101,14 +101,20 @@ class BalancerIT {
 
     @Test
     void theConsole_refusesAProxyHeaderFromAnUntrustedAddress() throws Exception {
+        handshakeAfterProxyHeader(BALANCER);
+
+        assertThatThrownBy(() -> handshakeAfterProxyHeader("127.0.0.1")).isInstanceOf(IOException.class);
+    }
+
+    private static void handshakeAfterProxyHeader(String source) throws Exception {
         int port = URI.create(gateway.consoleUrl()).getPort();
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port, InetAddress.getByName(source), 0)) {
             socket.getOutputStream().write(HexFormat.of().parseHex(LOCAL_HEADER));
             SSLSocket tls =
                     (SSLSocket) ConsoleHttp.trusting(gateway.certs().dir().resolve("gateway/ca.pem"))
                             .getSocketFactory()
                             .createSocket(socket, "localhost", port, true);
-            assertThatThrownBy(tls::startHandshake).isInstanceOf(IOException.class);
+            tls.startHandshake();
         }
     }
 

@@ -433,6 +433,7 @@ class CommandLineIT {
     void theProcess_failsIfStandardOutputIsClosed() throws Exception {
         try (ChildProcess process = packagedCommandLine(WITHOUT_STDOUT, List.of(), "--version")) {
             assertThat(process.exitCode()).as("%s", process.lines()).isEqualTo(EXIT_WRITE_FAILED);
+            assertThat(process.lines()).anyMatch(line -> line.contains("cannot write to standard output"));
         }
     }
 
@@ -450,6 +451,7 @@ class CommandLineIT {
                         testDir.resolve("backup.db").toString()),
                 Map.of())) {
             assertThat(backup.exitCode()).as("%s", backup.lines()).isEqualTo(EXIT_WRITE_FAILED);
+            assertThat(backup.lines()).anyMatch(line -> line.contains("cannot be written to standard output"));
         }
     }
 

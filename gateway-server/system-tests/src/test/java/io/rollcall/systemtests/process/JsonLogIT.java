@@ -113,6 +113,7 @@ class JsonLogIT {
         }
 
         assertLogged("The gateway cannot start: ", Map.of("level", "ERROR"));
+        assertLogged(files.key.toString(), Map.of("level", "ERROR"));
     }
 
     @ParameterizedTest(name = "in the file: {0}")

@@ -2,6 +2,7 @@ package io.rollcall.systemtests.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.CodedOutputStream;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.testing.HostileTokens;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -225,7 +226,10 @@ class HostileCallsIT {
                     31, -117, 8
                 })),
                 withEncodedBody(
-                        "a gzip bomb", "INVALID_ARGUMENT BAD_MESSAGE", "gzip", message(1, gzip(new byte[32 << 20]))),
+                        "a gzip bomb",
+                        "INVALID_ARGUMENT BAD_MESSAGE",
+                        "gzip",
+                        message(1, gzip(paddedRegistration(32 << 20)))),
                 withEncodedBody("compressed, but with the identity encoding", "INTERNAL", "identity", compressed),
                 body("compressed, but without grpc-encoding", "INTERNAL", compressed),
                 body("invalid message flags", "INTERNAL", message(0x82, REGISTRATION)));
@@ -245,6 +249,16 @@ class HostileCallsIT {
             out.write(content);
         }
         return compressed.toByteArray();
+    }
+
+    /** Returns a registration with a large unknown field, so that only its size can be a reason to refuse it. */
+    private static byte[] paddedRegistration(int padding) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        out.writeRawBytes(REGISTRATION);
+        out.writeByteArray(1_000, new byte[padding]);
+        out.flush();
+        return bytes.toByteArray();
     }
 
     static Stream<Case> messages() {

@@ -13,6 +13,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.rollcall.devcerts.DevCredentials;
+import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.server.testing.HostileTokens;
 import io.rollcall.systemtests.harness.AnyCall;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -23,6 +24,7 @@ import io.rollcall.systemtests.harness.LongLivedClient;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.RegisterNodeRequest;
+import io.rollcall.v1.RegisterNodeResponse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -32,6 +34,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -237,8 +240,13 @@ class HostileFieldsIT {
         cases.add(withTrailingBytes("an end-group tag without a start", hex("0c")));
         cases.add(withTrailingBytes("an unterminated group", hex("0b")));
         cases.add(withTrailingBytes("deeply nested groups", hex("7b".repeat(10_000))));
+        cases.add(withTrailingBytes("well-formed groups beyond the depth limit of 100", nestedGroups(110)));
         cases.add(withTrailingBytes("a truncated tag", hex("ff")));
         return cases.stream();
+    }
+
+    private static ByteString nestedGroups(int depth) {
+        return hex("7b".repeat(depth) + "7c".repeat(depth));
     }
 
     private static ByteString hex(String digits) {
@@ -267,6 +275,32 @@ class HostileFieldsIT {
         assertThat(LongLivedClient.reason(refusal)).as(refusal.getMessage()).isEqualTo(testCase.expected());
         assertThat(refusal.getStatus().getCode()).isNotIn(Status.Code.UNKNOWN, Status.Code.INTERNAL);
         assertThat(refusal.getMessage() + refusal.getTrailers()).doesNotContain(MARKER);
+    }
+
+    /** Shows that each hostile registration is refused for its fault, and not for what the cases have in common. */
+    @Test
+    void aRegistrationWithinTheLimits_isAccepted(DevNamespace namespace) throws Exception {
+        ByteString request = withMetadataEntries(VALID.toBuilder(), 62, 1)
+                .setIpAddress(MARKER)
+                .setPort(65_535)
+                .addAllCapabilities(Collections.nCopies(62, "x"))
+                .addCapabilities(MARKER)
+                .addCapabilities("x".repeat(128))
+                .putMetadata(MARKER, MARKER)
+                .putMetadata("x".repeat(128), "x".repeat(1_024))
+                .build()
+                .toByteString()
+                .concat(nestedGroups(90));
+
+        try (MemberChannel node = new MemberChannel(gateway, namespace.node(ID))) {
+            byte[] reply = ClientCalls.blockingUnaryCall(
+                    node.channel(),
+                    REGISTER,
+                    CallOptions.DEFAULT.withDeadlineAfter(JvmSetup.TIMEOUT),
+                    request.toByteArray());
+
+            assertThat(RegisterNodeResponse.parseFrom(reply).getStatus()).isEqualTo("registered");
+        }
     }
 
     private static String printable(String text) {

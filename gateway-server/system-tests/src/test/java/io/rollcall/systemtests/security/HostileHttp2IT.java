@@ -152,8 +152,19 @@ class HostileHttp2IT {
         boolean isAfterEndStream = (variant.flags & RawHttp2.END_STREAM) != 0;
         int flags = RawHttp2.END_HEADERS | (isAfterEndStream ? RawHttp2.END_STREAM : 0);
         try (RawHttp2 connection = connect()) {
+            // A flood of valid calls also provokes resets, by exceeding the stream limit. So check first that this
+            // frame alone resets its stream.
+            connection.frame(RawHttp2.HEADERS, flags, 1, call);
+            connection.frame(variant.type, variant.flags, 1, variant.payload).flush();
+            RawHttp2.Frame reply = connection.read();
+            while (connection.error() == null) {
+                reply = connection.read();
+            }
+            assertThat(reply.type()).isEqualTo(RawHttp2.RST_STREAM);
+            assertThat(connection.error()).isNotIn(Http2Error.NO_ERROR, Http2Error.REFUSED_STREAM);
+
             runUntilDisconnected(connection, attacker -> {
-                for (int stream = 1; stream < 2 * FLOOD_SIZE; stream += 2) {
+                for (int stream = 3; stream < 2 * FLOOD_SIZE; stream += 2) {
                     attacker.frame(RawHttp2.HEADERS, flags, stream, call)
                             .frame(variant.type, variant.flags, stream, variant.payload)
                             .flush();
@@ -224,7 +235,7 @@ class HostileHttp2IT {
                 Arguments.of("an unterminated index", new byte[] {-1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1}),
                 Arguments.of("a string longer than the frame", new byte[] {0, 127, -1, -1, -1, 7}),
                 Arguments.of("a table size of 1 GiB", new byte[] {0x3F, -31, -1, -1, -1, 3}),
-                Arguments.of("an invalid Huffman encoding", new byte[] {0, (byte) 0x84, -1, -1, -1, -1}));
+                Arguments.of("an invalid Huffman encoding", new byte[] {0, (byte) 0x84, -1, -1, -1, -1, 0}));
     }
 
     @ParameterizedTest(name = "{0}")

@@ -16,6 +16,7 @@ import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.RunningGateway;
 import io.rollcall.systemtests.harness.ServedMethods;
 import io.rollcall.systemtests.harness.ServedMethods.ServedMethod;
+import io.rollcall.systemtests.harness.StatsCalls;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetNodesRequest;
@@ -229,7 +230,7 @@ abstract class IsolationChecks {
     void i1_callersFromAnotherNamespace_cannotReadOrChangeData_throughAnyMethod() throws Exception {
         GetNodesResponse before = alphaNodes();
         for (DevCredentials otherTenant : List.of(beta.node(1), beta.node(2), beta.operator(), beta.reader())) {
-            try (MemberChannel channel = channel(otherTenant)) {
+            try (MemberChannel channel = channel(otherTenant).connected()) {
                 for (ServedMethod method : methods) {
                     for (Message request :
                             List.of(method.emptyRequest(), method.fullRequest(1), method.fullRequest(2))) {
@@ -358,6 +359,11 @@ abstract class IsolationChecks {
     @Test
     void i1_invalidCredentials_areRefusedByEveryMethod() throws Exception {
         long before = alphaNodes().getRevision();
+        InvalidCredentials control =
+                certificate("without a fault", alpha.issuer().certificate(alpha.nodeSpec(1)));
+        try (MemberChannel channel = new MemberChannel(gateway, control.certificate(), control.token())) {
+            assertThat(StatsCalls.refusal(channel.channel())).isEmpty();
+        }
         for (InvalidCredentials invalid : invalidCredentials()) {
             try (MemberChannel channel = new MemberChannel(gateway, invalid.certificate(), invalid.token())) {
                 for (ServedMethod method : methods) {

@@ -116,22 +116,19 @@ class RefusalsIT {
 
     @Test
     void anUnsignedToken_isRefused() throws Exception {
-        String unsigned = token(TokenSpec::unsigned);
-        try (MemberChannel member = new MemberChannel(gateway, alpha.node(1).credential(), unsigned)) {
-            assertThat(refusalOf(member.channel()).getStatus().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
-        }
+        assertUnauthenticated(token(TokenSpec::unsigned), "TOKEN_MALFORMED");
     }
 
     @Test
     void aCertificateFromAnotherNamespacesCa_failsTheHandshake() throws Exception {
         Credential forged = beta.issuer().certificate(alpha.nodeSpec(1));
         String bound = alpha.tokens().token(alpha.tokens().specFor(forged.certificate()));
-        assertHandshakeFails(forged, bound);
+        assertHandshakeFails(forged, bound, "certificate_untrusted");
     }
 
     @Test
     void noCertificate_failsTheHandshake() throws Exception {
-        assertHandshakeFails(null, alpha.node(1).token());
+        assertHandshakeFails(null, alpha.node(1).token(), "certificate_missing");
     }
 
     @Test
@@ -265,10 +262,12 @@ class RefusalsIT {
         }
     }
 
-    private static void assertHandshakeFails(@Nullable Credential credential, String token) throws Exception {
+    private static void assertHandshakeFails(@Nullable Credential credential, String token, String reason)
+            throws Exception {
         try (MemberChannel member = new MemberChannel(gateway, credential, token)) {
             assertThat(refusalOf(member.channel()).getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         }
+        gateway.awaitLogged("TLS handshake failed: " + reason);
     }
 
     private static StatusRuntimeException refusalOf(Channel channel) {

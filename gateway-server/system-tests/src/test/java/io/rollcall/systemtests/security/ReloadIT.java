@@ -332,6 +332,8 @@ class ReloadIT {
         assertThat(refusal(files.beta.node(3))).isEmpty();
         assertThat(refusal(files.alpha.node(3))).isEmpty();
         assertThat(refusal(newAlphaNode)).isNotEmpty();
+        assertThat(audit.awaitRefusalOf(newAlphaNode.credential().certificate()))
+                .isEqualTo("CERTIFICATE_UNTRUSTED");
         assertUndisturbed();
     }
 

@@ -134,7 +134,8 @@ class RevocationIT {
                 assertThat(outcome.reason()).isIn(REVOKED, "closed");
                 last = Math.max(last, outcome.atNanos());
             }
-            assertThat(refusalOnNewConnection(gateway, files.alpha.node(1))).isNotEmpty();
+            assertThat(refusalOnNewConnection(gateway, files.alpha.node(1)))
+                    .isEqualTo(isCertificate ? "UNAVAILABLE" : "UNAUTHENTICATED TOKEN_INVALID");
             for (Map.Entry<String, TlsClient> client : clients.entrySet()) {
                 Path session = session(client.getKey());
                 assertThat(client.getValue().resume(session))
