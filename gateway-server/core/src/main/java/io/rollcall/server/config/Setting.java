@@ -75,7 +75,7 @@ public final class Setting<T> {
             0,
             65535,
             "HTTPS port for the web console, its API, metrics and health probes. Use 0 to pick a free port.");
-    /** The value is empty if HTTP service discovery is disabled. */
+
     public static final Setting<List<Network>> PROXY_PROTOCOL_FROM = new Setting<>(
             "proxy-protocol-from",
             ReloadMode.AT_START,
