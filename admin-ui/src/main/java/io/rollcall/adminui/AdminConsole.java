@@ -75,7 +75,7 @@ import io.rollcall.https.MonitoringEndpoint;
 import io.rollcall.https.PemIdentity;
 import io.rollcall.https.SecurityHeaders;
 import io.rollcall.net.Network;
-import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.RecordStore;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.URI;
@@ -188,7 +188,7 @@ public final class AdminConsole implements AutoCloseable {
      */
     public static AdminConsole start(
             Settings settings,
-            ConsoleStore store,
+            RecordStore store,
             ConsoleBackend backend,
             ConsoleAudit audit,
             ThreadMonitor threadMonitor,
@@ -212,7 +212,7 @@ public final class AdminConsole implements AutoCloseable {
      */
     static AdminConsole start(
             Settings settings,
-            ConsoleStore store,
+            RecordStore store,
             ConsoleBackend backend,
             ConsoleAudit audit,
             ThreadMonitor threadMonitor,
@@ -428,7 +428,7 @@ public final class AdminConsole implements AutoCloseable {
      *
      * @param conditions the conditions for each write
      */
-    public void removeRoles(String namespace, List<ConsoleStore.Change> conditions) throws IOException {
+    public void removeRoles(String namespace, List<RecordStore.Change> conditions) throws IOException {
         accounts.removeRoles(namespace, conditions);
         tokens.removeRoles(namespace, conditions);
         sessions.endAllIn(namespace, conditions);

@@ -1,7 +1,7 @@
 package io.rollcall.adminui;
 
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.RecordStore;
+import io.rollcall.records.RecordStore.Change;
 import java.io.IOException;
 import java.util.List;
 
@@ -51,7 +51,7 @@ public interface ConsoleActions {
      *
      * @param user the user's name
      * @param address the IP address of the user's browser or program
-     * @param conditions the conditions for every write to the {@link ConsoleStore} on this user's behalf. They fail if
+     * @param conditions the conditions for every write to the {@link RecordStore} on this user's behalf. They fail if
      *     the user's account or API token is changed or removed while the request is in progress.
      */
     record Actor(String user, String address, List<Change> conditions) {}

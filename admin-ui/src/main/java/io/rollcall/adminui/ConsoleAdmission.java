@@ -3,9 +3,9 @@ package io.rollcall.adminui;
 import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.records.CertificateBlock;
-import io.rollcall.records.ConsoleStore;
 import io.rollcall.records.MemberCertificate;
 import io.rollcall.records.QuotaChange;
+import io.rollcall.records.RecordStore;
 import io.rollcall.records.WriteConflictException;
 import java.io.IOException;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.Optional;
 /**
  * The part of {@link ConsoleBackend} that lets administrators block certificates and override the configured quotas.
  * When a method returns, the change is durable and in effect on this gateway. Other gateways that share the
- * {@link ConsoleStore} apply the change shortly afterward.
+ * {@link RecordStore} apply the change shortly afterward.
  *
  * <p>A method throws an {@link IOException} if the change cannot be stored. In that case nothing has changed. The
  * exception is a {@link WriteConflictException} if another request changed the block, the override or the actor's

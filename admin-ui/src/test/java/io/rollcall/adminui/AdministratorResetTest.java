@@ -3,8 +3,8 @@ package io.rollcall.adminui;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.adminui.accounts.ResetRequest;
-import io.rollcall.records.ConsoleStore.Change;
-import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.RecordStore.Change;
+import io.rollcall.records.RecordStore.Kind;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.rollcall.adminui;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.RecordStore.Kind;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;

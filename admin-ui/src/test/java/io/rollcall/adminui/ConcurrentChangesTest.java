@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.accounts.Secrets;
-import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.RecordStore.Kind;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

@@ -12,7 +12,7 @@ import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Role;
 import io.rollcall.https.TestTicker;
 import io.rollcall.https.limits.Caller;
-import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.RecordStore.Kind;
 import io.rollcall.records.StoredRecords;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
@@ -42,21 +42,21 @@ public final class ConsoleFixture implements AutoCloseable {
     final RecordingAudit audit = new RecordingAudit();
     private final TestTicker ticker = new TestTicker();
     private final TestClock clock;
-    final FakeConsoleStore store;
+    final FakeRecordStore store;
     public final Certificates certificates;
     public final Path data;
     public final AdminConsole console;
 
     /** Starts a console whose administrator has already chosen a password. */
     public ConsoleFixture(Path directory, LiveTimings timings) throws IOException, GeneralSecurityException {
-        this(directory, timings, withAdministrator(new FakeConsoleStore()), new TestClock());
+        this(directory, timings, withAdministrator(new FakeRecordStore()), new TestClock());
     }
 
     /**
      * Starts a console with the given directory and store. If both are empty, the console creates the first
      * administrator with a one-time password.
      */
-    ConsoleFixture(Path directory, LiveTimings timings, FakeConsoleStore store, TestClock clock)
+    ConsoleFixture(Path directory, LiveTimings timings, FakeRecordStore store, TestClock clock)
             throws IOException, GeneralSecurityException {
         this(directory, timings, store, clock, Optional.empty(), Optional.empty());
     }
@@ -64,7 +64,7 @@ public final class ConsoleFixture implements AutoCloseable {
     ConsoleFixture(
             Path directory,
             LiveTimings timings,
-            FakeConsoleStore store,
+            FakeRecordStore store,
             TestClock clock,
             Optional<URI> externalUrl,
             Optional<OidcSettings> oidc)
@@ -75,7 +75,7 @@ public final class ConsoleFixture implements AutoCloseable {
     ConsoleFixture(
             Path directory,
             LiveTimings timings,
-            FakeConsoleStore store,
+            FakeRecordStore store,
             TestClock clock,
             Optional<URI> externalUrl,
             Optional<OidcSettings> oidc,
@@ -116,16 +116,11 @@ public final class ConsoleFixture implements AutoCloseable {
             throws IOException, GeneralSecurityException {
         Optional<OidcSettings> settings = Optional.of(oidc.settings(ServerTrust.JVM_DEFAULT, roles));
         return new ConsoleFixture(
-                directory,
-                changesOnlyTimings(200),
-                new FakeConsoleStore(),
-                new TestClock(),
-                Optional.empty(),
-                settings);
+                directory, changesOnlyTimings(200), new FakeRecordStore(), new TestClock(), Optional.empty(), settings);
     }
 
     /** Stores an administrator account, so that the test can sign in with a known password. */
-    static FakeConsoleStore withAdministrator(FakeConsoleStore store) {
+    static FakeRecordStore withAdministrator(FakeRecordStore store) {
         store.put(Kind.ACCOUNT, "admin", """
                 {"name":"admin","access":{"everywhere":"ADMINISTRATOR","namespaces":{}},
                  "password":"%s","version":"1","edit_version":"1"}""".formatted(cheapHash(PASSWORD)));

@@ -16,7 +16,7 @@ public abstract class ConsoleTest {
     @TempDir
     protected Path directory;
 
-    final FakeConsoleStore store = new FakeConsoleStore();
+    final FakeRecordStore store = new FakeRecordStore();
     private final TestClock clock = new TestClock();
 
     protected ConsoleFixture fixture;

@@ -3,7 +3,7 @@ package io.rollcall.adminui;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.adminui.accounts.Accounts;
-import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.RecordStore.Kind;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,7 +97,7 @@ class FirstAdministratorTest extends ConsoleTest {
     @Test
     void aStalePasswordFile_isDeleted() throws Exception {
         stop();
-        FakeConsoleStore used = ConsoleFixture.withAdministrator(new FakeConsoleStore());
+        FakeRecordStore used = ConsoleFixture.withAdministrator(new FakeRecordStore());
         Files.writeString(passwordFile(), "ABCDEFGHJKLMNPQRSTUVWXYZ\n");
         try (ConsoleFixture restarted =
                 new ConsoleFixture(directory, ConsoleFixture.changesOnlyTimings(200), used, new TestClock())) {
@@ -126,7 +126,7 @@ class FirstAdministratorTest extends ConsoleTest {
     @Test
     void gatewaysThatStartTogether_createOnlyOneAdministrator() throws Exception {
         String first = store.get(Kind.ACCOUNT, "admin");
-        FakeConsoleStore shared = new FakeConsoleStore();
+        FakeRecordStore shared = new FakeRecordStore();
         shared.beforeNextCommit(() -> shared.put(Kind.ACCOUNT, "admin", first));
         Accounts second = Accounts.open(
                 shared,

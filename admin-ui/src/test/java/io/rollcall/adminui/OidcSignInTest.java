@@ -11,7 +11,7 @@ import io.rollcall.adminui.oidc.OidcClient;
 import io.rollcall.adminui.oidc.OidcSettings;
 import io.rollcall.adminui.oidc.SignInAttempt;
 import io.rollcall.pem.Pem;
-import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.RecordStore;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
 import java.net.URI;
@@ -45,7 +45,7 @@ class OidcSignInTest {
     @TempDir
     private Path directory;
 
-    private final FakeConsoleStore store = new FakeConsoleStore();
+    private final FakeRecordStore store = new FakeRecordStore();
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private Optional<URI> externalUrl = Optional.empty();
     private FakeOidcProvider provider;
@@ -367,7 +367,7 @@ class OidcSignInTest {
     void signIn_worksAfterTheStoreIsRestoredToATimeBeforeTheCookieKeyExisted() throws Exception {
         provider.groups = List.of("admins");
         assertThat(signInStatus(fixture.newBrowser())).isEqualTo(200);
-        store.put(ConsoleStore.Kind.COOKIE_KEY, "oidc", null);
+        store.put(RecordStore.Kind.COOKIE_KEY, "oidc", null);
         store.notifyListeners();
         assertThat(signInStatus(fixture.newBrowser())).isEqualTo(200);
     }

@@ -9,7 +9,7 @@ import io.rollcall.adminui.AdminConsole.Settings;
 import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.Severity;
-import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.RecordStore;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -310,8 +310,7 @@ class PagesTest extends ConsoleTest {
         return new ObjectMapper().readTree(response.body());
     }
 
-    private static AdminConsole start(Settings settings, ConsoleStore store, ConsoleBackend backend)
-            throws IOException {
+    private static AdminConsole start(Settings settings, RecordStore store, ConsoleBackend backend) throws IOException {
         return TestConsoles.start(settings, store, backend, apiTokens -> List.of());
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.adminui.accounts.Accounts;
 import io.rollcall.adminui.accounts.InitialPassword;
-import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.RecordStore.Kind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a password file exists only if its password works, when the gateways "a" and "b" share the accounts. */
 class SharedAdministratorTest {
-    private final FakeConsoleStore store = new FakeConsoleStore();
+    private final FakeRecordStore store = new FakeRecordStore();
 
     @TempDir
     private Path dir;

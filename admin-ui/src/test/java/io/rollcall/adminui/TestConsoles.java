@@ -2,7 +2,7 @@ package io.rollcall.adminui;
 
 import io.rollcall.adminui.AdminConsole.Monitoring;
 import io.rollcall.adminui.AdminConsole.Settings;
-import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.RecordStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,7 +41,7 @@ public final class TestConsoles {
     }
 
     public static AdminConsole start(
-            Settings settings, ConsoleStore store, ConsoleBackend backend, Monitoring monitoring) throws IOException {
+            Settings settings, RecordStore store, ConsoleBackend backend, Monitoring monitoring) throws IOException {
         return AdminConsole.start(settings, store, backend, new RecordingAudit(), NO_THREAD_MONITOR, monitoring);
     }
 }

@@ -8,7 +8,7 @@ import io.rollcall.adminui.ConsoleAudit.UserAction;
 import io.rollcall.adminui.page.AuditedActions;
 import io.rollcall.adminui.viewer.Access;
 import io.rollcall.adminui.viewer.Viewer;
-import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.RecordStore.Change;
 import java.util.List;
 
 /**

@@ -2,8 +2,8 @@ package io.rollcall.adminui.accounts;
 
 import io.rollcall.adminui.viewer.Access;
 import io.rollcall.https.limits.Caller;
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.RecordStore;
+import io.rollcall.records.RecordStore.Change;
 import io.rollcall.records.StoredRecords;
 import io.rollcall.records.WriteConflictException;
 import java.io.IOException;
@@ -63,7 +63,7 @@ public final class Accounts {
      * @throws IOException if the store or the files are inaccessible or corrupt
      */
     public static Accounts open(
-            ConsoleStore store,
+            RecordStore store,
             Path dataDir,
             String host,
             Optional<InitialPassword> initialPassword,
@@ -73,7 +73,7 @@ public final class Accounts {
         FirstAdministrator firstAdministrator = new FirstAdministrator(dataDir, host, initialPassword);
         StoredRecords<Account> accounts = new StoredRecords<>(
                 store,
-                ConsoleStore.Kind.ACCOUNT,
+                RecordStore.Kind.ACCOUNT,
                 Account.class,
                 (account, before, after) -> firstAdministrator.accountChanged(account));
         Accounts opened = new Accounts(accounts, random, clock, firstAdministrator);

@@ -2,9 +2,9 @@ package io.rollcall.adminui.accounts;
 
 import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.adminui.viewer.Access;
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.records.ConsoleStore.Change;
-import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.RecordStore;
+import io.rollcall.records.RecordStore.Change;
+import io.rollcall.records.RecordStore.Kind;
 import io.rollcall.records.StoredRecords;
 import io.rollcall.records.WriteConflictException;
 import java.io.IOException;
@@ -34,13 +34,13 @@ public final class ApiTokens {
 
     private static final Duration EXPIRED_RETENTION = Duration.ofDays(30);
 
-    private final ConsoleStore store;
+    private final RecordStore store;
     private final StoredRecords<ApiToken> tokens;
     private final SecureRandom random;
     private final Clock clock;
 
     /** @throws IOException if the store is unreadable or corrupt */
-    public ApiTokens(ConsoleStore store, SecureRandom random, Clock clock) throws IOException {
+    public ApiTokens(RecordStore store, SecureRandom random, Clock clock) throws IOException {
         this.store = store;
         this.tokens = new StoredRecords<>(store, Kind.API_TOKEN, ApiToken.class);
         this.random = random;

@@ -5,7 +5,7 @@ import io.javalin.http.Cookie;
 import io.javalin.http.SameSite;
 import io.rollcall.adminui.accounts.Secrets;
 import io.rollcall.adminui.oidc.SignInAttempt;
-import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.RecordStore;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -33,7 +33,7 @@ public final class AttemptCookies {
     private final Clock clock;
 
     /** @throws IOException if the store is unreadable or corrupt */
-    public AttemptCookies(ConsoleStore store, SecureRandom random, Clock clock) throws IOException {
+    public AttemptCookies(RecordStore store, SecureRandom random, Clock clock) throws IOException {
         this.signer = new CookieSigner(store, random);
         this.random = random;
         this.clock = clock;

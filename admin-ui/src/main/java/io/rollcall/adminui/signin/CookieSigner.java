@@ -1,7 +1,7 @@
 package io.rollcall.adminui.signin;
 
 import io.rollcall.adminui.accounts.Secrets;
-import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.RecordStore;
 import io.rollcall.records.StoredRecords;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +15,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Authenticates cookie values with HMAC-SHA256. The key is kept in the {@link ConsoleStore}, so a cookie is valid after
+ * Authenticates cookie values with HMAC-SHA256. The key is kept in the {@link RecordStore}, so a cookie is valid after
  * a restart and at every gateway of a gateway cluster. Thread-safe.
  */
 final class CookieSigner {
@@ -35,8 +35,8 @@ final class CookieSigner {
     }
 
     /** @throws IOException if the store is unreadable or corrupt */
-    CookieSigner(ConsoleStore store, SecureRandom random) throws IOException {
-        this.keys = new StoredRecords<>(store, ConsoleStore.Kind.COOKIE_KEY, Key.class);
+    CookieSigner(RecordStore store, SecureRandom random) throws IOException {
+        this.keys = new StoredRecords<>(store, RecordStore.Kind.COOKIE_KEY, Key.class);
         this.random = random;
         key();
     }

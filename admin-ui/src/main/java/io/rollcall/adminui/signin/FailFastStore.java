@@ -1,7 +1,7 @@
 package io.rollcall.adminui.signin;
 
 import io.rollcall.adminui.StateFreshness;
-import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.RecordStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A store whose writes fail immediately while the gateway has lost contact with etcd. Signing in and viewing pages
  * write to the user's session, and would otherwise wait for etcd to time out (R2).
  */
-public record FailFastStore(ConsoleStore store, StateFreshness gateway) implements ConsoleStore {
+public record FailFastStore(RecordStore store, StateFreshness gateway) implements RecordStore {
     @Override
     public Map<String, String> all(Kind kind, Listener listener) throws IOException {
         return store.all(kind, listener);

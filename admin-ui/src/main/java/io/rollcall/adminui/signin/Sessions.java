@@ -5,8 +5,8 @@ import io.rollcall.adminui.accounts.Accounts;
 import io.rollcall.adminui.accounts.Secrets;
 import io.rollcall.adminui.oidc.OidcUser;
 import io.rollcall.adminui.viewer.Access;
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.RecordStore;
+import io.rollcall.records.RecordStore.Change;
 import io.rollcall.records.StoredRecords;
 import java.io.IOException;
 import java.net.URI;
@@ -63,9 +63,9 @@ public final class Sessions {
      *     created with a different hash are invalid
      * @throws IOException if the store is unreadable or corrupt
      */
-    public Sessions(ConsoleStore store, Accounts accounts, String oidcVersion, SecureRandom random, Clock clock)
+    public Sessions(RecordStore store, Accounts accounts, String oidcVersion, SecureRandom random, Clock clock)
             throws IOException {
-        this.sessions = new StoredRecords<>(store, ConsoleStore.Kind.SESSION, StoredSession.class);
+        this.sessions = new StoredRecords<>(store, RecordStore.Kind.SESSION, StoredSession.class);
         this.accounts = accounts;
         this.oidcVersion = oidcVersion;
         this.random = random;

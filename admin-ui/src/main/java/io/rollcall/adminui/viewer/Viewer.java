@@ -7,8 +7,8 @@ import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleBackend.NamespaceDetail;
 import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
-import io.rollcall.records.ConsoleStore.Change;
 import io.rollcall.records.ManagedNamespace;
+import io.rollcall.records.RecordStore.Change;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 

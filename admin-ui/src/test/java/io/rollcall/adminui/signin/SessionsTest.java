@@ -2,7 +2,7 @@ package io.rollcall.adminui.signin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.adminui.FakeConsoleStore;
+import io.rollcall.adminui.FakeRecordStore;
 import io.rollcall.adminui.accounts.Accounts;
 import io.rollcall.adminui.oidc.Groups;
 import io.rollcall.adminui.oidc.OidcUser;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SessionsTest {
     @Test
     void i4_manyUsersOfOneNamespace_evictOnlyTheirOwnSessions(@TempDir Path directory) throws IOException {
-        FakeConsoleStore store = new FakeConsoleStore();
+        FakeRecordStore store = new FakeRecordStore();
         SecureRandom random = new SecureRandom();
         Clock clock = Clock.systemUTC();
         Sessions sessions = new Sessions(

@@ -231,7 +231,7 @@ public final class Gateway implements AutoCloseable {
         ReloadReports reports = new ReloadReports(alarms, audit.reloads());
 
         // Who may call, and how much
-        DamagedRecords records = new DamagedRecords(cluster.consoleStore());
+        DamagedRecords records = new DamagedRecords(cluster.recordStore());
         quotaOverrides = new QuotaOverrides(records);
         quotas = new NamespaceQuotas(config.namespaceSettings(), quotaOverrides);
         quotaOverrides.onChange(namespace -> {

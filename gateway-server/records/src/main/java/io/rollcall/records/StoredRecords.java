@@ -10,8 +10,8 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.rollcall.records.ConsoleStore.Change;
-import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.RecordStore.Change;
+import io.rollcall.records.RecordStore.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A write-through cache of all records of one kind in a {@link ConsoleStore}. Changes made by other gateways that share
+ * A write-through cache of all records of one kind in a {@link RecordStore}. Changes made by other gateways that share
  * the store appear automatically. Each write names the record that it replaces, and is refused if the store no longer
  * has that record. Thread-safe.
  *
@@ -54,7 +54,7 @@ public final class StoredRecords<T> {
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
             .build();
 
-    private final ConsoleStore store;
+    private final RecordStore store;
     private final Kind kind;
     private final Class<T> type;
     private final Listener<T> listener;
@@ -91,12 +91,12 @@ public final class StoredRecords<T> {
     }
 
     /** @throws IOException if the store cannot be read or contains a record that cannot be parsed as {@code type} */
-    public StoredRecords(ConsoleStore store, Kind kind, Class<T> type) throws IOException {
+    public StoredRecords(RecordStore store, Kind kind, Class<T> type) throws IOException {
         this(store, kind, type, (record, before, after) -> {});
     }
 
     /** Loads the records and registers a listener for later changes. */
-    public StoredRecords(ConsoleStore store, Kind kind, Class<T> type, Listener<T> listener) throws IOException {
+    public StoredRecords(RecordStore store, Kind kind, Class<T> type, Listener<T> listener) throws IOException {
         this.store = store;
         this.kind = kind;
         this.type = type;
@@ -289,7 +289,7 @@ public final class StoredRecords<T> {
         try {
             return JSON.writeValueAsString(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize a console record", e);
+            throw new IllegalStateException("cannot serialize a record", e);
         }
     }
 }

@@ -3,7 +3,7 @@ package io.rollcall.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.RecordStore.Kind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ class StoredRecordsTest {
     record Word(String text) {}
 
     /** A store for one kind of record, which delivers change notifications only on request. */
-    private static final class SharedStore implements ConsoleStore {
+    private static final class SharedStore implements RecordStore {
         private final Map<String, String> records = new HashMap<>();
         private final List<Listener> listeners = new ArrayList<>();
         private final List<Consumer<Listener>> unreported = new ArrayList<>();

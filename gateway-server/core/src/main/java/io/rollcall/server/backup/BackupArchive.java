@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
-import io.rollcall.server.store.ConsoleRecord;
+import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.sqlite.RegistryCopy;
 import io.rollcall.server.store.sqlite.UnusableDatabaseException;
@@ -59,7 +59,7 @@ final class BackupArchive {
     private record Manifest(
             int format,
             String time,
-            List<ConsoleRecord> records,
+            List<RawRecord> records,
             @Nullable String metricsToken) {}
 
     /** A verified backup, and the SHA-256 hash of its file in hex. */

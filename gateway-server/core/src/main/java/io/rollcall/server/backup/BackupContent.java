@@ -1,7 +1,7 @@
 package io.rollcall.server.backup;
 
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.server.store.ConsoleRecord;
+import io.rollcall.records.RecordStore;
+import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.StoreContent;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,25 +27,25 @@ record BackupContent(Instant time, StoreContent store, Optional<String> metricsT
                         .mapToLong(namespace -> namespace.state().nodes().size())
                         .sum(),
                 "node"));
-        List<ConsoleRecord> records = store.records();
-        parts.add(count(records, ConsoleStore.Kind.ACCOUNT, "account"));
-        parts.add(count(records, ConsoleStore.Kind.API_TOKEN, "API token"));
-        parts.add(count(records, ConsoleStore.Kind.CERTIFICATE_BLOCK, "certificate block"));
-        parts.add(count(records, ConsoleStore.Kind.QUOTA_CHANGE, "quota override"));
+        List<RawRecord> records = store.records();
+        parts.add(count(records, RecordStore.Kind.ACCOUNT, "account"));
+        parts.add(count(records, RecordStore.Kind.API_TOKEN, "API token"));
+        parts.add(count(records, RecordStore.Kind.CERTIFICATE_BLOCK, "certificate block"));
+        parts.add(count(records, RecordStore.Kind.QUOTA_CHANGE, "quota override"));
         if (hasManagedNamespaces()) {
-            parts.add(count(records, ConsoleStore.Kind.MANAGED_NAMESPACE, "managed namespace"));
-            parts.add(count(records, ConsoleStore.Kind.ENROLLED_IDENTITY, "enrolled key"));
-            parts.add(count(records, ConsoleStore.Kind.JOIN_TOKEN, "join token"));
+            parts.add(count(records, RecordStore.Kind.MANAGED_NAMESPACE, "managed namespace"));
+            parts.add(count(records, RecordStore.Kind.ENROLLED_IDENTITY, "enrolled key"));
+            parts.add(count(records, RecordStore.Kind.JOIN_TOKEN, "join token"));
         }
         parts.add(metricsToken.isPresent() ? "the metrics token" : "no metrics token");
         return String.join(", ", parts);
     }
 
     boolean hasManagedNamespaces() {
-        return store.records().stream().anyMatch(record -> record.hasKind(ConsoleStore.Kind.MANAGED_NAMESPACE));
+        return store.records().stream().anyMatch(record -> record.hasKind(RecordStore.Kind.MANAGED_NAMESPACE));
     }
 
-    private static String count(List<ConsoleRecord> records, ConsoleStore.Kind kind, String noun) {
+    private static String count(List<RawRecord> records, RecordStore.Kind kind, String noun) {
         return count(records.stream().filter(record -> record.hasKind(kind)).count(), noun);
     }
 

@@ -1,6 +1,6 @@
 package io.rollcall.server.backup;
 
-import io.rollcall.server.store.ConsoleRecord;
+import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
 import java.io.Closeable;
@@ -16,7 +16,7 @@ interface BackupStore extends Closeable {
      * @param registry the registry id, or an empty string if there is no readable registry
      * @param records the console's records, or empty if they are missing or unreadable
      */
-    record Existing(String registry, Optional<List<ConsoleRecord>> records) {}
+    record Existing(String registry, Optional<List<RawRecord>> records) {}
 
     /** Describes the store in messages. */
     String name();

@@ -1,13 +1,13 @@
 package io.rollcall.server.backup;
 
-import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.RecordStore.Kind;
 import io.rollcall.server.config.ConfigException;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.ops.system.FileFailure;
-import io.rollcall.server.store.ConsoleRecord;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.DurableFiles;
+import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
@@ -107,7 +107,7 @@ public final class Backups implements Closeable {
     private BackupContent read() throws IOException {
         Instant time = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         StoreContent all = store.read();
-        List<ConsoleRecord> records = all.records().stream()
+        List<RawRecord> records = all.records().stream()
                 .filter(record -> EXCLUDED.stream().noneMatch(record::hasKind))
                 .toList();
         return new BackupContent(
@@ -152,7 +152,7 @@ public final class Backups implements Closeable {
         try (lock) {
             UnreleasedData.requireNone(dataDir);
             Optional<BackupStore.Existing> existing = store.prepareRestore();
-            Optional<List<ConsoleRecord>> replaced = existing.flatMap(BackupStore.Existing::records);
+            Optional<List<RawRecord>> replaced = existing.flatMap(BackupStore.Existing::records);
             String consequences =
                     UndoneRevocations.warning(replaced, backup.store().records());
             if (existing.isPresent() && !replace) {
@@ -177,8 +177,8 @@ public final class Backups implements Closeable {
         }
     }
 
-    private BackupContent hideLostTenants(BackupContent backup, List<ConsoleRecord> existing) {
-        List<ConsoleRecord> records = LostTenants.hide(existing, backup.store().records(), clock.instant());
+    private BackupContent hideLostTenants(BackupContent backup, List<RawRecord> existing) {
+        List<RawRecord> records = LostTenants.hide(existing, backup.store().records(), clock.instant());
         return new BackupContent(
                 backup.time(), new StoreContent(backup.store().namespaces(), records), backup.metricsToken());
     }

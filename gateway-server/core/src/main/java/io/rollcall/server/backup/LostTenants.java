@@ -1,10 +1,10 @@
 package io.rollcall.server.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.rollcall.records.ConsoleStore.Kind;
 import io.rollcall.records.NamespaceDeletion;
+import io.rollcall.records.RecordStore.Kind;
 import io.rollcall.records.StoredRecords;
-import io.rollcall.server.store.ConsoleRecord;
+import io.rollcall.server.store.RawRecord;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ final class LostTenants {
     private LostTenants() {}
 
     /** Adds a {@link NamespaceDeletion#ofRestore} to the backup's records for each name whose tenant has changed. */
-    static List<ConsoleRecord> hide(List<ConsoleRecord> existing, List<ConsoleRecord> backup, Instant now) {
+    static List<RawRecord> hide(List<RawRecord> existing, List<RawRecord> backup, Instant now) {
         Set<String> names = new TreeSet<>(changed(existing, backup, Kind.NAMESPACE_DELETION, ""));
         names.addAll(changed(existing, backup, Kind.MANAGED_NAMESPACE, "/id"));
         // An unfinished deletion must resume. It hides all earlier events when it ends.
@@ -29,16 +29,15 @@ final class LostTenants {
                 names.remove(name);
             }
         });
-        List<ConsoleRecord> records = new ArrayList<>(backup);
+        List<RawRecord> records = new ArrayList<>(backup);
         records.removeIf(record -> record.hasKind(Kind.NAMESPACE_DELETION) && names.contains(record.key()));
-        names.forEach(name -> records.add(new ConsoleRecord(
+        names.forEach(name -> records.add(new RawRecord(
                 Kind.NAMESPACE_DELETION.name(), name, StoredRecords.toJson(NamespaceDeletion.ofRestore(name, now)))));
         return records;
     }
 
     /** Returns the keys of the existing records that the backup lacks, or that differ from it at a JSON pointer. */
-    private static List<String> changed(
-            List<ConsoleRecord> existing, List<ConsoleRecord> backup, Kind kind, String pointer) {
+    private static List<String> changed(List<RawRecord> existing, List<RawRecord> backup, Kind kind, String pointer) {
         Map<String, JsonNode> restored = UndoneRevocations.parse(backup, kind);
         return UndoneRevocations.parse(existing, kind).entrySet().stream()
                 .filter(record -> !restored.containsKey(record.getKey())

@@ -1,14 +1,14 @@
 package io.rollcall.server.backup;
 
-import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.RecordStore;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
-import io.rollcall.server.store.ConsoleRecord;
+import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.sqlite.DatabaseRestore;
 import io.rollcall.server.store.sqlite.RegistryCopy;
-import io.rollcall.server.store.sqlite.SqliteConsoleStore;
+import io.rollcall.server.store.sqlite.SqliteRecordStore;
 import io.rollcall.server.store.sqlite.SqliteStore;
 import io.rollcall.server.store.sqlite.UnusableDatabaseException;
 import java.io.IOException;
@@ -41,7 +41,7 @@ final class SqliteBackupStore implements BackupStore {
     @Override
     public StoreContent read() throws IOException {
         pending.requireNone();
-        List<ConsoleRecord> before = SqliteConsoleStore.readAll(dataDir).orElse(List.of());
+        List<RawRecord> before = SqliteRecordStore.readAll(dataDir).orElse(List.of());
         StoreContent content;
         try (TemporaryDirectory temporary = new TemporaryDirectory()) {
             RegistryCopy.copy(dataDir, temporary.database());
@@ -55,15 +55,15 @@ final class SqliteBackupStore implements BackupStore {
     }
 
     /** A backup without the records would unblock all certificates when it is restored (D3). */
-    private List<ConsoleRecord> readRecords() throws IOException {
-        return SqliteConsoleStore.readAll(dataDir)
+    private List<RawRecord> readRecords() throws IOException {
+        return SqliteRecordStore.readAll(dataDir)
                 .orElseThrow(
                         () -> new IOException(name() + " has no console.db; restore that file, or an earlier backup"));
     }
 
-    private static List<ConsoleRecord> deletions(List<ConsoleRecord> records) {
+    private static List<RawRecord> deletions(List<RawRecord> records) {
         return records.stream()
-                .filter(record -> record.hasKind(ConsoleStore.Kind.NAMESPACE_DELETION))
+                .filter(record -> record.hasKind(RecordStore.Kind.NAMESPACE_DELETION))
                 .toList();
     }
 
@@ -85,14 +85,14 @@ final class SqliteBackupStore implements BackupStore {
             return Optional.empty();
         }
         String registry = "";
-        Optional<List<ConsoleRecord>> records = Optional.empty();
+        Optional<List<RawRecord>> records = Optional.empty();
         try {
             registry = DatabaseRestore.verifyRegistry(dataDir).orElse("");
         } catch (UnusableDatabaseException e) {
             log.warn("the existing registry cannot be read: {}", e.problem());
         }
         try {
-            records = SqliteConsoleStore.readAll(dataDir);
+            records = SqliteRecordStore.readAll(dataDir);
         } catch (UnusableDatabaseException e) {
             log.warn("the existing console records cannot be read: {}", e.problem());
         }

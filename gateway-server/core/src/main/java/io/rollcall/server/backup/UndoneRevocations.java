@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.collect.Maps;
-import io.rollcall.records.ConsoleStore.Kind;
-import io.rollcall.server.store.ConsoleRecord;
+import io.rollcall.records.RecordStore.Kind;
+import io.rollcall.server.store.RawRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ final class UndoneRevocations {
     private UndoneRevocations() {}
 
     /** Returns a warning for the operator. It can have several lines. */
-    static String warning(Optional<List<ConsoleRecord>> existing, List<ConsoleRecord> backup) throws IOException {
+    static String warning(Optional<List<RawRecord>> existing, List<RawRecord> backup) throws IOException {
         if (existing.isEmpty()) {
             return "Warning: a restore undoes the revocations that were made after the backup: certificate blocks,"
                     + " changed passwords and roles, revoked or replaced keys, used or revoked join tokens, and deleted"
@@ -37,7 +37,7 @@ final class UndoneRevocations {
                 + " to find the revocations.";
     }
 
-    private static List<String> list(List<ConsoleRecord> existing, List<ConsoleRecord> backup) throws IOException {
+    private static List<String> list(List<RawRecord> existing, List<RawRecord> backup) throws IOException {
         List<String> undone = new ArrayList<>();
         Maps.difference(byKey(existing, Kind.CERTIFICATE_BLOCK), byKey(backup, Kind.CERTIFICATE_BLOCK))
                 .entriesOnlyOnLeft()
@@ -68,7 +68,7 @@ final class UndoneRevocations {
     }
 
     /** Lists the changes to managed namespaces without which a key or a join token would work again. */
-    private static List<String> enrollmentChanges(List<ConsoleRecord> existing, List<ConsoleRecord> backup) {
+    private static List<String> enrollmentChanges(List<RawRecord> existing, List<RawRecord> backup) {
         List<String> undone = new ArrayList<>();
         Map<String, JsonNode> namespaces = parse(existing, Kind.MANAGED_NAMESPACE);
         Map<String, JsonNode> identities = parse(existing, Kind.ENROLLED_IDENTITY);
@@ -112,7 +112,7 @@ final class UndoneRevocations {
     }
 
     /** Treats a damaged record as empty, because the damage may be the reason for the restore. */
-    static Map<String, JsonNode> parse(List<ConsoleRecord> records, Kind kind) {
+    static Map<String, JsonNode> parse(List<RawRecord> records, Kind kind) {
         return new TreeMap<>(Maps.transformValues(byKey(records, kind), json -> {
             try {
                 return JSON.readTree(json);
@@ -122,7 +122,7 @@ final class UndoneRevocations {
         }));
     }
 
-    private static Map<String, String> byKey(List<ConsoleRecord> records, Kind kind) {
+    private static Map<String, String> byKey(List<RawRecord> records, Kind kind) {
         Map<String, String> byKey = new TreeMap<>();
         records.stream()
                 .filter(record -> record.hasKind(kind))

@@ -3,7 +3,7 @@ package io.rollcall.server.cluster;
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.base.Throwables;
 import com.google.common.io.Closer;
-import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.RecordStore;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.auth.trust.TrustPolicies;
 import io.rollcall.server.cluster.forward.Forwarding;
@@ -104,7 +104,7 @@ public interface Cluster extends Reloadable, AutoCloseable {
     RegistryStore registryStore();
 
     /** Returns the store of accounts, certificate blocks and quota overrides. */
-    ConsoleStore consoleStore();
+    RecordStore recordStore();
 
     /** Returns whether the registry survives a restart. */
     boolean isDurable();

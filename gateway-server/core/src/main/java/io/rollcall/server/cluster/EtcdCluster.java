@@ -3,7 +3,7 @@ package io.rollcall.server.cluster;
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.io.Closer;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.RecordStore;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.audit.AuditSettings;
 import io.rollcall.server.audit.RestoreAudit;
@@ -54,8 +54,8 @@ import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.etcd.EtcdAddress;
 import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdCompactor;
-import io.rollcall.server.store.etcd.EtcdConsoleStore;
 import io.rollcall.server.store.etcd.EtcdKeys;
+import io.rollcall.server.store.etcd.EtcdRecordStore;
 import io.rollcall.server.store.etcd.EtcdStore;
 import io.rollcall.server.store.etcd.KeyListener;
 import io.rollcall.server.store.etcd.RestoreHistory;
@@ -83,7 +83,7 @@ final class EtcdCluster implements Cluster {
     private final Audit audit;
     private final AuditSink auditSink;
     private final EtcdStore store;
-    private final EtcdConsoleStore consoleStore;
+    private final EtcdRecordStore recordStore;
     private final MemberPublisher publisher;
     private final FitnessReporter fitness;
     private final OwnershipLoop loop;
@@ -144,8 +144,8 @@ final class EtcdCluster implements Cluster {
         for (RestoreRecord restore : RestoreHistory.unseen(etcd, keys, seen, store.registryId())) {
             audit.trail().record(RestoreAudit.event(restore, clock.instant()));
         }
-        consoleStore = new EtcdConsoleStore(etcd, keys, store.freshness(), store.rollbackDetector());
-        resources.register(consoleStore::close);
+        recordStore = new EtcdRecordStore(etcd, keys, store.freshness(), store.rollbackDetector());
+        resources.register(recordStore::close);
 
         // This gateway's membership and ownership
         publisher = new MemberPublisher(etcd, keys, self, lease, clock, ticker);
@@ -226,8 +226,8 @@ final class EtcdCluster implements Cluster {
     }
 
     @Override
-    public ConsoleStore consoleStore() {
-        return consoleStore;
+    public RecordStore recordStore() {
+        return recordStore;
     }
 
     @Override

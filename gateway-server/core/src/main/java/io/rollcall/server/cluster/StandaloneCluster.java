@@ -2,7 +2,7 @@ package io.rollcall.server.cluster;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.io.Closer;
-import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.RecordStore;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.audit.AuditSettings;
 import io.rollcall.server.auth.trust.TrustPolicies;
@@ -20,7 +20,7 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.memory.InMemoryStore;
 import io.rollcall.server.store.sqlite.LostDatabases;
-import io.rollcall.server.store.sqlite.SqliteConsoleStore;
+import io.rollcall.server.store.sqlite.SqliteRecordStore;
 import io.rollcall.server.store.sqlite.SqliteStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ final class StandaloneCluster implements Cluster {
     private final Closer resources;
     private final Audit audit;
     private final RegistryStore store;
-    private final SqliteConsoleStore consoleStore;
+    private final SqliteRecordStore recordStore;
 
     /** @param resources receives everything that this constructor opens, and is closed by {@link #close} */
     StandaloneCluster(GatewayConfig config, Path dataDir, Alarms alarms, Clock clock, Ticker ticker, Closer resources)
@@ -50,8 +50,8 @@ final class StandaloneCluster implements Cluster {
         resources.register(store::close);
         audit = Audit.open(dataDir, embedded, AuditSettings.from(config), clock, ticker, Version.current(), alarms);
         resources.register(audit::close);
-        consoleStore = SqliteConsoleStore.open(dataDir);
-        resources.register(consoleStore::close);
+        recordStore = SqliteRecordStore.open(dataDir);
+        resources.register(recordStore::close);
     }
 
     @Override
@@ -72,8 +72,8 @@ final class StandaloneCluster implements Cluster {
     }
 
     @Override
-    public ConsoleStore consoleStore() {
-        return consoleStore;
+    public RecordStore recordStore() {
+        return recordStore;
     }
 
     @Override

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.rollcall.adminui.AdminConsole;
 import io.rollcall.adminui.accounts.InitialPassword;
 import io.rollcall.net.HostPort;
-import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.RecordStore;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.cluster.Cluster;
 import io.rollcall.server.config.GatewayConfig;
@@ -102,7 +102,7 @@ public final class ConsoleServer implements Reloadable, AutoCloseable {
                         config.get(Setting.CONSOLE_URL),
                         OidcConfigReader.of(config),
                         cluster.status().isPresent()),
-                cluster.consoleStore(),
+                cluster.recordStore(),
                 backend,
                 new ConsoleActionAudit(audit, clock),
                 threads,
@@ -166,7 +166,7 @@ public final class ConsoleServer implements Reloadable, AutoCloseable {
     }
 
     /** See {@link AdminConsole#removeRoles}. */
-    public void removeRoles(String namespace, List<ConsoleStore.Change> conditions) throws IOException {
+    public void removeRoles(String namespace, List<RecordStore.Change> conditions) throws IOException {
         requireNonNull(console).removeRoles(namespace, conditions);
     }
 

@@ -1,9 +1,9 @@
 package io.rollcall.server.deletion;
 
 import com.google.common.collect.Sets;
-import io.rollcall.records.ConsoleStore.Change;
 import io.rollcall.records.NamespaceDeletion;
 import io.rollcall.records.NamespaceDeletion.Completion;
+import io.rollcall.records.RecordStore.Change;
 import io.rollcall.server.cluster.ClusterStatus;
 import io.rollcall.server.enroll.Enrollment;
 import io.rollcall.server.namespace.NamespaceName;

@@ -1,10 +1,10 @@
 package io.rollcall.server.deletion;
 
 import com.google.common.collect.Comparators;
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.records.ConsoleStore.Change;
 import io.rollcall.records.NamespaceDeletion;
 import io.rollcall.records.NamespaceDeletion.Completion;
+import io.rollcall.records.RecordStore;
+import io.rollcall.records.RecordStore.Change;
 import io.rollcall.records.StoredRecords;
 import io.rollcall.records.WriteConflictException;
 import io.rollcall.server.audit.Audit;
@@ -49,7 +49,7 @@ final class Deletions {
      * @throws IOException if the store is unreadable or corrupt
      */
     Deletions(
-            ConsoleStore store,
+            RecordStore store,
             Registry registry,
             Audit audit,
             Alarms alarms,
@@ -63,7 +63,7 @@ final class Deletions {
         this.clock = clock;
         records = new StoredRecords<>(
                 store,
-                ConsoleStore.Kind.NAMESPACE_DELETION,
+                RecordStore.Kind.NAMESPACE_DELETION,
                 NamespaceDeletion.class,
                 (deletion, before, after) -> apply(deletion));
         records.all().forEach(this::applyAtStartup);

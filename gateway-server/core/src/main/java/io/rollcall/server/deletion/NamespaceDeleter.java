@@ -1,9 +1,9 @@
 package io.rollcall.server.deletion;
 
-import io.rollcall.records.ConsoleStore.Change;
-import io.rollcall.records.ConsoleStore.Kind;
 import io.rollcall.records.ManagedNamespace;
 import io.rollcall.records.NamespaceDeletion;
+import io.rollcall.records.RecordStore.Change;
+import io.rollcall.records.RecordStore.Kind;
 import io.rollcall.server.enroll.state.Administrator;
 import io.rollcall.server.enroll.state.ChangeRefusedException;
 import io.rollcall.server.enroll.state.ManagedNamespaces;

@@ -1,6 +1,6 @@
 package io.rollcall.server.deletion;
 
-import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.RecordStore.Change;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,8 +1,8 @@
 package io.rollcall.server.limits;
 
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.records.ConsoleStore.Change;
 import io.rollcall.records.QuotaChange;
+import io.rollcall.records.RecordStore;
+import io.rollcall.records.RecordStore.Change;
 import io.rollcall.records.StoredRecords;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.Settings;
@@ -26,10 +26,10 @@ public final class QuotaOverrides implements NamespaceQuotas.Overrides {
     private volatile Consumer<NamespaceName> onChange = namespace -> {};
 
     /** @throws IOException if the store is unreadable or corrupt */
-    public QuotaOverrides(ConsoleStore store) throws IOException {
+    public QuotaOverrides(RecordStore store) throws IOException {
         changes = new StoredRecords<>(
                 store,
-                ConsoleStore.Kind.QUOTA_CHANGE,
+                RecordStore.Kind.QUOTA_CHANGE,
                 QuotaChange.class,
                 (change, before, after) -> onChange.accept(new NamespaceName(change.namespace())));
     }

@@ -1,6 +1,6 @@
 package io.rollcall.server.store;
 
-import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.RecordStore;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.text.Printable;
 import java.io.IOException;
@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * not served, because the record may have been a revocation (D3). Damage to any other record still stops the start.
  * Thread-safe.
  */
-public final class DamagedRecords implements ConsoleStore {
-    private final ConsoleStore store;
+public final class DamagedRecords implements RecordStore {
+    private final RecordStore store;
     private final Map<NamespaceName, List<Change>> removals = new ConcurrentHashMap<>();
     private final Map<NamespaceName, String> problems = new ConcurrentHashMap<>();
 
-    public DamagedRecords(ConsoleStore store) {
+    public DamagedRecords(RecordStore store) {
         this.store = store;
     }
 

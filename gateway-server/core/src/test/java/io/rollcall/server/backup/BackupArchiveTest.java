@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.backup.SampleData.State;
-import io.rollcall.server.store.ConsoleRecord;
+import io.rollcall.server.store.RawRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -73,7 +73,7 @@ class BackupArchiveTest {
         assertThat(read(zip(manifest, registry)))
                 .isEqualTo(new State(
                         State.of(SampleData.NEW).namespaces(),
-                        Set.of(new ConsoleRecord("ACCOUNT", "ana", "{}")),
+                        Set.of(new RawRecord("ACCOUNT", "ana", "{}")),
                         Optional.of("token")));
         assertThatThrownBy(() -> read(zip("{\"format\":3,\"other\":1}", registry)))
                 .hasMessageContaining("written by a newer version");

@@ -2,11 +2,11 @@ package io.rollcall.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.records.ConsoleStore.Kind;
 import io.rollcall.records.NamespaceDeletion;
 import io.rollcall.records.NamespaceDeletion.Completion;
+import io.rollcall.records.RecordStore.Kind;
 import io.rollcall.records.StoredRecords;
-import io.rollcall.server.store.ConsoleRecord;
+import io.rollcall.server.store.RawRecord;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -16,15 +16,15 @@ import org.junit.jupiter.api.Test;
 class LostTenantsTest {
     private static final Instant NOW = Instant.parse("2026-01-02T00:00:00Z");
     private static final NamespaceDeletion STARTED = new NamespaceDeletion("shop", "ana", Instant.EPOCH, null);
-    private static final ConsoleRecord DELETED = stored(STARTED.with(new Completion(Instant.EPOCH, "registry", 4)));
-    private static final ConsoleRecord HIDDEN = stored(NamespaceDeletion.ofRestore("shop", NOW));
+    private static final RawRecord DELETED = stored(STARTED.with(new Completion(Instant.EPOCH, "registry", 4)));
+    private static final RawRecord HIDDEN = stored(NamespaceDeletion.ofRestore("shop", NOW));
 
-    private static ConsoleRecord stored(NamespaceDeletion deletion) {
-        return new ConsoleRecord(Kind.NAMESPACE_DELETION.name(), "shop", StoredRecords.toJson(deletion));
+    private static RawRecord stored(NamespaceDeletion deletion) {
+        return new RawRecord(Kind.NAMESPACE_DELETION.name(), "shop", StoredRecords.toJson(deletion));
     }
 
-    private static ConsoleRecord managed(String id) {
-        return new ConsoleRecord(Kind.MANAGED_NAMESPACE.name(), "shop", "{\"id\":\"" + id + "\"}");
+    private static RawRecord managed(String id) {
+        return new RawRecord(Kind.MANAGED_NAMESPACE.name(), "shop", "{\"id\":\"" + id + "\"}");
     }
 
     @Test
@@ -36,7 +36,7 @@ class LostTenantsTest {
 
     @Test
     void anUnchangedTenant_andAnUnfinishedDeletion_areRestoredAsTheyWere() {
-        List<ConsoleRecord> same = List.of(DELETED, managed("2"));
+        List<RawRecord> same = List.of(DELETED, managed("2"));
         assertThat(LostTenants.hide(same, same, NOW)).isEqualTo(same);
         assertThat(LostTenants.hide(same, List.of(stored(STARTED)), NOW)).containsExactly(stored(STARTED));
     }

@@ -1,11 +1,11 @@
 package io.rollcall.server.backup;
 
 import com.google.common.collect.Maps;
-import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.RecordStore.Kind;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
-import io.rollcall.server.store.ConsoleRecord;
+import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.sqlite.RegistryCopy;
@@ -25,7 +25,7 @@ import java.util.Set;
 final class SampleData {
     static final Instant TIME = Instant.parse("2030-01-02T03:04:05Z");
     static final Clock CLOCK = Clock.fixed(TIME, ZoneOffset.UTC);
-    static final ConsoleRecord SESSION = record(Kind.SESSION, "hash", "{}");
+    static final RawRecord SESSION = record(Kind.SESSION, "hash", "{}");
 
     /** Has enough nodes for two batches in etcd, and a kind of record that this version does not use. */
     static final BackupContent NEW = content(
@@ -35,7 +35,7 @@ final class SampleData {
             record(Kind.ACCOUNT, "ana", "{\"password\":\"first\"}"),
             record(Kind.ACCOUNT, "bob", "{}"),
             record(Kind.API_TOKEN, "hash", "{\"name\":\"job\"}"),
-            new ConsoleRecord("FUTURE_KIND", "alpha/7", "{}"));
+            new RawRecord("FUTURE_KIND", "alpha/7", "{}"));
 
     static final BackupContent OLD = content(
             "beta",
@@ -48,7 +48,7 @@ final class SampleData {
     private SampleData() {}
 
     /** The parts of a gateway's state that must change together. */
-    record State(Map<NamespaceName, NamespaceState> namespaces, Set<ConsoleRecord> records, Optional<String> token) {
+    record State(Map<NamespaceName, NamespaceState> namespaces, Set<RawRecord> records, Optional<String> token) {
         static State of(BackupContent content) {
             return of(content.store(), content.metricsToken());
         }
@@ -61,11 +61,11 @@ final class SampleData {
         }
     }
 
-    private static ConsoleRecord record(Kind kind, String key, String json) {
-        return new ConsoleRecord(kind.name(), key, json);
+    private static RawRecord record(Kind kind, String key, String json) {
+        return new RawRecord(kind.name(), key, json);
     }
 
-    private static BackupContent content(String name, int nodes, String token, ConsoleRecord... records) {
+    private static BackupContent content(String name, int nodes, String token, RawRecord... records) {
         ScriptedNamespace namespace = new ScriptedNamespace(name);
         for (int id = 1; id <= nodes; id++) {
             namespace.register(id, id);

@@ -17,7 +17,7 @@ import io.rollcall.server.store.etcd.SeenRevision;
 import io.rollcall.server.store.etcd.StoreInternals;
 import io.rollcall.server.store.sqlite.DatabaseRestore;
 import io.rollcall.server.store.sqlite.Queries;
-import io.rollcall.server.store.sqlite.SqliteConsoleStore;
+import io.rollcall.server.store.sqlite.SqliteRecordStore;
 import io.rollcall.server.store.sqlite.SqliteStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -66,7 +66,7 @@ class SqliteBackupTest {
         try (SqliteStore store = SqliteStore.open(data, random)) {
             return State.of(
                     new StoreContent(
-                            store.load(), SqliteConsoleStore.readAll(data).orElseThrow()),
+                            store.load(), SqliteRecordStore.readAll(data).orElseThrow()),
                     new MetricsTokenFile(data).read());
         }
     }

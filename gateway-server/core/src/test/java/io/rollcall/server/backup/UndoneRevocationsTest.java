@@ -2,7 +2,7 @@ package io.rollcall.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.store.ConsoleRecord;
+import io.rollcall.server.store.RawRecord;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -18,10 +18,10 @@ class UndoneRevocationsTest {
             JOIN_TOKEN alpha/k3/t {'namespace':{'name':'alpha','id':'k3'},'uses':0}
             """;
 
-    private static List<ConsoleRecord> records(String text) {
+    private static List<RawRecord> records(String text) {
         return text.lines()
                 .map(line -> line.replace('\'', '"').split(" ", 3))
-                .map(parts -> new ConsoleRecord(parts[0], parts[1], parts[2]))
+                .map(parts -> new RawRecord(parts[0], parts[1], parts[2]))
                 .toList();
     }
 

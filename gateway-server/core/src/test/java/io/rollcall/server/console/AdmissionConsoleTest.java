@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleActions.Actor;
 import io.rollcall.records.CertificateBlock;
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.records.ConsoleStore.Change;
-import io.rollcall.records.ConsoleStore.Kind;
 import io.rollcall.records.MemberCertificate;
 import io.rollcall.records.QuotaChange;
+import io.rollcall.records.RecordStore;
+import io.rollcall.records.RecordStore.Change;
+import io.rollcall.records.RecordStore.Kind;
 import io.rollcall.records.WriteConflictException;
 import io.rollcall.server.auth.identity.Caller.NodeCaller;
 import io.rollcall.server.auth.trust.CertificateBlocklist;
@@ -21,7 +21,7 @@ import io.rollcall.server.limits.NamespaceQuotas;
 import io.rollcall.server.limits.QuotaOverrides;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.store.sqlite.SqliteConsoleStore;
+import io.rollcall.server.store.sqlite.SqliteRecordStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -50,7 +50,7 @@ class AdmissionConsoleTest {
     private Path dir;
 
     private final List<String> notifications = new ArrayList<>();
-    private SqliteConsoleStore store;
+    private SqliteRecordStore store;
     private CertificateBlocklist blocks;
     private QuotaOverrides overrides;
     private NamespaceQuotas quotas;
@@ -58,7 +58,7 @@ class AdmissionConsoleTest {
 
     @BeforeEach
     void open() throws IOException {
-        store = SqliteConsoleStore.open(dir);
+        store = SqliteRecordStore.open(dir);
         blocks = new CertificateBlocklist(store);
         blocks.onChange(namespace -> notifications.add(namespace + " " + blocks.contains(NODE, "1f2e")));
         overrides = new QuotaOverrides(store);
@@ -136,7 +136,7 @@ class AdmissionConsoleTest {
     }
 
     /** A store that discards all writes, so that the test does not wait for the disk. */
-    private static final class DisklessStore implements ConsoleStore {
+    private static final class DisklessStore implements RecordStore {
         @Override
         public Map<String, String> all(Kind kind, Listener listener) {
             return Map.of();

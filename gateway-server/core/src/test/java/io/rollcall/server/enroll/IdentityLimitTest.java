@@ -4,7 +4,6 @@ import static io.rollcall.server.enroll.SignedRequests.NOW;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.records.Authority;
-import io.rollcall.records.ConsoleStore;
 import io.rollcall.records.EnrolledIdentity;
 import io.rollcall.records.EnrolledIdentity.Pod;
 import io.rollcall.records.IdentityName;
@@ -13,6 +12,7 @@ import io.rollcall.records.JoinTokenRecord;
 import io.rollcall.records.ManagedNamespace;
 import io.rollcall.records.ManagedNamespace.Ref;
 import io.rollcall.records.NamespaceSettings;
+import io.rollcall.records.RecordStore;
 import io.rollcall.server.config.Setting;
 import io.rollcall.server.config.TestSettings;
 import io.rollcall.server.enroll.state.Administrator;
@@ -32,7 +32,7 @@ class IdentityLimitTest {
     private static final ManagedNamespace ALPHA =
             new ManagedNamespace("alpha", "id", "admin", NOW, NamespaceSettings.DEFAULT, List.of(CA), NOW);
 
-    private static final class MemoryStore implements ConsoleStore {
+    private static final class MemoryStore implements RecordStore {
         private final Map<String, String> records = new HashMap<>();
 
         @Override
@@ -55,7 +55,7 @@ class IdentityLimitTest {
     @Test
     void i4_aNamespace_hasAtMostAThousandMoreIdentitiesThanItsQuotaOfNodes() throws Exception {
         Clock clock = Clock.systemUTC();
-        ConsoleStore store = new MemoryStore();
+        RecordStore store = new MemoryStore();
         JoinTokens tokens = new JoinTokens(store, name -> {}, new SecureRandom(), clock);
         Identities identities = new Identities(store, tokens, name -> {}, name -> {}, clock);
         Quotas quotas = Quotas.from(TestSettings.DEFAULTS.with(Setting.QUOTA_NODES, 2));

@@ -105,7 +105,7 @@ class EtcdRestoreIT {
                     .toString(16);
             Map<String, String> block = Map.of("member", "alpha/node/1", "serial", serial, "reason", "a test");
             assertThat(admin.submit("/certificates/block", block).statusCode()).isEqualTo(303);
-            awaitConsoleWriteSaved();
+            awaitRecordWriteSaved();
 
             snapshot.restoreWithBump(true);
 
@@ -119,7 +119,7 @@ class EtcdRestoreIT {
         }
     }
 
-    private void awaitConsoleWriteSaved() throws Exception {
+    private void awaitRecordWriteSaved() throws Exception {
         String json = etcd.ctl("get", "--prefix", "/rollcall/w/console/", "--write-out=json");
         String revision = json.replaceAll("(?s).*\"mod_revision\":(\\d+).*", "$1");
         await().untilAsserted(() -> assertThat(dir.resolve("a/data/etcd-keys.json"))

@@ -8,7 +8,7 @@ import io.rollcall.adminui.TestConsoles;
 import io.rollcall.server.ops.health.HealthProbes;
 import io.rollcall.server.ops.metrics.MetricsEndpoint;
 import io.rollcall.server.ops.metrics.ScrapeToken;
-import io.rollcall.server.store.sqlite.SqliteConsoleStore;
+import io.rollcall.server.store.sqlite.SqliteRecordStore;
 import io.rollcall.systemtests.harness.RunningGateway;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -48,7 +48,7 @@ final class ConsoleRoutes {
         Path identity = gateway.certs().dir().resolve("gateway");
         Settings settings =
                 TestConsoles.settings(0, identity.resolve("cert.pem"), identity.resolve("key.pem"), scratch);
-        try (SqliteConsoleStore store = SqliteConsoleStore.open(scratch);
+        try (SqliteRecordStore store = SqliteRecordStore.open(scratch);
                 AdminConsole console = TestConsoles.start(
                         settings,
                         store,

@@ -1,9 +1,9 @@
 package io.rollcall.server.auth.trust;
 
 import io.rollcall.records.CertificateBlock;
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.records.ConsoleStore.Change;
 import io.rollcall.records.MemberCertificate;
+import io.rollcall.records.RecordStore;
+import io.rollcall.records.RecordStore.Change;
 import io.rollcall.records.StoredRecords;
 import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.auth.identity.Caller;
@@ -27,10 +27,10 @@ public final class CertificateBlocklist {
     private volatile Consumer<NamespaceName> onChange = namespace -> {};
 
     /** @throws IOException if the store is unreadable or corrupt */
-    public CertificateBlocklist(ConsoleStore store) throws IOException {
+    public CertificateBlocklist(RecordStore store) throws IOException {
         blocks = new StoredRecords<>(
                 store,
-                ConsoleStore.Kind.CERTIFICATE_BLOCK,
+                RecordStore.Kind.CERTIFICATE_BLOCK,
                 CertificateBlock.class,
                 (block, before, after) ->
                         onChange.accept(new NamespaceName(block.certificate().namespace())));

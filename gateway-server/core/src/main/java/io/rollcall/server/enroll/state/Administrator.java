@@ -1,6 +1,6 @@
 package io.rollcall.server.enroll.state;
 
-import io.rollcall.records.ConsoleStore.Change;
+import io.rollcall.records.RecordStore.Change;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,8 +1,5 @@
 package io.rollcall.server.enroll.state;
 
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.records.ConsoleStore.Change;
-import io.rollcall.records.ConsoleStore.Kind;
 import io.rollcall.records.EnrolledIdentity;
 import io.rollcall.records.IdentityName;
 import io.rollcall.records.JoinTokenOptions;
@@ -10,6 +7,9 @@ import io.rollcall.records.JoinTokenRecord;
 import io.rollcall.records.ManagedNamespace;
 import io.rollcall.records.ManagedNamespace.Ref;
 import io.rollcall.records.NodeIdRange;
+import io.rollcall.records.RecordStore;
+import io.rollcall.records.RecordStore.Change;
+import io.rollcall.records.RecordStore.Kind;
 import io.rollcall.records.Revocation;
 import io.rollcall.records.StoredRecords;
 import io.rollcall.server.auth.trust.EnrolledKeys;
@@ -34,11 +34,7 @@ public final class Identities {
      * @param onAccessLost receives the namespace when a key that was accepted must now be refused, and must not block
      */
     public Identities(
-            ConsoleStore store,
-            JoinTokens tokens,
-            Consumer<String> onChange,
-            Consumer<String> onAccessLost,
-            Clock clock)
+            RecordStore store, JoinTokens tokens, Consumer<String> onChange, Consumer<String> onAccessLost, Clock clock)
             throws IOException {
         this.tokens = tokens;
         this.clock = clock;

@@ -4,12 +4,12 @@ import com.google.common.collect.Lists;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import io.rollcall.join.JoinToken;
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.records.ConsoleStore.Change;
-import io.rollcall.records.ConsoleStore.Kind;
 import io.rollcall.records.JoinTokenOptions;
 import io.rollcall.records.JoinTokenRecord;
 import io.rollcall.records.ManagedNamespace.Ref;
+import io.rollcall.records.RecordStore;
+import io.rollcall.records.RecordStore.Change;
+import io.rollcall.records.RecordStore.Kind;
 import io.rollcall.records.Revocation;
 import io.rollcall.records.StoredRecords;
 import java.io.IOException;
@@ -39,7 +39,7 @@ public final class JoinTokens {
     private final Clock clock;
 
     /** @param onChange receives the namespace of each changed token, and must not block */
-    public JoinTokens(ConsoleStore store, Consumer<String> onChange, SecureRandom random, Clock clock)
+    public JoinTokens(RecordStore store, Consumer<String> onChange, SecureRandom random, Clock clock)
             throws IOException {
         this.random = random;
         this.clock = clock;

@@ -1,12 +1,12 @@
 package io.rollcall.server.enroll.state;
 
 import io.rollcall.records.Authority;
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.records.ConsoleStore.Change;
-import io.rollcall.records.ConsoleStore.Kind;
 import io.rollcall.records.ManagedNamespace;
 import io.rollcall.records.ManagedNamespace.Ref;
 import io.rollcall.records.NamespaceSettings;
+import io.rollcall.records.RecordStore;
+import io.rollcall.records.RecordStore.Change;
+import io.rollcall.records.RecordStore.Kind;
 import io.rollcall.records.StoredRecords;
 import io.rollcall.server.enroll.keys.Authorities;
 import io.rollcall.server.namespace.NamespaceName;
@@ -49,7 +49,7 @@ public final class ManagedNamespaces {
      * @param onChange receives the name of each changed namespace, and must not block
      */
     public ManagedNamespaces(
-            ConsoleStore store,
+            RecordStore store,
             Optional<Authorities> authorities,
             Supplier<String> trustDomain,
             Consumer<String> onChange,

@@ -20,7 +20,7 @@ import java.util.Optional;
  *   w/trust/ID/f      one of the shards of a running gateway's trust digests; attached to its lease
  *   w/ns/alpha        the latest commit of namespace "alpha": revision, leader, bootstrap state and log entries
  *   w/compacted       the revision up to which etcd was compacted
- *   w/console/ID      rewritten by each transaction in which that gateway changes a console record
+ *   w/console/ID      rewritten by each transaction in which that gateway changes a record
  *   w/rolled-back     the id of a registry that was rolled back and must be adopted
  *   r/alpha/0000002a  node 42 of namespace "alpha", together with that node's ended sessions
  *   import            the new registry id, which exists instead of w/meta while a committed restore is incomplete
@@ -78,10 +78,10 @@ public record EtcdKeys(String prefix) {
     }
 
     /**
-     * Returns the key that shows when a gateway last changed a console record. Each gateway has its own key, so that
+     * Returns the key that shows when a gateway last changed a record. Each gateway has its own key, so that
      * its writes cannot conceal the loss of another gateway's writes. An empty id gives the prefix of these keys.
      */
-    ByteString consoleWrite(String gateway) {
+    ByteString recordWrite(String gateway) {
         return key("w/console/" + gateway);
     }
 
@@ -185,12 +185,12 @@ public record EtcdKeys(String prefix) {
         }
     }
 
-    ByteString consoleRecords() {
+    ByteString records() {
         return key("c/");
     }
 
-    /** Returns the key prefix for console records of one kind. */
-    ByteString console(String kind) {
+    /** Returns the key prefix for records of one kind. */
+    ByteString records(String kind) {
         return key("c/" + kind + "/");
     }
 

@@ -5,7 +5,7 @@ import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.store.ConsoleRecord;
+import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.UnfinishedException;
@@ -49,7 +49,7 @@ public final class EtcdRegistry {
         return RegistryPresence.hasData(etcd, keys);
     }
 
-    /** Reads all namespaces and console records at one etcd revision. */
+    /** Reads all namespaces and records at one etcd revision. */
     public StoreContent read() throws IOException {
         requireRegistry();
         Snapshot snapshot = Snapshot.read(etcd, keys);
@@ -61,12 +61,12 @@ public final class EtcdRegistry {
                     + String.join("; ", snapshot.damaged().values())
                     + "); restore an earlier backup, or delete the damaged namespace and try again");
         }
-        return new StoreContent(snapshot.namespaces(), EtcdConsoleStore.readAll(etcd, keys, snapshot.revision()));
+        return new StoreContent(snapshot.namespaces(), EtcdRecordStore.readAll(etcd, keys, snapshot.revision()));
     }
 
-    /** Reads only the console's records, which works even if the registry is damaged. */
-    public List<ConsoleRecord> readRecords() throws IOException {
-        return EtcdConsoleStore.readAll(etcd, keys, 0);
+    /** Reads only the records, which works even if the registry is damaged. */
+    public List<RawRecord> readRecords() throws IOException {
+        return EtcdRecordStore.readAll(etcd, keys, 0);
     }
 
     private void requireRegistry() throws IOException {

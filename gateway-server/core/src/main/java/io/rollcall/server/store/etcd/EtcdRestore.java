@@ -8,7 +8,7 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
-import io.rollcall.server.store.ConsoleRecord;
+import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.UnfinishedException;
@@ -68,7 +68,7 @@ public final class EtcdRestore {
     }
 
     /**
-     * Replaces the registry and the console's records. Ends all console sessions.
+     * Replaces the registry and the records. Ends all console sessions.
      *
      * @throws UnfinishedException if the restore may have been committed
      * @throws IOException if the restore failed, and the old content is still in effect
@@ -134,7 +134,7 @@ public final class EtcdRestore {
                 .addSuccess(StoredFormat.putNewest(keys))
                 .addSuccess(Requests.put(keys.restoreMarker(), ByteString.copyFromUtf8(record.registry()), 0));
         Stream.of(keys.meta(), keys.rollbackMarker()).map(Requests::delete).forEach(commit::addSuccess);
-        Stream.of(keys.commits(), keys.rows(), keys.slots(), keys.consoleRecords())
+        Stream.of(keys.commits(), keys.rows(), keys.slots(), keys.records())
                 .map(Requests::deleteAll)
                 .forEach(commit::addSuccess);
         return commit;
@@ -174,8 +174,8 @@ public final class EtcdRestore {
             }
             puts.add(Requests.put(keys.commit(name), Commit.write(name, state, List.of(), StoredFormat.newest()), 0));
         }
-        for (ConsoleRecord record : content.records()) {
-            puts.add(EtcdConsoleStore.put(keys, record));
+        for (RawRecord record : content.records()) {
+            puts.add(EtcdRecordStore.put(keys, record));
         }
         return puts;
     }

@@ -76,7 +76,7 @@ final class RegistryPresence {
 
     /** Returns whether etcd has any key of a registry or of the console. */
     static boolean hasData(Etcd etcd, EtcdKeys keys) throws EtcdException {
-        return hasKeys(etcd, keys.watched()) || hasKeys(etcd, keys.rows()) || hasKeys(etcd, keys.consoleRecords());
+        return hasKeys(etcd, keys.watched()) || hasKeys(etcd, keys.rows()) || hasKeys(etcd, keys.records());
     }
 
     private static boolean hasKeys(Etcd etcd, ByteString prefix) throws EtcdException {

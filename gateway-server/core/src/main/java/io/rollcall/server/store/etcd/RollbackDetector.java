@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>Each namespace's commit. If the restored namespace has advanced since, its branch reveals the restore.
- *   <li>Each gateway's {@linkplain EtcdKeys#consoleWrite latest console write}. The console's records themselves cannot
+ *   <li>Each gateway's {@linkplain EtcdKeys#recordWrite latest record write}. The records themselves cannot
  *       be compared, because a lost certificate block looks like a block that an administrator has removed.
  *   <li>The slots, because a running gateway that has an incorrect view of a slot could never claim it.
  * </ul>
@@ -118,7 +118,7 @@ public final class RollbackDetector {
                     "etcd holds an older copy of the registry than this gateway has seen: etcd is at revision "
                             + revision + ", but this gateway has seen revision " + expectedRevision);
         }
-        // Report a slot only as a last resort, because a lost commit or console write makes a more useful message.
+        // Report a slot only as a last resort, because a lost commit or record write makes a more useful message.
         Optional<String> slotLoss = Optional.empty();
         for (Map.Entry<String, Version> entry : expected.entrySet()) {
             ByteString key = keys.key(entry.getKey());
@@ -163,7 +163,7 @@ public final class RollbackDetector {
             Commit.readIfIntact(namespace, value.getValue())
                     .ifPresent(commit -> remember(
                             key, new Version(value.getModRevision(), commit.revision(), commit.branch()), false));
-        } else if (key.startsWith(keys.slots()) || key.startsWith(keys.consoleWrite(""))) {
+        } else if (key.startsWith(keys.slots()) || key.startsWith(keys.recordWrite(""))) {
             remember(key, new Version(value.getModRevision(), 0, 0), !key.startsWith(keys.slots()));
         }
     }
@@ -233,7 +233,7 @@ public final class RollbackDetector {
     }
 
     /**
-     * Returns whether a grant, an epoch, a term or a console record has changed since the last call to {@link #save}.
+     * Returns whether a grant, an epoch, a term or a record has changed since the last call to {@link #save}.
      * The loss of such a change would be unsafe, whereas a node whose registration is lost just registers again.
      */
     public boolean isSaveUrgent() {

@@ -1,5 +1,5 @@
 /**
- * Stores the registry and the console's records in etcd, so that several gateways can share them. This package does not
+ * Stores the registry and the records in etcd, so that several gateways can share them. This package does not
  * decide which gateway owns a namespace. It only fences each commit with the owner's token ({@code CommitFence}).
  *
  * <pre>

@@ -2,8 +2,8 @@ package io.rollcall.server.store.sqlite;
 
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
-import io.rollcall.server.store.ConsoleRecord;
 import io.rollcall.server.store.DurableFiles;
+import io.rollcall.server.store.RawRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -35,9 +35,9 @@ public final class DatabaseRestore {
         this.registryId = registryId;
     }
 
-    /** Returns whether the directory has a registry or console records, even if they are damaged. */
+    /** Returns whether the directory has a registry or records, even if they are damaged. */
     public static boolean hasDatabases(Path directory) {
-        return Stream.of(SqliteStore.FILE, SqliteConsoleStore.FILE)
+        return Stream.of(SqliteStore.FILE, SqliteRecordStore.FILE)
                 .anyMatch(name -> Files.exists(directory.resolve(name)));
     }
 
@@ -124,14 +124,14 @@ public final class DatabaseRestore {
         }
     }
 
-    /** Replaces the console's records. */
-    public void replaceRecords(List<ConsoleRecord> records) throws IOException {
+    /** Replaces the records. */
+    public void replaceRecords(List<RawRecord> records) throws IOException {
         try {
-            SqliteConsoleStore.readAll(directory);
+            SqliteRecordStore.readAll(directory);
         } catch (UnusableDatabaseException e) {
-            moveAside(SqliteConsoleStore.FILE, e);
+            moveAside(SqliteRecordStore.FILE, e);
         }
-        try (SqliteConsoleStore store = SqliteConsoleStore.open(directory)) {
+        try (SqliteRecordStore store = SqliteRecordStore.open(directory)) {
             store.replaceAll(records);
         }
     }

@@ -23,6 +23,6 @@ public final class LostDatabases {
         if (hasRegistry) {
             SqliteStore.requireNotLost(directory, hasAuditLog);
         }
-        SqliteConsoleStore.requireNotLost(directory, hasAuditLog);
+        SqliteRecordStore.requireNotLost(directory, hasAuditLog);
     }
 }

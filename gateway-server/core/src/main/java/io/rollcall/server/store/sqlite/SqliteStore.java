@@ -75,7 +75,7 @@ public final class SqliteStore implements RegistryStore {
      */
     static void requireNotLost(Path directory, boolean hasAuditLog) throws IOException {
         new DatabaseCreation(DatabaseFile.in(directory))
-                .requestUnlessLost(hasAuditLog || Files.exists(directory.resolve(SqliteConsoleStore.FILE)));
+                .requestUnlessLost(hasAuditLog || Files.exists(directory.resolve(SqliteRecordStore.FILE)));
     }
 
     /**

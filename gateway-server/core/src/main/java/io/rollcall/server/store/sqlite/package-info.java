@@ -1,4 +1,4 @@
-/** The SQLite databases of the registry, the console's records and the audit log. */
+/** The SQLite databases of the registry, the records and the audit log. */
 @NullMarked
 package io.rollcall.server.store.sqlite;
 

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.rollcall.https.TestTicker;
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.RecordStore;
+import io.rollcall.records.RecordStore.Kind;
 import io.rollcall.server.ops.alarm.Alarm;
 import io.rollcall.server.ops.alarm.Alarms;
-import io.rollcall.server.store.etcd.EtcdConsoleStore;
 import io.rollcall.server.store.etcd.EtcdException;
 import io.rollcall.server.store.etcd.EtcdKeys;
+import io.rollcall.server.store.etcd.EtcdRecordStore;
 import io.rollcall.server.store.etcd.ReliableEtcd;
 import io.rollcall.server.store.etcd.ReplicaFreshness;
 import io.rollcall.server.store.etcd.StoreInternals;
@@ -63,9 +63,9 @@ class FreshnessMonitorTest {
 
     @Test
     void r2_aWatchThatDeliversNothing_raisesTheLagAlarm() throws IOException {
-        EtcdConsoleStore store = StoreInternals.consoleStore(etcd, keys, freshness);
+        EtcdRecordStore store = StoreInternals.recordStore(etcd, keys, freshness);
         var unused = store.all(Kind.ACCOUNT, (key, json) -> {});
-        assertThat(store.commit(List.of(new ConsoleStore.Change(Kind.ACCOUNT, "anna", null, "{}"))))
+        assertThat(store.commit(List.of(new RecordStore.Change(Kind.ACCOUNT, "anna", null, "{}"))))
                 .isTrue();
         assertThat(alarmsAfter(ReplicaFreshness.STALE_AFTER.plusSeconds(1))).isEmpty();
         assertThat(alarmsAfter(Duration.ofSeconds(2))).containsExactly(Alarm.AlarmType.REPLICA_LAG);

@@ -3,7 +3,6 @@ package io.rollcall.server.enroll.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.testing.TestClock;
-import io.rollcall.records.ConsoleStore.Kind;
 import io.rollcall.records.EnrolledIdentity;
 import io.rollcall.records.IdentityName;
 import io.rollcall.records.JoinTokenOptions;
@@ -11,12 +10,13 @@ import io.rollcall.records.JoinTokenRecord;
 import io.rollcall.records.ManagedNamespace;
 import io.rollcall.records.NamespaceSettings;
 import io.rollcall.records.NodeIdRange;
+import io.rollcall.records.RecordStore.Kind;
 import io.rollcall.server.enroll.keys.Authorities;
 import io.rollcall.server.enroll.keys.MasterKey;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.store.DamagedRecords;
-import io.rollcall.server.store.sqlite.SqliteConsoleStore;
 import io.rollcall.server.store.sqlite.SqliteLibrary;
+import io.rollcall.server.store.sqlite.SqliteRecordStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,13 +40,13 @@ class EnrollmentStateTest {
     @TempDir
     private Path dir;
 
-    private SqliteConsoleStore store;
+    private SqliteRecordStore store;
     private EnrollmentState state;
 
     @BeforeEach
     void open() throws IOException {
         SqliteLibrary.require();
-        store = SqliteConsoleStore.open(dir);
+        store = SqliteRecordStore.open(dir);
         SecureRandom random = new SecureRandom();
         MasterKey key = MasterKey.load(Files.writeString(dir.resolve("master.key"), MasterKey.generate(random)));
         JoinTokens tokens = new JoinTokens(store, name -> {}, random, clock);

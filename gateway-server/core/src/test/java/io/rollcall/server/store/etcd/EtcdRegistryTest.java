@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.TxnRequest;
-import io.rollcall.records.ConsoleStore.Change;
-import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.RecordStore.Change;
+import io.rollcall.records.RecordStore.Kind;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
 import io.rollcall.server.namespace.NamespaceName;
@@ -164,7 +164,7 @@ class EtcdRegistryTest {
                     .isInstanceOf(IOException.class);
             await().until(gateway.store::isRolledBack);
             RollbackDetector detector = gateway.store.rollbackDetector();
-            EtcdConsoleStore console = new EtcdConsoleStore(etcd, keys, gateway.store.freshness(), detector);
+            EtcdRecordStore console = new EtcdRecordStore(etcd, keys, gateway.store.freshness(), detector);
             assertThatThrownBy(() -> console.commit(List.of(new Change(Kind.ACCOUNT, "ana", null, "{}"))))
                     .isInstanceOf(RolledBackException.class);
             detector.markRegistry();

@@ -1,7 +1,7 @@
 package io.rollcall.server.store.etcd;
 
 import io.rollcall.server.registry.RegistryStore;
-import io.rollcall.server.store.ConsoleStoreContract;
+import io.rollcall.server.store.RecordStoreContract;
 import io.rollcall.server.store.testing.RegistryStoreContract;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.testing.ForwardingStore;
@@ -52,11 +52,11 @@ class EtcdStoreTest extends RegistryStoreContract {
     }
 
     @Test
-    void consoleWritesOfTwoGateways_areConditional() throws Exception {
+    void recordWritesOfTwoGateways_areConditional() throws Exception {
         try (EtcdClient first = client(SharedEtcd.get());
                 EtcdClient second = client(SharedEtcd.get())) {
-            ConsoleStoreContract.verify(
-                    StoreInternals.consoleStore(first, prefix), StoreInternals.consoleStore(second, prefix));
+            RecordStoreContract.verify(
+                    StoreInternals.recordStore(first, prefix), StoreInternals.recordStore(second, prefix));
         }
     }
 }

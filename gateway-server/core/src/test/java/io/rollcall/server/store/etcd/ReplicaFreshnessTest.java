@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.etcd.Event;
 import io.rollcall.https.TestTicker;
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.RecordStore;
+import io.rollcall.records.RecordStore.Kind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the freshness of a console store's watches. The simulation covers the registry's watch. */
+/** Tests the freshness of a record store's watches. The simulation covers the registry's watch. */
 class ReplicaFreshnessTest {
     private static final Duration LONG = ReplicaFreshness.STALE_AFTER.plusMillis(1);
 
@@ -23,28 +23,28 @@ class ReplicaFreshnessTest {
     private final TestTicker clock = new TestTicker();
     private final ReplicaFreshness own = new ReplicaFreshness(etcd, keys, clock);
     private final ReplicaFreshness peer = new ReplicaFreshness(etcd, keys, clock);
-    private final EtcdConsoleStore peerStore = StoreInternals.consoleStore(etcd, keys, peer);
+    private final EtcdRecordStore peerStore = StoreInternals.recordStore(etcd, keys, peer);
     private Etcd.Listener accounts;
     private Etcd.Listener blocks;
     private Etcd.Listener peerAccounts;
 
     @BeforeEach
     void load() throws IOException {
-        EtcdConsoleStore store = StoreInternals.consoleStore(etcd, keys, own);
+        EtcdRecordStore store = StoreInternals.recordStore(etcd, keys, own);
         accounts = watch(store, Kind.ACCOUNT);
         blocks = watch(store, Kind.CERTIFICATE_BLOCK);
         peerAccounts = watch(peerStore, Kind.ACCOUNT);
     }
 
-    private Etcd.Listener watch(EtcdConsoleStore store, Kind kind) throws IOException {
+    private Etcd.Listener watch(EtcdRecordStore store, Kind kind) throws IOException {
         var unused = store.all(kind, (key, json) -> {});
         return etcd.listeners.get(etcd.listeners.size() - 1);
     }
 
     private List<Event> addAccountAtThePeer() throws IOException {
-        assertThat(peerStore.commit(List.of(new ConsoleStore.Change(Kind.ACCOUNT, "anna", null, "{}"))))
+        assertThat(peerStore.commit(List.of(new RecordStore.Change(Kind.ACCOUNT, "anna", null, "{}"))))
                 .isTrue();
-        List<Event> events = etcd.etcd.since(keys.consoleRecords(), etcd.etcd.revision());
+        List<Event> events = etcd.etcd.since(keys.records(), etcd.etcd.revision());
         peerAccounts.changed(events);
         return events;
     }
@@ -119,7 +119,7 @@ class ReplicaFreshnessTest {
 
     @Test
     void r2_aStoppedReplica_isNeverConfirmed() throws IOException {
-        own.cursor(keys.console(Kind.ACCOUNT.name())).stop();
+        own.cursor(keys.records(Kind.ACCOUNT.name())).stop();
         clock.advance(LONG);
         own.probe();
         assertThat(own.age()).isEqualTo(LONG);
@@ -134,13 +134,13 @@ class ReplicaFreshnessTest {
         blocks.progressed(etcd.etcd.revision());
         assertThat(caughtUp).isNotDone();
 
-        assertThat(peerStore.commit(List.of(new ConsoleStore.Change(Kind.CERTIFICATE_BLOCK, "a", null, "{}"))))
+        assertThat(peerStore.commit(List.of(new RecordStore.Change(Kind.CERTIFICATE_BLOCK, "a", null, "{}"))))
                 .isTrue();
         own.probe();
         accounts.progressed(etcd.etcd.revision());
         assertThat(caughtUp).isNotDone();
 
-        blocks.changed(etcd.etcd.since(keys.consoleRecords(), etcd.etcd.revision()));
+        blocks.changed(etcd.etcd.since(keys.records(), etcd.etcd.revision()));
         assertThat(caughtUp).isCompletedWithValue(true);
     }
 }

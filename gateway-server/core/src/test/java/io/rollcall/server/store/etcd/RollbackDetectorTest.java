@@ -11,8 +11,8 @@ import io.rollcall.etcd.RangeResponse;
 import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.RecordStore;
+import io.rollcall.records.RecordStore.Kind;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
 import io.rollcall.server.registry.RegistryStore;
@@ -88,9 +88,9 @@ class RollbackDetectorTest {
 
     private void writeConsole(String gateway, Kind kind, @Nullable String expected, @Nullable String replacement)
             throws IOException {
-        EtcdConsoleStore store =
-                new EtcdConsoleStore(etcd, keys, new ReplicaFreshness(etcd, keys, () -> 0), start(gateway));
-        assertThat(store.commit(List.of(new ConsoleStore.Change(kind, "key", expected, replacement))))
+        EtcdRecordStore store =
+                new EtcdRecordStore(etcd, keys, new ReplicaFreshness(etcd, keys, () -> 0), start(gateway));
+        assertThat(store.commit(List.of(new RecordStore.Change(kind, "key", expected, replacement))))
                 .isTrue();
     }
 
@@ -328,14 +328,14 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void onlyElectionsAndConsoleWrites_areSavedUrgently() throws IOException {
+    void onlyElectionsAndRecordWrites_areSavedUrgently() throws IOException {
         RollbackDetector detector = start("a");
         assertThat(isUrgent(detector, alpha.register(1, 1).take())).isFalse();
         assertThat(isUrgent(detector, alpha.lead(1, 5).take())).isTrue();
         assertThat(isUrgent(detector, alpha.raiseEpoch().take())).isTrue();
 
         detector.save(0);
-        long written = write(Requests.put(keys.consoleWrite("b"), ByteString.EMPTY, 0));
+        long written = write(Requests.put(keys.recordWrite("b"), ByteString.EMPTY, 0));
         detector.changed(etcd.etcd.since(keys.watched(), written).get(0));
         assertThat(detector.isSaveUrgent()).isTrue();
     }

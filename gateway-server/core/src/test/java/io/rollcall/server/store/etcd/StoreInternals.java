@@ -35,14 +35,14 @@ public final class StoreInternals {
                 commit.firstRevision(), commit.revision(), commit.branch(), commit.entries(NodeMap.empty())));
     }
 
-    /** Returns a console store that does not belong to a gateway. */
-    public static EtcdConsoleStore consoleStore(Etcd etcd, String prefix) {
+    /** Returns a record store that does not belong to a gateway. */
+    public static EtcdRecordStore recordStore(Etcd etcd, String prefix) {
         EtcdKeys keys = new EtcdKeys(prefix);
-        return consoleStore(etcd, keys, new ReplicaFreshness(etcd, keys, Ticker.systemTicker()));
+        return recordStore(etcd, keys, new ReplicaFreshness(etcd, keys, Ticker.systemTicker()));
     }
 
-    public static EtcdConsoleStore consoleStore(Etcd etcd, EtcdKeys keys, ReplicaFreshness freshness) {
-        return new EtcdConsoleStore(etcd, keys, freshness, new RollbackDetector(etcd, keys, SeenRevision.of("a")));
+    public static EtcdRecordStore recordStore(Etcd etcd, EtcdKeys keys, ReplicaFreshness freshness) {
+        return new EtcdRecordStore(etcd, keys, freshness, new RollbackDetector(etcd, keys, SeenRevision.of("a")));
     }
 
     /** Does what a new gateway does first at startup, and returns the registry id. */

@@ -6,8 +6,8 @@ import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.TxnRequest;
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.server.store.ConsoleRecord;
+import io.rollcall.records.RecordStore;
+import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.Row;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,11 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the console's records, such as sign-in sessions, blocked certificates and quotas, in etcd, so that the records
+ * Stores the records, such as sign-in sessions, blocked certificates and quotas, in etcd, so that the records
  * apply on every gateway. Thread-safe.
  */
-public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(EtcdConsoleStore.class);
+public final class EtcdRecordStore implements RecordStore, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(EtcdRecordStore.class);
     private static final Row<String> ROW = new Row<>("console", String.class);
 
     /** The number of attempts to read a record, or to repeat a write whose response was lost. */
@@ -39,7 +39,7 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
     private volatile boolean isClosed;
 
     /** @param freshness is notified of the progress of this store's watches */
-    public EtcdConsoleStore(Etcd etcd, EtcdKeys keys, ReplicaFreshness freshness, RollbackDetector rollbacks) {
+    public EtcdRecordStore(Etcd etcd, EtcdKeys keys, ReplicaFreshness freshness, RollbackDetector rollbacks) {
         this.etcd = etcd;
         this.keys = keys;
         this.freshness = freshness;
@@ -68,7 +68,7 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
         private volatile Etcd.@Nullable WatchHandle watchHandle;
 
         WatchedRecords(Kind kind, Listener listener) {
-            this.prefix = keys.console(kind.name());
+            this.prefix = keys.records(kind.name());
             this.kind = kind.name();
             this.listener = listener;
             this.cursor = freshness.cursor(prefix);
@@ -101,7 +101,7 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
                 try {
                     report(key, event.getType() == Event.EventType.PUT ? json(event.getKv()) : null);
                 } catch (IOException e) {
-                    log.error("cannot read the console record of kind {} with key {} from etcd", kind, key, e);
+                    log.error("cannot read the record of kind {} with key {} from etcd", kind, key, e);
                 }
             }
             long latest = events.get(events.size() - 1).getKv().getModRevision();
@@ -136,11 +136,11 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
                     return;
                 } catch (RolledBackException e) {
                     // The restored records could make a revoked credential valid again. The replica logs the rollback.
-                    log.debug("keeping the console records of kind {}", kind, e);
+                    log.debug("keeping the records of kind {}", kind, e);
                     return;
                 } catch (IOException e) {
                     if (!lastFailure.equals(e.toString())) {
-                        log.warn("cannot read the console records from etcd; retrying: {}", e.getMessage());
+                        log.warn("cannot read the records from etcd; retrying: {}", e.getMessage());
                     }
                     lastFailure = e.toString();
                     Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
@@ -207,7 +207,7 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
         }
         TxnRequest unmarked = request.build();
         if (request.getSuccessCount() > 0) {
-            request.addSuccess(Requests.put(keys.consoleWrite(rollbacks.gateway()), ByteString.EMPTY, 0));
+            request.addSuccess(Requests.put(keys.recordWrite(rollbacks.gateway()), ByteString.EMPTY, 0));
         }
         try {
             return send(request.build(), changes);
@@ -258,30 +258,30 @@ public final class EtcdConsoleStore implements ConsoleStore, AutoCloseable {
         String json = change.replacement();
         return json == null
                 ? Requests.delete(key(change.kind(), change.key()))
-                : put(keys, new ConsoleRecord(change.kind().name(), change.key(), json));
+                : put(keys, new RawRecord(change.kind().name(), change.key(), json));
     }
 
-    static RequestOp put(EtcdKeys keys, ConsoleRecord record) throws IOException {
+    static RequestOp put(EtcdKeys keys, RawRecord record) throws IOException {
         return Requests.put(
-                keys.console(record.kind()).concat(ByteString.copyFromUtf8(record.key())),
+                keys.records(record.kind()).concat(ByteString.copyFromUtf8(record.key())),
                 ChecksummedValue.write(ROW, record.kind() + "/" + record.key(), 0, record.json()),
                 0);
     }
 
     /** Reads the records of all kinds at an etcd revision, or at the current revision if the argument is 0. */
-    static List<ConsoleRecord> readAll(Etcd etcd, EtcdKeys keys, long revision) throws IOException {
-        List<ConsoleRecord> records = new ArrayList<>();
-        Snapshot.forEach(etcd, keys.consoleRecords(), revision, value -> {
-            String name = value.getKey().substring(keys.consoleRecords().size()).toStringUtf8();
+    static List<RawRecord> readAll(Etcd etcd, EtcdKeys keys, long revision) throws IOException {
+        List<RawRecord> records = new ArrayList<>();
+        Snapshot.forEach(etcd, keys.records(), revision, value -> {
+            String name = value.getKey().substring(keys.records().size()).toStringUtf8();
             String json = ChecksummedValue.read(ROW, name, 0, value.getValue());
             String[] kindAndKey = name.split("/", 2);
-            records.add(new ConsoleRecord(kindAndKey[0], kindAndKey[1], json));
+            records.add(new RawRecord(kindAndKey[0], kindAndKey[1], json));
         });
         return records;
     }
 
     private ByteString key(Kind kind, String key) {
-        return keys.console(kind.name()).concat(ByteString.copyFromUtf8(key));
+        return keys.records(kind.name()).concat(ByteString.copyFromUtf8(key));
     }
 
     private interface Call<T> {

@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the console's records: accounts, API tokens, sessions, certificate blocks, quota overrides and the state of
+ * Stores the records: accounts, API tokens, sessions, certificate blocks, quota overrides and the state of
  * enrollment. The gateway implements this interface on top of its storage engine.
  *
  * <p>Each record has a kind, a key and a JSON value:
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Several gateways may share a store. Each gateway caches the records in memory ({@link StoredRecords}) and receives
  * the other gateways' changes through a {@link Listener}, so all gateways have the same accounts, blocks and quotas.
  */
-public interface ConsoleStore {
+public interface RecordStore {
 
     /** The kinds of records. The constant names are stored and must not change. */
     enum Kind {

@@ -1,6 +1,6 @@
 package io.rollcall.server.store.etcd;
 
-import static io.rollcall.server.store.ConsoleStoreContract.overwrite;
+import static io.rollcall.server.store.RecordStoreContract.overwrite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,8 +11,8 @@ import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.https.TestTicker;
-import io.rollcall.records.ConsoleStore.Change;
-import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.RecordStore.Change;
+import io.rollcall.records.RecordStore.Kind;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * Tests that the store's listener is notified when a certificate is blocked, even if this gateway's etcd watch missed
  * the event (I2), and that writes stay conditional when they race or lose their response.
  */
-class EtcdConsoleStoreTest {
+class EtcdRecordStoreTest {
     private static final List<Change> CREATE = List.of(new Change(Kind.ACCOUNT, "anna", null, "chosen"));
 
     private int failures;
@@ -49,8 +49,8 @@ class EtcdConsoleStoreTest {
                 .build());
         RollbackDetector rollbacks = new RollbackDetector(etcd, keys, SeenRevision.of("a"));
         rollbacks.start("id");
-        EtcdConsoleStore store =
-                new EtcdConsoleStore(etcd, keys, new ReplicaFreshness(etcd, keys, new TestTicker()), rollbacks);
+        EtcdRecordStore store =
+                new EtcdRecordStore(etcd, keys, new ReplicaFreshness(etcd, keys, new TestTicker()), rollbacks);
         overwrite(store, Kind.CERTIFICATE_BLOCK, "kept", "1");
         overwrite(store, Kind.CERTIFICATE_BLOCK, "undone", "2");
         Map<String, String> reported = new HashMap<>();
@@ -67,8 +67,8 @@ class EtcdConsoleStoreTest {
 
     @Test
     void writeBetweenTheComparisonAndTheTransaction_isNotOverwritten() throws IOException {
-        EtcdConsoleStore other = StoreInternals.consoleStore(etcd, "/rollcall/");
-        EtcdConsoleStore store = withFirstTransaction(request -> {
+        EtcdRecordStore other = StoreInternals.recordStore(etcd, "/rollcall/");
+        EtcdRecordStore store = withFirstTransaction(request -> {
             overwrite(other, Kind.ACCOUNT, "anna", "reset");
             return etcd.txn(request);
         });
@@ -78,7 +78,7 @@ class EtcdConsoleStoreTest {
 
     @Test
     void writeWhoseResponseIsLost_isReportedAsApplied() throws IOException {
-        EtcdConsoleStore store = withFirstTransaction(request -> {
+        EtcdRecordStore store = withFirstTransaction(request -> {
             etcd.txn(request);
             throw new IOException("the response is lost");
         });
@@ -87,8 +87,8 @@ class EtcdConsoleStoreTest {
 
     @Test
     void retryOfAWrite_doesNotUndoALaterWrite() throws IOException {
-        EtcdConsoleStore other = StoreInternals.consoleStore(etcd, "/rollcall/");
-        EtcdConsoleStore store = withFirstTransaction(request -> {
+        EtcdRecordStore other = StoreInternals.recordStore(etcd, "/rollcall/");
+        EtcdRecordStore store = withFirstTransaction(request -> {
             etcd.txn(request);
             overwrite(other, Kind.ACCOUNT, "anna", "reset");
             throw new IOException("the response is lost");
@@ -111,7 +111,7 @@ class EtcdConsoleStoreTest {
                 throw FakeEtcd.noSpace();
             }
         };
-        EtcdConsoleStore store = StoreInternals.consoleStore(filling, "/rollcall/");
+        EtcdRecordStore store = StoreInternals.recordStore(filling, "/rollcall/");
         assertThat(store.commit(CREATE)).isTrue();
         assertThatThrownBy(() -> store.commit(List.of(new Change(Kind.ACCOUNT, "anna", "chosen", "reset"))))
                 .hasMessageContaining("database space exceeded");
@@ -120,7 +120,7 @@ class EtcdConsoleStoreTest {
     @Test
     void i2_aFullEtcd_stillAllowsARemoval() throws IOException {
         AtomicBoolean isFull = new AtomicBoolean();
-        EtcdConsoleStore store = StoreInternals.consoleStore(
+        EtcdRecordStore store = StoreInternals.recordStore(
                 new ReliableEtcd() {
                     @Override
                     public TxnResponse txn(TxnRequest request) throws EtcdException {
@@ -145,9 +145,9 @@ class EtcdConsoleStoreTest {
     }
 
     /** Returns another gateway's store, whose first transaction is replaced with the given code. */
-    private EtcdConsoleStore withFirstTransaction(Transaction first) {
+    private EtcdRecordStore withFirstTransaction(Transaction first) {
         ReliableEtcd shared = etcd;
-        return StoreInternals.consoleStore(
+        return StoreInternals.recordStore(
                 new ReliableEtcd() {
                     private int transactions;
 

@@ -1,6 +1,6 @@
 package io.rollcall.adminui;
 
-import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.RecordStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,10 +10,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory {@link ConsoleStore} that can be reused across console restarts or shared by several consoles. After
+ * An in-memory {@link RecordStore} that can be reused across console restarts or shared by several consoles. After
  * {@code setFailing(true)}, every write throws and changes nothing.
  */
-public final class FakeConsoleStore implements ConsoleStore {
+public final class FakeRecordStore implements RecordStore {
     private final Map<Kind, Map<String, String>> records = new TreeMap<>();
     private final Map<Kind, List<Listener>> listeners = new TreeMap<>();
     private final List<Change> unreported = new ArrayList<>();

@@ -1,10 +1,10 @@
 package io.rollcall.server.store.sqlite;
 
 import com.google.common.collect.ImmutableMap;
-import io.rollcall.records.ConsoleStore;
+import io.rollcall.records.RecordStore;
 import io.rollcall.server.registry.Change;
-import io.rollcall.server.store.ConsoleRecord;
 import io.rollcall.server.store.DataDirectory;
+import io.rollcall.server.store.RawRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -18,17 +18,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the admin console's records, such as accounts, blocked certificates and quota overrides, in the SQLite
+ * Stores the records, such as accounts, blocked certificates and quota overrides, in the SQLite
  * database {@value #FILE}. The records include password hashes, so they are kept apart from the registry's database,
  * which may be shared with other people for debugging.
  *
  * <p>Each commit is one transaction and is durable when the method returns. Thread-safe; changes are serialized.
  */
-public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
+public final class SqliteRecordStore implements RecordStore, AutoCloseable {
     /** The name of the database file in the gateway's data directory. */
     static final String FILE = "console.db";
 
-    private static final Logger log = LoggerFactory.getLogger(SqliteConsoleStore.class);
+    private static final Logger log = LoggerFactory.getLogger(SqliteRecordStore.class);
 
     private static final String RECOVERY_ADVICE =
             "restore a backup with 'rollcall-gateway restore --replace'. To start with a newly created administrator and no other accounts, with all"
@@ -43,7 +43,7 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
     private final DatabaseFile file;
     private final Connection connection;
 
-    private SqliteConsoleStore(DatabaseFile file, Connection connection) {
+    private SqliteRecordStore(DatabaseFile file, Connection connection) {
         this.file = file;
         this.connection = connection;
     }
@@ -77,9 +77,9 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
      * @throws IOException if the store cannot be used, is damaged, or was written by a newer gateway; the message
      *     explains what to do
      */
-    public static SqliteConsoleStore open(Path directory) throws IOException {
+    public static SqliteRecordStore open(Path directory) throws IOException {
         DatabaseFile file = fileIn(directory);
-        return new SqliteConsoleStore(file, Sqlite.openOrCreate(file, SCHEMA));
+        return new SqliteRecordStore(file, Sqlite.openOrCreate(file, SCHEMA));
     }
 
     /**
@@ -88,7 +88,7 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
      * @return empty if the directory has no such database
      * @throws UnusableDatabaseException if the database is damaged or was written by a newer gateway
      */
-    public static Optional<List<ConsoleRecord>> readAll(Path directory) throws IOException {
+    public static Optional<List<RawRecord>> readAll(Path directory) throws IOException {
         SqliteLibrary.require();
         DatabaseFile file = fileIn(directory);
         file.inspect();
@@ -101,18 +101,18 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
             return Optional.of(Queries.rows(
                     connection,
                     "SELECT kind, key, json FROM record",
-                    row -> new ConsoleRecord(row.getString(1), row.getString(2), row.getString(3))));
+                    row -> new RawRecord(row.getString(1), row.getString(2), row.getString(3))));
         } catch (SQLException e) {
             throw Sqlite.failure(file, e);
         }
     }
 
     /** Replaces the records of all kinds in one transaction. */
-    synchronized void replaceAll(List<ConsoleRecord> records) throws IOException {
+    synchronized void replaceAll(List<RawRecord> records) throws IOException {
         try {
             Sqlite.inTransaction(connection, open -> {
                 Queries.execute(open, "DELETE FROM record");
-                for (ConsoleRecord record : records) {
+                for (RawRecord record : records) {
                     put(record);
                 }
             });
@@ -176,11 +176,11 @@ public final class SqliteConsoleStore implements ConsoleStore, AutoCloseable {
         if (json == null) {
             Queries.execute(connection, "DELETE FROM record WHERE kind = ? AND key = ?", kind, change.key());
         } else {
-            put(new ConsoleRecord(kind, change.key(), json));
+            put(new RawRecord(kind, change.key(), json));
         }
     }
 
-    private void put(ConsoleRecord record) throws SQLException {
+    private void put(RawRecord record) throws SQLException {
         Queries.execute(
                 connection,
                 "INSERT OR REPLACE INTO record (kind, key, json) VALUES (?, ?, ?)",

@@ -2,9 +2,9 @@ package io.rollcall.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.records.ConsoleStore.Change;
-import io.rollcall.records.ConsoleStore.Kind;
+import io.rollcall.records.RecordStore;
+import io.rollcall.records.RecordStore.Change;
+import io.rollcall.records.RecordStore.Kind;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -14,26 +14,26 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the conditional writes that every {@link ConsoleStore} must provide. */
-public final class ConsoleStoreContract {
+/** Checks the conditional writes that every {@link RecordStore} must provide. */
+public final class RecordStoreContract {
     private static final int INCREMENTS = 10;
 
-    private ConsoleStoreContract() {}
+    private RecordStoreContract() {}
 
     /** The arguments are two gateways' connections to one store, or the same object if the store is not shared. */
-    public static void verify(ConsoleStore first, ConsoleStore second) throws Exception {
+    public static void verify(RecordStore first, RecordStore second) throws Exception {
         verifyOneRecord(first, second);
         verifySeveralRecords(first, second);
         verifyConcurrentWrites(first, second);
     }
 
     /** Writes a record whatever its current value, or removes the record if {@code json} is null. */
-    public static void overwrite(ConsoleStore store, Kind kind, String key, @Nullable String json) throws IOException {
+    public static void overwrite(RecordStore store, Kind kind, String key, @Nullable String json) throws IOException {
         assertThat(store.commit(List.of(new Change(kind, key, store.get(kind, key), json))))
                 .isTrue();
     }
 
-    private static void verifyOneRecord(ConsoleStore first, ConsoleStore second) throws IOException {
+    private static void verifyOneRecord(RecordStore first, RecordStore second) throws IOException {
         assertThat(swap(first, "a", null, "1")).isTrue();
         assertThat(swap(second, "a", null, "2"))
                 .as("creating an existing record")
@@ -47,7 +47,7 @@ public final class ConsoleStoreContract {
         assertThat(second.get(Kind.SESSION, "a")).isNull();
     }
 
-    private static void verifySeveralRecords(ConsoleStore first, ConsoleStore second) throws IOException {
+    private static void verifySeveralRecords(RecordStore first, RecordStore second) throws IOException {
         List<Change> changes = List.of(
                 new Change(Kind.SESSION, "b", null, "1"),
                 new Change(Kind.API_TOKEN_NAME, "b", null, "2"),
@@ -62,7 +62,7 @@ public final class ConsoleStoreContract {
         assertThat(second.get(Kind.SESSION, "c")).isEqualTo("3");
     }
 
-    private static void verifyConcurrentWrites(ConsoleStore first, ConsoleStore second) throws Exception {
+    private static void verifyConcurrentWrites(RecordStore first, RecordStore second) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(2);
         try {
             for (Future<Integer> done : threads.invokeAll(List.of(increments(first), increments(second)))) {
@@ -74,7 +74,7 @@ public final class ConsoleStoreContract {
         assertThat(first.get(Kind.SESSION, "counter")).isEqualTo(Integer.toString(2 * INCREMENTS));
     }
 
-    private static Callable<Integer> increments(ConsoleStore store) {
+    private static Callable<Integer> increments(RecordStore store) {
         return () -> {
             int applied = 0;
             // Each failure is caused by one of the other thread's increments, which bounds the number of attempts.
@@ -87,7 +87,7 @@ public final class ConsoleStoreContract {
         };
     }
 
-    private static boolean swap(ConsoleStore store, String key, @Nullable String expected, @Nullable String json)
+    private static boolean swap(RecordStore store, String key, @Nullable String expected, @Nullable String json)
             throws IOException {
         return store.commit(List.of(new Change(Kind.SESSION, key, expected, json)));
     }

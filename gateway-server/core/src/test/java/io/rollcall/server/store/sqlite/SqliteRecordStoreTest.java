@@ -1,12 +1,12 @@
 package io.rollcall.server.store.sqlite;
 
-import static io.rollcall.server.store.ConsoleStoreContract.overwrite;
+import static io.rollcall.server.store.RecordStoreContract.overwrite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.records.ConsoleStore;
-import io.rollcall.records.ConsoleStore.Kind;
-import io.rollcall.server.store.ConsoleStoreContract;
+import io.rollcall.records.RecordStore;
+import io.rollcall.records.RecordStore.Kind;
+import io.rollcall.server.store.RecordStoreContract;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,9 +18,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that console records survive a clean shutdown or a crash, and that only the file's owner can read them. */
-class SqliteConsoleStoreTest {
-    private static final ConsoleStore.Listener FAILING_LISTENER = (key, json) -> {
+/** Tests that records survive a clean shutdown or a crash, and that only the file's owner can read them. */
+class SqliteRecordStoreTest {
+    private static final RecordStore.Listener FAILING_LISTENER = (key, json) -> {
         throw new AssertionError("the listener must not be called, because only one gateway uses the file");
     };
 
@@ -28,13 +28,13 @@ class SqliteConsoleStoreTest {
     private Path dir;
 
     private Path file() {
-        return dir.resolve(SqliteConsoleStore.FILE);
+        return dir.resolve(SqliteRecordStore.FILE);
     }
 
     @Test
     void records_areStoredByKindAndKey_andAreDurableImmediately() throws Exception {
         Path killed = Files.createDirectories(dir.resolve("killed"));
-        try (SqliteConsoleStore store = SqliteConsoleStore.open(dir)) {
+        try (SqliteRecordStore store = SqliteRecordStore.open(dir)) {
             overwrite(store, Kind.ACCOUNT, "anna", "{\"role\": \"viewer\"}");
             overwrite(store, Kind.ACCOUNT, "anna", "{\"role\": \"operator\"}");
             overwrite(store, Kind.ACCOUNT, "o'bob", "{}");
@@ -45,12 +45,11 @@ class SqliteConsoleStoreTest {
                     .isEqualTo("rw-------");
             for (String suffix : new String[] {"", "-wal"}) {
                 Files.copy(
-                        dir.resolve(SqliteConsoleStore.FILE + suffix),
-                        killed.resolve(SqliteConsoleStore.FILE + suffix));
+                        dir.resolve(SqliteRecordStore.FILE + suffix), killed.resolve(SqliteRecordStore.FILE + suffix));
             }
         }
         for (Path directory : new Path[] {dir, killed}) {
-            try (SqliteConsoleStore store = SqliteConsoleStore.open(directory)) {
+            try (SqliteRecordStore store = SqliteRecordStore.open(directory)) {
                 assertThat(store.all(Kind.ACCOUNT, FAILING_LISTENER))
                         .isEqualTo(Map.of("anna", "{\"role\": \"operator\"}"));
                 assertThat(store.all(Kind.SESSION, FAILING_LISTENER)).containsOnlyKeys("anna");
@@ -61,12 +60,12 @@ class SqliteConsoleStoreTest {
 
     @Test
     void aDamagedFile_isRefusedAndLeftUnchanged() throws Exception {
-        try (SqliteConsoleStore store = SqliteConsoleStore.open(dir)) {
+        try (SqliteRecordStore store = SqliteRecordStore.open(dir)) {
             overwrite(store, Kind.ACCOUNT, "anna", "x".repeat(50_000));
         }
         byte[] half = java.util.Arrays.copyOf(Files.readAllBytes(file()), 20_000);
         Files.write(file(), half, StandardOpenOption.TRUNCATE_EXISTING);
-        assertThatThrownBy(() -> SqliteConsoleStore.open(dir))
+        assertThatThrownBy(() -> SqliteRecordStore.open(dir))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("console.db is damaged")
                 .hasMessageContaining("a newly created administrator");
@@ -76,29 +75,29 @@ class SqliteConsoleStoreTest {
     @Test
     void d3_anEmptyFile_orOneWithoutTables_isRefused() throws Exception {
         Files.createFile(file());
-        assertThatThrownBy(() -> SqliteConsoleStore.open(dir).close())
+        assertThatThrownBy(() -> SqliteRecordStore.open(dir).close())
                 .hasMessageContainingAll("console.db is damaged (it is empty", "console.db.create");
         Sqlite.connect(new DatabaseFile(file())).close();
-        assertThatThrownBy(() -> SqliteConsoleStore.open(dir).close())
+        assertThatThrownBy(() -> SqliteRecordStore.open(dir).close())
                 .hasMessageContaining("console.db is damaged (it has no Rollcall tables");
     }
 
     @Test
     void aFileOfANewerGateway_isRefused() throws Exception {
-        SqliteConsoleStore.open(dir).close();
+        SqliteRecordStore.open(dir).close();
         try (Connection connection = Sqlite.connect(new DatabaseFile(file()));
                 Statement statement = connection.createStatement()) {
             statement.execute("PRAGMA user_version = 99");
         }
-        assertThatThrownBy(() -> SqliteConsoleStore.open(dir))
+        assertThatThrownBy(() -> SqliteRecordStore.open(dir))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("newer gateway");
     }
 
     @Test
     void writes_areConditional() throws Exception {
-        try (SqliteConsoleStore store = SqliteConsoleStore.open(dir)) {
-            ConsoleStoreContract.verify(store, store);
+        try (SqliteRecordStore store = SqliteRecordStore.open(dir)) {
+            RecordStoreContract.verify(store, store);
         }
     }
 }
