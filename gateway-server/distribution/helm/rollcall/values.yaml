@@ -78,8 +78,10 @@ extraVolumeMounts: []
 extraVolumes: []
 
 # Each gateway's volume, which holds its audit log (up to audit-max-size, 2 GiB by default) and the SQLite store.
-# Kubernetes does not allow an upgrade to change these values.
+# Kubernetes does not allow an upgrade to change its size or storage class.
 persistence:
+  # The data directory's name on the volume. Change it only to restore a backup, because a new directory is empty.
+  directory: data
   size: 5Gi
   # Defaults to the cluster's default storage class. Do not use a network file system such as NFS.
   storageClass: ""

@@ -4,7 +4,7 @@ host: 0.0.0.0
 port: 8090
 console-port: 8443
 # Use a subdirectory, which the gateway creates as private. The volume's root is accessible to a group or to everyone.
-data-dir: /var/lib/rollcall/data
+data-dir: /var/lib/rollcall/{{ .Values.persistence.directory }}
 {{- if .Values.tlsSecret }}
 tls-certificate: tls/tls.crt
 tls-key: tls/tls.key

@@ -14,14 +14,13 @@ import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
 import io.rollcall.server.store.RegistryIds;
-import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.etcd.EtcdAddress;
 import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdRestore;
-import io.rollcall.server.store.sqlite.RegistryCopy;
 import io.rollcall.server.store.sqlite.SqliteStore;
+import io.rollcall.server.store.sqlite.StoreCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,10 +87,8 @@ final class PrefilledStore {
     /** Copies the registry from the given data directory into an etcd cluster, which must be empty. */
     static void copyToEtcd(Path dataDir, EtcdAddress to) throws IOException {
         try (EtcdClient etcd = new EtcdClient(to)) {
-            StoreContent content = new StoreContent(RegistryCopy.read(dataDir.resolve(SqliteStore.FILE)), List.of());
-            RestoreRecord record = new RestoreRecord(
-                    RegistryIds.newId(new SecureRandom()), "", Instant.now(), "bench", Instant.now(), "");
-            new EtcdRestore(etcd, new EtcdKeys(Etcd.PREFIX)).run(content, record);
+            StoreContent content = StoreCopy.read(dataDir.resolve(SqliteStore.FILE));
+            new EtcdRestore(etcd, new EtcdKeys(Etcd.PREFIX)).run(content, RegistryIds.newId(new SecureRandom()));
         }
     }
 

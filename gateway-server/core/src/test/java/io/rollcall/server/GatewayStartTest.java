@@ -136,29 +136,26 @@ class GatewayStartTest {
     @Test
     void d3_aDeletedDatabase_isCreatedAgainOnlyOnRequest() throws Exception {
         assertStarts();
-        for (String name : List.of("registry.db", "console.db")) {
-            Path database = dataDir.resolve(name);
-            Path request = dataDir.resolve(name + ".create");
-            Files.delete(database);
-            assertThatThrownBy(this::assertStarts)
-                    .hasMessageContainingAll(database + " is missing, but", "restore", name + ".create");
-            assertThat(database).doesNotExist();
+        String name = "registry.db";
+        Path database = dataDir.resolve(name);
+        Path request = dataDir.resolve(name + ".create");
+        Files.delete(database);
+        assertThatThrownBy(this::assertStarts)
+                .hasMessageContainingAll(database + " is missing, but", "restore", name + ".create");
+        assertThat(database).doesNotExist();
 
-            // A crash while the database is being created leaves this file with partial content.
-            Files.writeString(request, "half a database");
-            assertStarts();
-            assertThat(request).doesNotExist();
-        }
+        // A crash while the database is being created leaves this file with partial content.
+        Files.writeString(request, "half a database");
+        assertStarts();
+        assertThat(request).doesNotExist();
     }
 
     @Test
-    void d3_aDeletedConsoleDatabase_isAlsoDetectedIfTheMetricsTokenIsConfigured(@TempDir Path secrets)
-            throws Exception {
-        Path token = Files.writeString(secrets.resolve("token"), "t".repeat(32));
-        GatewayConfig config = config("metrics-token", token.toString());
+    void d3_aDeletedDatabase_isAlsoDetectedIfItHeldOnlyTheRecords() throws Exception {
+        GatewayConfig config = config("store", "memory");
         Gateway.start(config).close();
-        Files.delete(dataDir.resolve("console.db"));
-        assertThatThrownBy(() -> Gateway.start(config).close()).hasMessageContaining("console.db is missing");
+        Files.delete(dataDir.resolve("registry.db"));
+        assertThatThrownBy(() -> Gateway.start(config).close()).hasMessageContaining("registry.db is missing");
     }
 
     @Tag("long")

@@ -21,14 +21,6 @@ public record NamespaceDeletion(
      */
     public record Completion(Instant at, String registry, long revision) {}
 
-    /**
-     * Returns a deletion that erases nothing, and only hides the name's audit events from before a restore. It names no
-     * registry, so gateways do not wait for an erasure.
-     */
-    public static NamespaceDeletion ofRestore(String namespace, Instant at) {
-        return new NamespaceDeletion(namespace, "restore", at, new Completion(at, "", 0));
-    }
-
     public boolean isComplete() {
         return completion != null;
     }

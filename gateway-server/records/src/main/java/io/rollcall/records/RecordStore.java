@@ -7,8 +7,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the records: accounts, API tokens, sessions, certificate blocks, quota overrides and the state of
- * enrollment. The gateway implements this interface on top of its storage engine.
+ * Stores everything except for the registry and the audit log: the tenants' CAs and enrolled keys, accounts, tokens,
+ * sessions, certificate blocks and quota overrides.
+ * The gateway implements this interface on top of its storage engine.
  *
  * <p>Each record has a kind, a key and a JSON value:
  *
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  *   ENROLLED_IDENTITY   alpha/k3…/node/3     ─▶ {"key": FINGERPRINT, …}
  *   ENROLLED_KEY        alpha/k3…/FINGERPRINT ─▶ {"identity": …, "join_token": TOKEN-ID}
  *   NAMESPACE_DELETION  alpha                ─▶ {"by": "anna", "completion": …}
+ *   METRICS_TOKEN       generated            ─▶ the token for /metrics
+ *   RESTORE             latest               ─▶ {"time": …, "user": "rollcall", …}
  * </pre>
  *
  * <p>Records are JSON that the storage engines treat as opaque, so a new kind of record needs no engine change.
@@ -54,7 +57,9 @@ public interface RecordStore {
         JOIN_TOKEN,
         ENROLLED_IDENTITY,
         ENROLLED_KEY,
-        NAMESPACE_DELETION;
+        NAMESPACE_DELETION,
+        METRICS_TOKEN,
+        RESTORE;
 
         /** Returns whether each record belongs to one namespace, whose name is the first segment of the key. */
         public boolean belongsToNamespace() {
@@ -66,7 +71,8 @@ public interface RecordStore {
                         ENROLLED_IDENTITY,
                         ENROLLED_KEY,
                         NAMESPACE_DELETION -> true;
-                case ACCOUNT, API_TOKEN, API_TOKEN_NAME, IMPORTED_TOKEN, SESSION, COOKIE_KEY -> false;
+                case ACCOUNT, API_TOKEN, API_TOKEN_NAME, IMPORTED_TOKEN, SESSION, COOKIE_KEY, METRICS_TOKEN, RESTORE ->
+                    false;
             };
         }
     }

@@ -112,12 +112,7 @@ public final class StoredRecords<T> {
                         continue;
                     }
                     throw new IOException(
-                            "the console's stored " + kind + " record '" + stored.getKey()
-                                    + "' is damaged; restore a backup, or move console.db elsewhere and create an empty"
-                                    + " file named console.db.create to start"
-                                    + " with an empty database, which discards all accounts, API tokens, certificate blocks"
-                                    + " and quota overrides",
-                            e);
+                            "the stored " + kind + " record '" + stored.getKey() + "' is damaged; restore a backup", e);
                 }
             }
         }
@@ -290,6 +285,15 @@ public final class StoredRecords<T> {
             return JSON.writeValueAsString(value);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("cannot serialize a record", e);
+        }
+    }
+
+    /** Reverses {@link #toJson}. The error omits the parser's message, which may quote a secret. */
+    public static <T> T fromJson(Kind kind, String json, Class<T> type) throws IOException {
+        try {
+            return JSON.readValue(json, type);
+        } catch (JsonProcessingException damaged) {
+            throw new IOException("the stored " + kind + " record is damaged; restore a backup");
         }
     }
 }

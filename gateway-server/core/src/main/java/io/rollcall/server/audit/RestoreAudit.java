@@ -17,12 +17,11 @@ public final class RestoreAudit {
                 .with("restored_at", AuditEvent.format(restore.time()))
                 .with("user", restore.user())
                 .with("registry", restore.registry())
-                .with("previous_registry", restore.previousRegistry())
                 .with("backup_time", AuditEvent.format(restore.backupTime()))
                 .with("backup_sha256", restore.backupSha256());
     }
 
-    /** Returns the statements that append the event to the log of a stopped gateway. */
+    /** Returns the statements that append the event to the log in a restored database. */
     public static Database.Work append(RestoreRecord restore) {
         return connection -> new AuditTables(connection).append(List.of(event(restore, restore.time())));
     }

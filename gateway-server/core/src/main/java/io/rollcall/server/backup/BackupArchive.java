@@ -4,11 +4,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.registry.RegistryStore.StoredNamespace;
-import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.StoreContent;
-import io.rollcall.server.store.sqlite.RegistryCopy;
+import io.rollcall.server.store.sqlite.StoreCopy;
 import io.rollcall.server.store.sqlite.UnusableDatabaseException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -22,9 +19,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipInputStream;
@@ -35,13 +29,13 @@ import org.jspecify.annotations.Nullable;
  * The format of a backup, which is a ZIP file with two entries. ZIP's checksums cover both entries.
  *
  * <pre>
- *   backup.json   the format's version, the time, the console's records and the metrics token
- *   registry.db   the registry, as an SQLite database without audit records
+ *   backup.json   the format's version and the time
+ *   registry.db   the registry and the records, as an SQLite database without audit records
  * </pre>
  */
 final class BackupArchive {
-    /** Unreleased builds wrote format 1, or only an SQLite database. */
-    private static final int FORMAT = 2;
+    /** Unreleased builds wrote lower formats, or only an SQLite database. */
+    private static final int FORMAT = 3;
 
     private static final String MANIFEST = "backup.json";
     private static final String REGISTRY = "registry.db";
@@ -56,28 +50,20 @@ final class BackupArchive {
     private BackupArchive() {}
 
     /** The names of the components are stored, so they must not change. */
-    private record Manifest(
-            int format,
-            String time,
-            List<RawRecord> records,
-            @Nullable String metricsToken) {}
+    private record Manifest(int format, String time) {}
 
     /** A verified backup, and the SHA-256 hash of its file in hex. */
     record Verified(BackupContent content, String sha256) {}
 
     static byte[] write(BackupContent content, SecureRandom random) throws IOException {
-        Manifest manifest = new Manifest(
-                FORMAT,
-                content.time().toString(),
-                content.store().records(),
-                content.metricsToken().orElse(null));
+        Manifest manifest = new Manifest(FORMAT, content.time().toString());
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (TemporaryDirectory temporary = new TemporaryDirectory();
                 ZipOutputStream zip = new ZipOutputStream(bytes)) {
             zip.putNextEntry(new ZipEntry(MANIFEST));
             zip.write(JSON.writeValueAsBytes(manifest));
             zip.putNextEntry(new ZipEntry(REGISTRY));
-            RegistryCopy.write(content.store().namespaces(), temporary.database(), random);
+            StoreCopy.write(content.store(), temporary.database(), random);
             Files.copy(temporary.database(), zip);
         }
         return bytes.toByteArray();
@@ -110,9 +96,8 @@ final class BackupArchive {
             }
             byte[] zip = input.readAllBytes();
             Manifest manifest = unpack(zip, temporary.database(), name);
-            StoreContent store = new StoreContent(readRegistry(temporary.database(), name), manifest.records());
-            BackupContent content = new BackupContent(
-                    Instant.parse(manifest.time()), store, Optional.ofNullable(manifest.metricsToken()));
+            BackupContent content =
+                    new BackupContent(Instant.parse(manifest.time()), readStore(temporary.database(), name));
             return new Verified(content, Hashing.sha256().hashBytes(zip).toString());
         }
     }
@@ -132,7 +117,7 @@ final class BackupArchive {
             if (manifest.path("format").asInt() < FORMAT) {
                 throw unsupported(name, "it was written by an unreleased build");
             }
-            if (!manifest.hasNonNull("time") || !manifest.hasNonNull("records")) {
+            if (!manifest.hasNonNull("time")) {
                 throw unusable(name, MANIFEST + " is incomplete", null);
             }
             requireEntry(entries, REGISTRY);
@@ -153,9 +138,9 @@ final class BackupArchive {
         }
     }
 
-    private static Map<NamespaceName, StoredNamespace> readRegistry(Path file, String name) throws IOException {
+    private static StoreContent readStore(Path file, String name) throws IOException {
         try {
-            return RegistryCopy.read(file);
+            return StoreCopy.read(file);
         } catch (UnusableDatabaseException e) {
             throw unusable(name, e.problem(), e);
         }

@@ -6,14 +6,13 @@ import io.rollcall.server.store.StoreContent;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The content of a backup.
  *
  * @param time the time at which the backup was made
  */
-record BackupContent(Instant time, StoreContent store, Optional<String> metricsToken) {
+record BackupContent(Instant time, StoreContent store) {
     /** Returns a list for the operator, such as "2 namespaces, 40 nodes, 1 account". */
     String summary() {
         List<String> parts = new ArrayList<>();
@@ -37,7 +36,6 @@ record BackupContent(Instant time, StoreContent store, Optional<String> metricsT
             parts.add(count(records, RecordStore.Kind.ENROLLED_IDENTITY, "enrolled key"));
             parts.add(count(records, RecordStore.Kind.JOIN_TOKEN, "join token"));
         }
-        parts.add(metricsToken.isPresent() ? "the metrics token" : "no metrics token");
         return String.join(", ", parts);
     }
 

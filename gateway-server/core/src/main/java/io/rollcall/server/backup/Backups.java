@@ -25,28 +25,24 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
- * Backs up and restores a gateway's store. A backup has every kind of console record except for those of signed-in
- * browsers, so a new kind needs no change here. Each method returns a report for the operator. Not thread-safe.
+ * Backs up and restores a gateway's store. A backup has every kind of record that is not excluded, so a new kind needs
+ * no change here. Each method returns a report for the operator. Not thread-safe.
  */
 public final class Backups implements Closeable {
-    private static final List<Kind> EXCLUDED = List.of(Kind.SESSION, Kind.COOKIE_KEY);
+    private static final List<Kind> EXCLUDED = List.of(Kind.SESSION, Kind.COOKIE_KEY, Kind.RESTORE);
 
     private final BackupStore store;
     private final Path dataDir;
-    private final boolean usesGeneratedToken;
     private final Clock clock;
     private final SecureRandom random;
 
-    /** @param usesGeneratedToken false if the metrics token comes from a file that the operator manages */
-    Backups(BackupStore store, Path dataDir, boolean usesGeneratedToken, Clock clock, SecureRandom random) {
+    Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom random) {
         this.store = store;
         this.dataDir = dataDir;
-        this.usesGeneratedToken = usesGeneratedToken;
         this.clock = clock;
         this.random = random;
     }
@@ -60,7 +56,7 @@ public final class Backups implements Closeable {
         if (SeenRevision.hasUsedEtcd(dataDir)) {
             throw new IOException(dataDir + " has been used with etcd; add --config, which selects the store");
         }
-        return new Backups(new SqliteBackupStore(dataDir, random), dataDir, true, clock, random);
+        return new Backups(new SqliteBackupStore(dataDir), dataDir, clock, random);
     }
 
     /** Returns an instance for the configured store, and connects to etcd if that is the store. */
@@ -70,9 +66,9 @@ public final class Backups implements Closeable {
         }
         Path dataDir = config.get(Setting.DATA_DIR);
         BackupStore store = config.isShared()
-                ? new EtcdBackupStore(EtcdRegistry.connect(config), config.get(Setting.ETCD_PREFIX), dataDir)
-                : new SqliteBackupStore(dataDir, random);
-        return new Backups(store, dataDir, config.get(Setting.METRICS_TOKEN).isEmpty(), clock, random);
+                ? new EtcdBackupStore(EtcdRegistry.connect(config), config.get(Setting.ETCD_PREFIX))
+                : new SqliteBackupStore(dataDir);
+        return new Backups(store, dataDir, clock, random);
     }
 
     /** Writes a backup to a new file, which gets its name only when it is complete and durable. */
@@ -110,10 +106,7 @@ public final class Backups implements Closeable {
         List<RawRecord> records = all.records().stream()
                 .filter(record -> EXCLUDED.stream().noneMatch(record::hasKind))
                 .toList();
-        return new BackupContent(
-                time,
-                new StoreContent(all.namespaces(), records),
-                usesGeneratedToken ? new MetricsTokenFile(dataDir).read() : Optional.empty());
+        return new BackupContent(time, new StoreContent(all.namespaces(), records));
     }
 
     private String describeBackup(String destination, BackupContent content) {
@@ -125,62 +118,48 @@ public final class Backups implements Closeable {
     }
 
     /**
-     * Verifies a backup, and then atomically restores it under a new registry id.
+     * Verifies a backup, and then restores it into an empty store, under a new registry id.
      *
-     * @param replace whether the store may already have data
-     * @param warnings receives the revocations that the restore undoes. It is called before the store changes, because
-     *     they cannot be determined again after an interruption.
-     * @throws io.rollcall.server.store.UnfinishedException if the restore may have taken effect despite the failure
+     * @throws io.rollcall.server.store.UnfinishedException if the restore has begun, and must be repeated
      * @throws IOException if nothing was restored; the message explains what to do
      */
-    public String restore(Path file, boolean replace, Consumer<String> warnings) throws IOException {
-        return restore(BackupArchive.read(file), replace, warnings);
+    public String restore(Path file) throws IOException {
+        return restore(BackupArchive.read(file));
     }
 
-    /** Like {@link #restore(Path, boolean, Consumer)}, but reads the backup from standard input. */
-    public String restore(InputStream standardInput, boolean replace, Consumer<String> warnings) throws IOException {
-        return restore(BackupArchive.read(standardInput, "standard input"), replace, warnings);
+    /** Like {@link #restore(Path)}, but reads the backup from standard input. */
+    public String restore(InputStream standardInput) throws IOException {
+        return restore(BackupArchive.read(standardInput, "standard input"));
     }
 
-    private String restore(BackupArchive.Verified verified, boolean replace, Consumer<String> warnings)
-            throws IOException {
+    private String restore(BackupArchive.Verified verified) throws IOException {
         BackupContent backup = verified.content();
-        if (!usesGeneratedToken) {
-            backup = new BackupContent(backup.time(), backup.store(), Optional.empty());
-        }
+        RestoreRecord record = new RestoreRecord(
+                RegistryIds.newId(random),
+                clock.instant(),
+                System.getProperty("user.name", ""),
+                backup.time(),
+                verified.sha256());
+        List<RawRecord> records = new ArrayList<>(backup.store().records());
+        records.add(record.toRaw());
         DataDirectory lock = DataDirectory.lockForCommand(dataDir);
         try (lock) {
             UnreleasedData.requireNone(dataDir);
-            Optional<BackupStore.Existing> existing = store.prepareRestore();
-            Optional<List<RawRecord>> replaced = existing.flatMap(BackupStore.Existing::records);
-            String consequences =
-                    UndoneRevocations.warning(replaced, backup.store().records());
-            if (existing.isPresent() && !replace) {
-                throw new IOException(
-                        store.name() + " already has data; to replace that data, add --replace\n" + consequences);
-            }
-            warnings.accept(consequences);
-            RestoreRecord record = new RestoreRecord(
-                    RegistryIds.newId(random),
-                    existing.map(BackupStore.Existing::registry).orElse(""),
-                    clock.instant(),
-                    System.getProperty("user.name", ""),
-                    backup.time(),
-                    verified.sha256());
-            store.restore(hideLostTenants(backup, replaced.orElse(List.of())), record);
-            return "Restored the backup of " + backup.time() + " into " + store.name()
-                    + ": " + backup.summary() + "\nThe new registry id is " + record.registry()
-                    + ". Gateways can start now."
-                    + (backup.hasManagedNamespaces()
-                            ? " They need the master key that was in use when the backup was made."
-                            : "");
+            store.restore(new StoreContent(backup.store().namespaces(), records), record);
         }
+        return describeRestore(backup, record.registry());
     }
 
-    private BackupContent hideLostTenants(BackupContent backup, List<RawRecord> existing) {
-        List<RawRecord> records = LostTenants.hide(existing, backup.store().records(), clock.instant());
-        return new BackupContent(
-                backup.time(), new StoreContent(backup.store().namespaces(), records), backup.metricsToken());
+    private String describeRestore(BackupContent backup, String registryId) {
+        String report = """
+                Restored the backup of %1$s into %2$s: %3$s
+                Everything after %1$s is undone, including revocations, certificate blocks, uses of join tokens,
+                password changes and deletions. To find what you must repeat, read the audit log of each old gateway:
+                  rollcall-gateway audit export OLD_DATA_DIR --since %1$s
+                The new registry id is %4$s. Start gateways on this store after all old gateways have stopped.""".formatted(backup.time(), store.name(), backup.summary(), registryId);
+        return backup.hasManagedNamespaces()
+                ? report + "\nThe gateways need the master key that was in use when the backup was made."
+                : report;
     }
 
     @Override

@@ -5,7 +5,6 @@
  *   Backups           the two operations
  *   BackupArchive     the file format, which is the same for all stores
  *   BackupStore       a store to back up or restore: SqliteBackupStore or EtcdBackupStore
- *   PendingRestore    makes a restore into SQLite atomic; store.etcd.EtcdRestore does the same for etcd
  * </pre>
  */
 @NullMarked

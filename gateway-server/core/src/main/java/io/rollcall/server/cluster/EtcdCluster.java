@@ -8,7 +8,6 @@ import io.rollcall.server.audit.Audit;
 import io.rollcall.server.audit.AuditSettings;
 import io.rollcall.server.audit.RestoreAudit;
 import io.rollcall.server.auth.trust.TrustPolicies;
-import io.rollcall.server.backup.MetricsTokenFile;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.cluster.forward.PeerForwarding;
 import io.rollcall.server.cluster.membership.AbsentGateways;
@@ -58,7 +57,6 @@ import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.EtcdRecordStore;
 import io.rollcall.server.store.etcd.EtcdStore;
 import io.rollcall.server.store.etcd.KeyListener;
-import io.rollcall.server.store.etcd.RestoreHistory;
 import io.rollcall.server.store.etcd.SeenRevision;
 import java.io.IOException;
 import java.net.URI;
@@ -140,12 +138,14 @@ final class EtcdCluster implements Cluster {
         List<KeyListener> listeners = List.of(membership, absent.listener(), takeovers, slots, digests.listener());
         store = new EtcdStore(etcd, keys, seen, slots, listeners, random, time);
         lease.acquire();
-        new MetricsTokenFile(dataDir).settleStaged(store.registryId());
-        for (RestoreRecord restore : RestoreHistory.unseen(etcd, keys, seen, store.registryId())) {
-            audit.trail().record(RestoreAudit.event(restore, clock.instant()));
-        }
         recordStore = new EtcdRecordStore(etcd, keys, store.freshness(), store.rollbackDetector());
         resources.register(recordStore::close);
+        // A restore may run on a machine without an audit log, so each gateway records it at its next start.
+        Optional<RestoreRecord> restore =
+                RestoreRecord.find(recordStore).filter(found -> found.registry().equals(store.registryId()));
+        if (restore.isPresent() && !seen.registry().equals(store.registryId())) {
+            audit.trail().record(RestoreAudit.event(restore.get(), clock.instant()));
+        }
 
         // This gateway's membership and ownership
         publisher = new MemberPublisher(etcd, keys, self, lease, clock, ticker);

@@ -6,7 +6,6 @@ import io.rollcall.records.RecordStore;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.audit.AuditSettings;
 import io.rollcall.server.auth.trust.TrustPolicies;
-import io.rollcall.server.backup.PendingRestore;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.cluster.membership.AdvertisedHost;
 import io.rollcall.server.cluster.membership.LocalNetwork;
@@ -19,7 +18,6 @@ import io.rollcall.server.ops.watchdog.SharedExecutors;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.memory.InMemoryStore;
-import io.rollcall.server.store.sqlite.LostDatabases;
 import io.rollcall.server.store.sqlite.SqliteRecordStore;
 import io.rollcall.server.store.sqlite.SqliteStore;
 import java.io.IOException;
@@ -40,18 +38,19 @@ final class StandaloneCluster implements Cluster {
             throws IOException {
         this.resources = resources;
         SecureRandom random = new SecureRandom();
-        new PendingRestore(dataDir, random).completeInterrupted();
-        LostDatabases.requireNone(dataDir, config.isEmbedded());
+        SqliteStore.requireNotLost(dataDir);
         // The embedded store's database also holds the audit log, so the store opens before the log and closes after
         // it.
         Optional<SqliteStore> embedded =
                 config.isEmbedded() ? Optional.of(SqliteStore.open(dataDir, random)) : Optional.empty();
         store = embedded.isPresent() ? embedded.get() : new InMemoryStore(random);
         resources.register(store::close);
+        recordStore = embedded.isPresent()
+                ? new SqliteRecordStore(embedded.get().database())
+                : SqliteRecordStore.open(dataDir);
+        resources.register(recordStore::close);
         audit = Audit.open(dataDir, embedded, AuditSettings.from(config), clock, ticker, Version.current(), alarms);
         resources.register(audit::close);
-        recordStore = SqliteRecordStore.open(dataDir);
-        resources.register(recordStore::close);
     }
 
     @Override

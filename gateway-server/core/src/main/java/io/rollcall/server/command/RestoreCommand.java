@@ -6,18 +6,19 @@ import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "restore",
         description = {
-            "Restores a backup into the configured store.",
+            "Restores a backup into an empty store.",
             "",
-            "Stop all gateways first. The store may be SQLite or etcd, regardless of where the backup was made. The"
-                    + " restore is atomic, keeps the audit records, and ends all console sessions. It undoes the"
-                    + " revocations that were made in the console after the backup, and lists them. With the SQLite"
-                    + " store, --data-dir is enough instead of --config."
+            "Stop all gateways first, and select a new data directory (SQLite) or a new etcd prefix, regardless of"
+                    + " where the backup was made. With SQLite, --data-dir is enough instead of --config. If the"
+                    + " restore is interrupted, gateways refuse the store until you repeat it.",
+            "",
+            "Everything after the backup's time is undone, including revocations. To find those changes, run"
+                    + " 'rollcall-gateway audit export OLD_DATA_DIR --since TIME' for each old gateway."
         },
         exitCodeList = {
             "0:success",
@@ -26,14 +27,11 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "  rollcall-gateway restore --config /etc/rollcall/gateway.yaml backup.zip",
-            "  rollcall-gateway restore --data-dir /var/lib/rollcall --replace - < backup.zip"
+            "  rollcall-gateway restore --data-dir /var/lib/rollcall/restored - < backup.zip"
         })
 final class RestoreCommand extends Subcommand {
     @Mixin
     private ConfigOptions config = new ConfigOptions();
-
-    @Option(names = "--replace", description = "Replaces the data that the store already has.")
-    private boolean replace;
 
     @Parameters(paramLabel = "FILE", description = "The backup to restore, or - for standard input.")
     private Path file = Path.of("");
@@ -49,10 +47,7 @@ final class RestoreCommand extends Subcommand {
             throw usageError("specify the store with --config FILE, or with --data-dir DIR for SQLite");
         }
         try (Backups backups = BackupCommand.open(config)) {
-            out().println(
-                            isStreamed
-                                    ? backups.restore(System.in, replace, out()::println)
-                                    : backups.restore(file.toAbsolutePath(), replace, out()::println));
+            out().println(isStreamed ? backups.restore(System.in) : backups.restore(file.toAbsolutePath()));
         } catch (UnfinishedException e) {
             // The usual prefix would wrongly state that the store is unchanged.
             throw new CommandFailure(ExitCode.FAILED, String.valueOf(e.getMessage()), e);

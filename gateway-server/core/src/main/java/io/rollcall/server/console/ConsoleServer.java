@@ -110,16 +110,16 @@ public final class ConsoleServer implements Reloadable, AutoCloseable {
                         new HealthProbes(readiness::isLive, readiness::isReady, readiness::servesStaleReads),
                         new MetricsEndpoint(
                                 metrics::scrape,
-                                scrapeToken(apiTokens::isValidForAllNamespaces),
+                                scrapeToken(cluster.recordStore(), apiTokens::isValidForAllNamespaces),
                                 apiTokens::recordFailure)));
         resets.scheduleWithFixedDelay(
                 console::pollPasswordReset, RESET_POLL_MILLIS, RESET_POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private ScrapeToken scrapeToken(Predicate<String> isApiToken) throws IOException {
+    private ScrapeToken scrapeToken(RecordStore store, Predicate<String> isApiToken) throws IOException {
         return metricsToken.isPresent()
                 ? metricsToken.get().scrapeToken(isApiToken)
-                : ScrapeToken.open(config.get(Setting.DATA_DIR), isApiToken, new SecureRandom());
+                : ScrapeToken.open(config.get(Setting.DATA_DIR), store, isApiToken, new SecureRandom());
     }
 
     /** Does nothing, because the console's settings need a restart. */

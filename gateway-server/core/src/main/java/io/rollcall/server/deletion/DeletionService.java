@@ -84,7 +84,7 @@ public final class DeletionService implements Reloadable, AutoCloseable {
         return deleter;
     }
 
-    /** Returns the time until which the audit events under a name belong to a deleted namespace (I1), if any do. */
+    /** Returns the time until which the audit events under a name may belong to another tenant (I1), if any may. */
     public Optional<Instant> deletedUntil(NamespaceName name) {
         return deletions.deletedUntil(name);
     }

@@ -11,6 +11,7 @@ import io.rollcall.server.audit.Audit;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.store.RestoreRecord;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,12 @@ final class Deletions {
 
     /** The deletions that have ended at this gateway. Updates are guarded by {@code this}. */
     private final Map<NamespaceName, Ended> ended = new ConcurrentHashMap<>();
+
+    /**
+     * With etcd, a gateway's audit log outlives a restore. Any name may have had another tenant after the backup, so
+     * the earlier events are hidden like those of a deleted namespace (I1).
+     */
+    private final Optional<Instant> restoredAt;
 
     /** @param at the time until which this gateway may have logged events of the deleted namespace */
     private record Ended(NamespaceDeletion deletion, Instant at) {}
@@ -61,6 +69,7 @@ final class Deletions {
         this.alarms = alarms;
         this.onChange = onChange;
         this.clock = clock;
+        restoredAt = RestoreRecord.find(store).map(RestoreRecord::time);
         records = new StoredRecords<>(
                 store,
                 RecordStore.Kind.NAMESPACE_DELETION,
@@ -118,9 +127,11 @@ final class Deletions {
 
     /** See {@link DeletionService#deletedUntil}. */
     Optional<Instant> deletedUntil(NamespaceName name) {
-        return pending.containsKey(name)
-                ? Optional.of(clock.instant())
-                : Optional.ofNullable(ended.get(name)).map(Ended::at);
+        if (pending.containsKey(name)) {
+            return Optional.of(clock.instant());
+        }
+        return Stream.concat(Stream.ofNullable(ended.get(name)).map(Ended::at), restoredAt.stream())
+                .max(Instant::compareTo);
     }
 
     /** Returns the names whose deletion has not ended at this gateway. */

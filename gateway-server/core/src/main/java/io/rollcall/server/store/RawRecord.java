@@ -4,7 +4,7 @@ import io.rollcall.records.RecordStore;
 
 /**
  * A record of the {@link io.rollcall.records.RecordStore}. The kind is a string, so that a backup also preserves the
- * kinds that this version does not use. The names of the components are stored in backups, so they must not change.
+ * kinds that this version does not use.
  */
 public record RawRecord(String kind, String key, String json) {
     public boolean hasKind(RecordStore.Kind expected) {

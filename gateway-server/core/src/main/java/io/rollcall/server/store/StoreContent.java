@@ -8,6 +8,6 @@ import java.util.Map;
 /**
  * Everything that is in a store, in a form that does not depend on the storage engine.
  *
- * @param records the records
+ * @param records the content of the {@link io.rollcall.records.RecordStore}
  */
 public record StoreContent(Map<NamespaceName, StoredNamespace> namespaces, List<RawRecord> records) {}

@@ -11,4 +11,9 @@ public final class UnfinishedException extends IOException {
     public UnfinishedException(String operation, IOException cause, String advice) {
         super("The " + operation + " may not have finished: " + Program.describe(cause) + ". " + advice, cause);
     }
+
+    public static UnfinishedException ofRestore(IOException cause) {
+        return new UnfinishedException(
+                "restore", cause, "Fix the cause, and run the restore again before you start a gateway");
+    }
 }

@@ -10,9 +10,8 @@ import io.rollcall.server.ops.alarm.Alarm.AlarmType;
 import io.rollcall.server.ops.alarm.Alarm.Subject;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;
-import io.rollcall.server.store.sqlite.DatabaseRestore;
-import io.rollcall.server.store.sqlite.RegistryCopy;
 import io.rollcall.server.store.sqlite.SqliteStore;
+import io.rollcall.server.store.sqlite.StoreCopy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -85,11 +84,11 @@ class EmbeddedAuditTest {
         register(1);
         stop();
         Path backup = backups.resolve("backup.db");
-        RegistryCopy.copy(dataDir, backup);
+        StoreCopy.write(StoreCopy.read(dataDir.resolve(SqliteStore.FILE)), backup, new SecureRandom());
         assertThat(Files.readString(backup, StandardCharsets.ISO_8859_1)).doesNotContain("spiffe://", "checkpoint");
         Files.delete(dataDir.resolve(SqliteStore.FILE));
-        new DatabaseRestore(dataDir, "restored")
-                .replaceRegistry(RegistryCopy.read(backup), connection -> {}, new SecureRandom());
+        StoreCopy.restore(StoreCopy.read(backup), backups, "restored", connection -> {});
+        Files.move(backups.resolve(SqliteStore.FILE), dataDir.resolve(SqliteStore.FILE));
         start();
         assertThat(registry.of(ALPHA).state().liveCount()).isEqualTo(1);
         assertThat(log.raisedAlarms()).containsExactly(Subject.of(AlarmType.AUDIT_BROKEN));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.backup.SampleData.State;
-import io.rollcall.server.store.RawRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,8 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
@@ -67,20 +64,14 @@ class BackupArchiveTest {
     @Test
     void theFirstFormat_isReadable_andAllOthersAreRefused(@TempDir Path dir) throws IOException {
         Path registry = SampleData.registryCopy(dir.resolve("backup.db"));
-        String manifest = """
-                {"format":2,"time":"2030-01-02T03:04:05Z","metricsToken":"token",
-                 "records":[{"kind":"ACCOUNT","key":"ana","json":"{}"}]}""";
-        assertThat(read(zip(manifest, registry)))
-                .isEqualTo(new State(
-                        State.of(SampleData.NEW).namespaces(),
-                        Set.of(new RawRecord("ACCOUNT", "ana", "{}")),
-                        Optional.of("token")));
-        assertThatThrownBy(() -> read(zip("{\"format\":3,\"other\":1}", registry)))
+        String manifest = "{\"format\":3,\"time\":\"2030-01-02T03:04:05Z\"}";
+        assertThat(read(zip(manifest, registry))).isEqualTo(State.of(SampleData.NEW));
+        assertThatThrownBy(() -> read(zip("{\"format\":4,\"other\":1}", registry)))
                 .hasMessageContaining("written by a newer version");
-        assertThatThrownBy(() -> read(zip(manifest.replace(":2,", ":1,"), registry)))
+        assertThatThrownBy(() -> read(zip(manifest.replace(":3,", ":2,"), registry)))
                 .hasMessageContaining("written by an unreleased build");
         assertThatThrownBy(() -> BackupArchive.read(registry)).hasMessageContainingAll("SQLite database", "unreleased");
-        assertThatThrownBy(() -> read(zip("{\"format\":2}", registry))).hasMessageContaining("is incomplete");
+        assertThatThrownBy(() -> read(zip("{\"format\":3}", registry))).hasMessageContaining("is incomplete");
     }
 
     private static byte[] zip(String manifest, Path registry) throws IOException {

@@ -6,9 +6,8 @@ import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import io.rollcall.server.store.RawRecord;
-import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
-import io.rollcall.server.store.sqlite.RegistryCopy;
+import io.rollcall.server.store.sqlite.StoreCopy;
 import io.rollcall.server.store.testing.ScriptedNamespace;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,10 +17,10 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Two states of a gateway that differ in every part: the one in a backup, and the one that a restore replaces. */
+/** Two states of a gateway that differ in every part: each is the content of a backup. */
 final class SampleData {
     static final Instant TIME = Instant.parse("2030-01-02T03:04:05Z");
     static final Clock CLOCK = Clock.fixed(TIME, ZoneOffset.UTC);
@@ -31,7 +30,6 @@ final class SampleData {
     static final BackupContent NEW = content(
             "alpha",
             120,
-            "the-new-metrics-token",
             record(Kind.ACCOUNT, "ana", "{\"password\":\"first\"}"),
             record(Kind.ACCOUNT, "bob", "{}"),
             record(Kind.API_TOKEN, "hash", "{\"name\":\"job\"}"),
@@ -40,7 +38,6 @@ final class SampleData {
     static final BackupContent OLD = content(
             "beta",
             2,
-            "the-old-metrics-token",
             record(Kind.ACCOUNT, "ana", "{\"password\":\"second\"}"),
             record(Kind.CERTIFICATE_BLOCK, "beta/node/1/1f", "{}"),
             SESSION);
@@ -48,16 +45,17 @@ final class SampleData {
     private SampleData() {}
 
     /** The parts of a gateway's state that must change together. */
-    record State(Map<NamespaceName, NamespaceState> namespaces, Set<RawRecord> records, Optional<String> token) {
+    record State(Map<NamespaceName, NamespaceState> namespaces, Set<RawRecord> records) {
         static State of(BackupContent content) {
-            return of(content.store(), content.metricsToken());
+            return of(content.store());
         }
 
-        static State of(StoreContent store, Optional<String> token) {
+        static State of(StoreContent store) {
             return new State(
                     Map.copyOf(Maps.transformValues(store.namespaces(), StoredNamespace::state)),
-                    Set.copyOf(store.records()),
-                    token);
+                    store.records().stream()
+                            .filter(record -> !record.hasKind(Kind.RESTORE))
+                            .collect(Collectors.toSet()));
         }
     }
 
@@ -65,7 +63,7 @@ final class SampleData {
         return new RawRecord(kind.name(), key, json);
     }
 
-    private static BackupContent content(String name, int nodes, String token, RawRecord... records) {
+    private static BackupContent content(String name, int nodes, RawRecord... records) {
         ScriptedNamespace namespace = new ScriptedNamespace(name);
         for (int id = 1; id <= nodes; id++) {
             namespace.register(id, id);
@@ -73,11 +71,7 @@ final class SampleData {
         namespace.lead(1, 7).remove(2);
         StoreContent store = new StoreContent(
                 Map.of(namespace.name(), new StoredNamespace(namespace.state(), List.of())), List.of(records));
-        return new BackupContent(TIME, store, Optional.of(token));
-    }
-
-    static RestoreRecord restoreRecord(String registry, String previous) {
-        return new RestoreRecord(registry, previous, TIME, "ana", TIME, "0123");
+        return new BackupContent(TIME, store);
     }
 
     static byte[] archive(BackupContent content) throws IOException {
@@ -86,7 +80,7 @@ final class SampleData {
 
     /** Writes the database that a backup of {@link #NEW} contains. */
     static Path registryCopy(Path file) throws IOException {
-        RegistryCopy.write(NEW.store().namespaces(), file, new SecureRandom());
+        StoreCopy.write(NEW.store(), file, new SecureRandom());
         return file;
     }
 }

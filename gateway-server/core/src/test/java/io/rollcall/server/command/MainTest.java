@@ -68,7 +68,7 @@ class MainTest {
             audit verify nowhere            | LOG: 'nowhere' (the path does not exist
             audit verify . --head 1:a       | 1:a is not a valid value for --head
             audit export . --since tuesday  | --since: tuesday (expected: a time like
-            restore --replace x             | specify the store with --config FILE
+            restore x                       | specify the store with --config FILE
             adopt-restore --confg x         | --confg: unknown option; did you mean '--config'?
             adopt-restore --config nowhere  | nowhere
             """)

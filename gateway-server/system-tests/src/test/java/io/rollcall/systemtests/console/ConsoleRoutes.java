@@ -57,7 +57,7 @@ final class ConsoleRoutes {
                                 new HealthProbes(() -> true, () -> true, () -> false),
                                 new MetricsEndpoint(
                                         () -> "",
-                                        ScrapeToken.open(scratch, token -> false, new SecureRandom()),
+                                        ScrapeToken.open(scratch, store, token -> false, new SecureRandom()),
                                         apiTokens::recordFailure)))) {
             return new TreeSet<>(console.paths());
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.adminui.AdminConsole.Monitoring;
 import io.rollcall.adminui.Browser;
 import io.rollcall.adminui.ConsoleTest;
+import io.rollcall.adminui.FakeRecordStore;
 import io.rollcall.adminui.RawHttpClient;
 import io.rollcall.adminui.RawHttpClient.Response;
 import io.rollcall.https.limits.Caller;
@@ -13,6 +14,7 @@ import io.rollcall.server.ops.metrics.ScrapeToken;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.List;
@@ -25,13 +27,14 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code metrics-token} file, or an API token that has access to all namespaces.
  */
 class MetricsTokenIT extends ConsoleTest {
+    private final FakeRecordStore tokenStore = new FakeRecordStore();
     private MetricsEndpoint endpoint;
 
     @Override
     protected Monitoring monitoring() {
         return apiTokens -> {
-            ScrapeToken token =
-                    ScrapeToken.open(directory.resolve("data"), apiTokens::isValidForAllNamespaces, new SecureRandom());
+            ScrapeToken token = ScrapeToken.open(
+                    directory.resolve("data"), tokenStore, apiTokens::isValidForAllNamespaces, new SecureRandom());
             endpoint = new MetricsEndpoint(() -> "nodes 3\n", token, apiTokens::recordFailure);
             return List.of(endpoint);
         };
@@ -89,6 +92,18 @@ class MetricsTokenIT extends ConsoleTest {
                 .isEqualTo("rw-------");
         restart();
         assertThat(token()).isEqualTo(token);
+    }
+
+    @Test
+    void aReplacedTokenFile_changesTheStoredToken_fromWhichAMissingFileIsWritten() throws Exception {
+        String old = token();
+        Path file = Files.writeString(fixture.data.resolve("metrics-token"), "n".repeat(32));
+        restart();
+        Files.delete(file);
+        restart();
+        assertThat(token()).isEqualTo("n".repeat(32));
+        assertThat(scrape("Bearer " + token()).statusCode()).isEqualTo(200);
+        assertThat(scrape("Bearer " + old).statusCode()).isEqualTo(401);
     }
 
     @Test

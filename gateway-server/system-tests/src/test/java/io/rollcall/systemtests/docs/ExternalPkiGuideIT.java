@@ -90,6 +90,7 @@ class ExternalPkiGuideIT extends HostGuideFixture {
         run("backup");
         MemberNode late = join("beta", 2);
         assertThat(gateway.terminate()).isZero();
+        run("move-data");
         assertThat(run("restore")).contains("Audit log OK");
         start();
         return late;

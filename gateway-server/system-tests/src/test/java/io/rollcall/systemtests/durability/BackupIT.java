@@ -1,5 +1,6 @@
 package io.rollcall.systemtests.durability;
 
+import static io.rollcall.systemtests.harness.BackupCommands.run;
 import static io.rollcall.systemtests.harness.NodeCalls.heartbeat;
 import static io.rollcall.systemtests.harness.NodeCalls.listed;
 import static io.rollcall.systemtests.harness.NodeCalls.node;
@@ -9,12 +10,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.hash.Hashing;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
-import io.rollcall.server.command.Main;
+import io.rollcall.server.audit.AuditExport;
+import io.rollcall.server.audit.AuditSource;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -23,13 +24,17 @@ import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.MemberNode;
 import io.rollcall.systemtests.harness.RunningGateway;
 import io.rollcall.v1.GetNodesRequest;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import java.io.ByteArrayOutputStream;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,29 +47,26 @@ class BackupIT {
     @TempDir
     private Path dir;
 
+    private final String newPrefix = "--etcd-prefix=/" + UUID.randomUUID() + "/";
     private String cookie = "";
     private String apiToken = "";
     private String metricsToken = "";
 
     @Test
     void sqliteToSqlite() throws Exception {
-        GatewayBuilder gateway = gateway("a", "sqlite");
-        backUpAndRestore(gateway, gateway);
-    }
-
-    @Test
-    @Tag("long")
-    void etcdToEtcd() throws Exception {
-        GatewayBuilder gateway = gateway("a", "etcd");
-        backUpAndRestore(gateway, gateway);
+        backUpAndRestore("sqlite", "sqlite");
     }
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({"sqlite,etcd", "etcd,sqlite"})
-    void toTheOtherStore(String from, String to) throws Exception {
-        GatewayBuilder source = gateway("a", from);
-        backUpAndRestore(source, gateway("b", to).certs(DevCerts.in(dir.resolve("a/certs"))));
+    @CsvSource({"sqlite,etcd", "etcd,sqlite", "etcd,etcd"})
+    void withEtcd(String from, String to) throws Exception {
+        backUpAndRestore(from, to);
+    }
+
+    private GatewayBuilder emptyTarget(String store) {
+        GatewayBuilder target = gateway("b", store).certs(DevCerts.in(dir.resolve("a/certs")));
+        return store.equals("etcd") ? target.options(newPrefix) : target;
     }
 
     private GatewayBuilder gateway(String name, String store) {
@@ -72,11 +74,11 @@ class BackupIT {
         return store.equals("etcd") ? builder.onEtcd() : builder.options("--store", store);
     }
 
-    private void backUpAndRestore(GatewayBuilder source, GatewayBuilder target) throws Exception {
+    private void backUpAndRestore(String from, String to) throws Exception {
+        GatewayBuilder source = gateway("a", from);
+        GatewayBuilder target = emptyTarget(to);
         Path backup = dir.resolve("backup.zip");
-        boolean isInPlace = source.equals(target);
         String registry;
-        List<JsonNode> auditRecords;
         try (InProcessGateway gateway = source.start();
                 MemberChannel early = nodeZero(gateway);
                 MemberChannel late = node(gateway, 2)) {
@@ -87,19 +89,22 @@ class BackupIT {
             assertThat(run(0, source, "backup", backup.toString())).contains("1 node, 1 account, 1 API token");
             register(late, 2, 22);
             block(gateway, admin, 5);
-            assertThat(run(1, source, "restore", "--replace", backup.toString()))
+            assertThat(run(1, source, "restore", backup.toString()))
                     .startsWith("Nothing was restored:")
                     .contains("stop the gateway");
-            auditRecords = new AuditLines(gateway.dataDir()).all();
         }
-        Files.writeString(dir.resolve("a/data/metrics-token"), "a token that was rotated after the backup");
+        assertThat(run(1, source, "restore", backup.toString())).contains("already has data");
 
-        if (isInPlace) {
-            assertThat(run(0, target, "restore", "--replace", backup.toString()))
-                    .contains("certificate alpha/node/5/");
-        } else {
-            assertThat(run(0, target, "restore", backup.toString())).contains("undoes the revocations");
-        }
+        String report = run(0, target, "restore", backup.toString());
+        Matcher since =
+                Pattern.compile("audit export OLD_DATA_DIR --since (\\S+)").matcher(report);
+        assertThat(since.find()).as(report).isTrue();
+        assertThat(report).contains("Everything after " + since.group(1) + " is undone");
+        ByteArrayOutputStream undone = new ByteArrayOutputStream();
+        AuditExport.write(new AuditSource(dir.resolve("a/data")), "", Instant.parse(since.group(1)), undone);
+        assertThat(undone.toString(StandardCharsets.UTF_8))
+                .as("the later block")
+                .contains("alpha/node/5");
 
         try (InProcessGateway gateway = target.start();
                 MemberChannel early = nodeZero(gateway);
@@ -117,11 +122,8 @@ class BackupIT {
                             .hashBytes(Files.readAllBytes(backup))
                             .toString()));
             assertThat(log.of("chain-broken")).isEmpty();
-            if (isInPlace) {
-                assertThat(log.all().subList(0, auditRecords.size())).isEqualTo(auditRecords);
-            }
         }
-        verifyAuditLogs(dir.resolve(isInPlace ? "a/data" : "b/data").toString());
+        verifyAuditLogs(dir.resolve("a/data").toString(), dir.resolve("b/data").toString());
     }
 
     private static MemberChannel nodeZero(RunningGateway gateway) throws Exception {
@@ -199,8 +201,8 @@ class BackupIT {
             run(0, source, "backup", backup);
             try (MemberNode late = member(before, 2)) {
                 before.shutDown();
-                GatewayBuilder target = gateway("a", to).options(interval).port(before.port());
-                run(0, target, "restore", "--replace", backup);
+                GatewayBuilder target = emptyTarget(to).options(interval).port(before.port());
+                run(0, target, "restore", backup);
                 try (InProcessGateway after = target.start();
                         MemberChannel observer = node(after, 3)) {
                     await().until(() -> late.registrations().size() == 2);
@@ -226,7 +228,7 @@ class BackupIT {
 
     @Test
     @Tag("long")
-    void inAGatewayCluster_allGatewaysAcceptAndRecordTheRestore_andTheirLogsVerifyTogether() throws Exception {
+    void inAGatewayCluster_allGatewaysAcceptAndRecordTheRestore_andTheirLogsVerify() throws Exception {
         GatewayBuilder first = gateway("a", "etcd");
         GatewayBuilder second = gateway("b", "etcd").certs(DevCerts.in(dir.resolve("a/certs")));
         String backup = dir.resolve("backup.zip").toString();
@@ -234,13 +236,15 @@ class BackupIT {
                 MemberChannel node1 = node(owner, 1)) {
             register(node1, 1, 11);
             run(0, first, "backup", backup);
-            assertThat(run(1, second, "restore", "--replace", backup)).contains("stop all gateways");
+            assertThat(run(1, second, "restore", backup)).contains("already has data");
         }
         try (InProcessGateway owner = second.start();
                 MemberChannel node2 = node(owner, 2)) {
             register(node2, 2, 22);
         }
-        run(0, first, "restore", "--replace", backup);
+        first.options(newPrefix);
+        second.options(newPrefix);
+        run(0, first, "restore", backup);
 
         for (GatewayBuilder builder : List.of(second, first, second)) {
             try (InProcessGateway owner = builder.start();
@@ -261,17 +265,5 @@ class BackupIT {
         for (String dataDir : dataDirs) {
             run(0, Stream.of("audit", "verify", dataDir));
         }
-    }
-
-    private static String run(int exitCode, GatewayBuilder gateway, String... command) {
-        return run(exitCode, Stream.concat(Stream.of(command), gateway.arguments().stream()));
-    }
-
-    private static String run(int exitCode, Stream<String> arguments) {
-        StringWriter output = new StringWriter();
-        PrintWriter writer = new PrintWriter(output, true);
-        int actual = Main.run(writer, writer, arguments.toArray(String[]::new));
-        assertThat(actual).as(output.toString()).isEqualTo(exitCode);
-        return output.toString();
     }
 }

@@ -26,6 +26,7 @@ import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.GetNodesResponse;
 import io.rollcall.v1.GetStatsRequest;
 import io.rollcall.v1.ResetBootstrapRequest;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -113,7 +114,8 @@ class CrashIT {
         Path backup = dir.resolve("backup.zip");
         try (Backups backups = Backups.of(dir.resolve("data"), Clock.systemUTC(), new SecureRandom())) {
             backups.backUp(backup);
-            backups.restore(backup, true, warning -> {});
+            Files.move(dir.resolve("data"), dir.resolve("old-data"));
+            backups.restore(backup);
         }
         surviveCrashes(2);
     }

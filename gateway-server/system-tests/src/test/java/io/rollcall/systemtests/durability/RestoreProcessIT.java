@@ -1,50 +1,52 @@
 package io.rollcall.systemtests.durability;
 
+import static io.rollcall.systemtests.harness.BackupCommands.run;
 import static io.rollcall.systemtests.harness.NodeCalls.listed;
 import static io.rollcall.systemtests.harness.NodeCalls.node;
 import static io.rollcall.systemtests.harness.NodeCalls.register;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.rollcall.server.store.etcd.EtcdClient;
-import io.rollcall.server.store.etcd.EtcdRegistry;
-import io.rollcall.server.store.etcd.StoreInternals;
-import io.rollcall.server.store.sqlite.Queries;
+import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.store.sqlite.SqliteStore;
 import io.rollcall.server.store.testing.ScriptedNamespace;
 import io.rollcall.server.testing.Checkout;
-import io.rollcall.server.testing.SharedEtcd;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
-import io.rollcall.systemtests.harness.GatewayJvm;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
-import io.rollcall.systemtests.harness.Script;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what only a real {@code rollcall-gateway} process shows about backups: kill -9, pipes and terminals. */
 @Tag("long")
 class RestoreProcessIT {
     private static final String PROGRAM =
             Checkout.path("scripts/rollcall-gateway").toString();
+
+    private static final List<String> ETCD_STEPS = List.of("EtcdRestore.commit#2", "EtcdRestore.commit#3");
+    private static final List<String> SQLITE_STEPS = List.of(
+            "DurableFiles.forceParentDirectory#1",
+            "SqliteRecordStore.put#1",
+            "DatabaseFile.mark#1",
+            "Sqlite.switchToWal#1",
+            "DurableFiles.replace#1");
 
     @TempDir
     private Path dir;
@@ -62,19 +64,6 @@ class RestoreProcessIT {
         return GatewayBuilder.in(dir.resolve("source")).options("--store", "sqlite");
     }
 
-    private Path backUpSource() throws Exception {
-        Path backup = dir.resolve("backup.zip");
-        Script.output("rollcall-gateway backup", "--data-dir", dir.resolve("source/data"), backup);
-        return backup;
-    }
-
-    private static ChildProcess startRestore(GatewayBuilder target, Path backup) {
-        return new GatewayJvm()
-                .command(
-                        Stream.concat(Stream.of("restore", "--replace", backup.toString()), target.arguments().stream())
-                                .toArray(String[]::new));
-    }
-
     private void assertHasTheSourceState(GatewayBuilder target, String metricsToken) throws Exception {
         try (InProcessGateway gateway = target.start();
                 MemberChannel channel = node(gateway, 1)) {
@@ -87,47 +76,63 @@ class RestoreProcessIT {
         }
     }
 
-    @Test
-    void d3_aRestoreThatIsKilledBetweenTheTwoDatabases_isCompletedByTheGateway() throws Exception {
-        String metricsToken = use(source(), 1);
-        GatewayBuilder target = GatewayBuilder.in(dir.resolve("target")).options("--store", "sqlite");
-        use(target, 2);
-        Path data = dir.resolve("target/data");
-        // The write lock stops the restore after it has replaced the registry.
-        try (Connection console = DriverManager.getConnection("jdbc:sqlite:" + data.resolve("console.db"))) {
-            Queries.execute(console, "BEGIN IMMEDIATE");
-            try (ChildProcess restore = startRestore(target, backUpSource())) {
-                await().until(() -> !new AuditLines(data).of("restored").isEmpty());
-                restore.kill();
-                assertThat(restore.exitCode()).isNotZero();
-            }
+    private GatewayBuilder gateway(String name, String store) {
+        GatewayBuilder builder = GatewayBuilder.in(dir.resolve(name)).nodes(List.of(NodeRange.parse("alpha:1-1")));
+        return store.equals("etcd") ? builder.onEtcd() : builder.options("--store", store);
+    }
+
+    /** Kills a command just before the given call, such as "EtcdRestore.commit#2" for the method's second call. */
+    private void killBefore(String step, GatewayBuilder gateway, String command, Path file) throws Exception {
+        List<String> arguments = new ArrayList<>(List.of(command, file.toString()));
+        arguments.addAll(gateway.arguments());
+        Breakpoint.killAt(step, arguments, dir);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sqlite,sqlite", "sqlite,etcd", "etcd,etcd", "etcd,sqlite"})
+    void d3_aRestoreThatIsKilledAtEachStep_keepsGatewaysOut_untilItIsRepeated(String from, String to) throws Exception {
+        GatewayBuilder source = gateway("source", from);
+        // A large namespace gives a restore into etcd a second batch.
+        try (SqliteStore store = SqliteStore.open(dir, new SecureRandom())) {
+            ScriptedNamespace large = new ScriptedNamespace("large");
+            IntStream.rangeClosed(1, 120).forEach(id -> large.register(id, id));
+            store.commit(List.of(large.take()));
         }
-        assertThat(data.resolve("restore.json")).exists();
+        String seed = dir.resolve("seed.zip").toString();
+        run(0, Stream.of("backup", "--data-dir", dir.toString(), seed));
+        run(0, source, "restore", seed);
+        String metricsToken = use(source, 1);
+        Path backup = dir.resolve("backup.zip");
+        run(0, source, "backup", backup.toString());
+
+        // Each attempt begins with the remains of the previous one.
+        GatewayBuilder target = gateway("target", to);
+        for (String step : to.equals("etcd") ? ETCD_STEPS : SQLITE_STEPS) {
+            killBefore(step, target, "restore", backup);
+            assertThatThrownBy(() -> target.start().close(), step).hasMessageContaining("has not finished");
+        }
+        killBefore(
+                to.equals("etcd") ? "Backups.describeRestore#1" : "DurableFiles.forceParentDirectory#2",
+                target,
+                "restore",
+                backup);
+        assertThat(run(1, target, "restore", backup.toString())).contains("already has data");
         assertHasTheSourceState(target, metricsToken);
     }
 
-    @Test
-    void d3_aRestoreThatIsKilledAfterItsCommitInEtcd_isCompletedByTheGateway() throws Exception {
-        String metricsToken = use(source(), 1);
-        // A large namespace gives the restore many batches to apply after its commit.
-        try (SqliteStore store = SqliteStore.open(dir.resolve("source/data"), new SecureRandom())) {
-            ScriptedNamespace large = new ScriptedNamespace("large");
-            IntStream.rangeClosed(1, 20_000).forEach(id -> large.register(id, id));
-            store.commit(List.of(large.take()));
+    @ParameterizedTest
+    @ValueSource(strings = {"sqlite", "etcd"})
+    void aBackupThatIsKilled_leavesNoFile_andCanBeRepeated(String store) throws Exception {
+        GatewayBuilder source = gateway("source", store);
+        String metricsToken = use(source, 1);
+        Path backup = dir.resolve("backup.zip");
+        for (String step : List.of("SqliteRecordStore.put#1", "DurableFiles.replace#1")) {
+            killBefore(step, source, "backup", backup);
+            assertThat(backup).doesNotExist();
         }
-        String prefix = "/" + UUID.randomUUID() + "/";
-        GatewayBuilder target =
-                GatewayBuilder.in(dir.resolve("target")).onEtcd().options("--etcd-prefix", prefix);
-        use(target, 2);
-        try (EtcdClient etcd = StoreInternals.client(SharedEtcd.get());
-                ChildProcess restore = startRestore(target, backUpSource())) {
-            EtcdRegistry registry = new EtcdRegistry(etcd, prefix);
-            await().pollInterval(Duration.ofMillis(10))
-                    .until(() -> registry.id().isEmpty());
-            restore.kill();
-            assertThat(restore.exitCode()).isNotZero();
-            assertThatThrownBy(registry::read).hasMessageContaining("has not finished");
-        }
+        run(0, source, "backup", backup.toString());
+        GatewayBuilder target = gateway("target", "sqlite");
+        run(0, target, "restore", backup.toString());
         assertHasTheSourceState(target, metricsToken);
     }
 

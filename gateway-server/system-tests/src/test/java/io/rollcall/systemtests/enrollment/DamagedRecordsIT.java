@@ -52,7 +52,7 @@ class DamagedRecordsIT {
                         case "bad-ca-field" -> "replace(json, 'signs_from', 'signs_frpm')";
                         default -> "replace(json, '\"namespace\"', '\"namespacf\"')";
                     };
-            try (Connection database = DriverManager.getConnection("jdbc:sqlite:" + dir.resolve("data/console.db"));
+            try (Connection database = DriverManager.getConnection("jdbc:sqlite:" + dir.resolve("data/registry.db"));
                     Statement statement = database.createStatement()) {
                 assertThat(statement.executeUpdate("UPDATE record SET json = " + value + " WHERE kind = '" + kind
                                 + "' AND key = '" + key + "'"))

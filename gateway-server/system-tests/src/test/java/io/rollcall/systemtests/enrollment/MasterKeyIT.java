@@ -24,7 +24,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -70,9 +69,8 @@ class MasterKeyIT {
                             "PRIVATE KEY",
                             "\\\"d\\\":");
         }
-        List<String> warnings = new ArrayList<>();
-        backups(dir.resolve("a/data")).restore(backup, true, warnings::add);
-        assertThat(warnings.get(0)).contains(namespace + "/node/1 was revoked");
+        Files.move(dir.resolve("a/data"), dir.resolve("a/old-data"));
+        assertThat(backups(dir.resolve("a/data")).restore(backup)).contains("need the master key");
 
         original.options("--master-key=" + EnrollingGateway.masterKey(dir.resolve("other.key")));
         try (EnrollingGateway admin = EnrollingGateway.start(original)) {

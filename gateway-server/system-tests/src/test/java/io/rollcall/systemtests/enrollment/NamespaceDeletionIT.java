@@ -12,17 +12,20 @@ import io.rollcall.server.backup.Backups;
 import io.rollcall.systemtests.admin.ApiClient;
 import io.rollcall.systemtests.api.AdsClient;
 import io.rollcall.systemtests.harness.AuditLines;
+import io.rollcall.systemtests.harness.BackupCommands;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.LongLivedClient;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.TenantFiles;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -190,7 +193,6 @@ class NamespaceDeletionIT {
                 Tenant first = new Tenant(gateway, "shop")) {
             DeletionAdmin admin = DeletionAdmin.signIn(gateway);
             oldUser = admin.api().withNewToken("old", "viewer", "shop");
-            backups.backUp(dir.resolve("before"));
             admin.startDeleting("shop");
             interruption.awaitFailure();
             first.awaitDisconnected();
@@ -203,31 +205,29 @@ class NamespaceDeletionIT {
                 ApiClient old = new ApiClient(ConsoleHttp.client(gateway), gateway.consoleUrl(), oldUser.token());
                 assertThat(old.send("GET /namespaces/shop", "").status()).isEqualTo(404);
             }
-            backups.restore(dir.resolve("during"), true, warning -> {});
+            Files.move(dir.resolve("data"), dir.resolve("old-data" + round));
+            backups.restore(dir.resolve("during"));
         }
-        assertThatThrownBy(() -> backups.restore(dir.resolve("before"), false, warning -> {}))
-                .hasMessageContaining("namespace shop was deleted");
     }
 
     @Test
     @Tag("long")
     void i1_aTenantThatARestoreBringsBack_cannotReadTheEventsOfItsSuccessor() throws Exception {
-        Supplier<GatewayBuilder> builder =
-                () -> GatewayBuilder.in(dir).enrollment().options("--store", "sqlite");
-        Backups backups = Backups.of(dir.resolve("data"), Clock.systemUTC(), new SecureRandom());
+        // Only with etcd does a gateway keep its audit log after a restore.
+        GatewayBuilder builder = GatewayBuilder.in(dir).enrollment().onEtcd();
         DeletionAdmin admin;
-        try (InProcessGateway gateway = builder.get().start()) {
+        try (InProcessGateway gateway = builder.start()) {
             admin = DeletionAdmin.signIn(gateway);
             new Tenant(gateway, "shop").close();
-            backups.backUp(dir.resolve("before"));
+            runWithBackupFile("backup", builder);
             admin.delete("shop");
             new Tenant(gateway, "shop").close();
             admin.api().ok("POST /namespaces/shop/quotas/quota-nodes/change", "{'value': '9', 'reason': 'a secret'}");
         }
 
-        backups.restore(dir.resolve("before"), true, warning -> {});
+        runWithBackupFile("restore", builder.options("--etcd-prefix=/" + UUID.randomUUID() + "/"));
 
-        try (InProcessGateway gateway = builder.get().start()) {
+        try (InProcessGateway gateway = builder.start()) {
             ApiClient api = admin.at(gateway).api();
             ApiClient tenant = api.withNewToken("restored", "viewer", "shop");
             api.ok("POST /namespaces/shop/quotas/quota-nodes/change", "{'value': '8', 'reason': 'restored'}");
@@ -235,5 +235,9 @@ class NamespaceDeletionIT {
             assertThat(tenant.ok("GET /audit").toString()).contains("restored").doesNotContain("a secret");
             assertThat(api.ok("GET /audit").toString()).contains("a secret");
         }
+    }
+
+    private void runWithBackupFile(String command, GatewayBuilder gateway) {
+        BackupCommands.run(0, gateway, command, dir.resolve("backup.zip").toString());
     }
 }

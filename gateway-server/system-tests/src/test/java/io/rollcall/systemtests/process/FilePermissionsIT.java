@@ -65,8 +65,6 @@ class FilePermissionsIT {
                             "data/gateway.lock",
                             "data/audit.head",
                             "data/console-admin-password",
-                            "data/console.db",
-                            "data/console.db-wal",
                             "data/metrics-token");
             assertOwnerOnly(modes());
             try (ChildProcess backup = new GatewayJvm()

@@ -1,6 +1,10 @@
 package io.rollcall.server.ops.metrics;
 
 import io.rollcall.https.BearerHeader;
+import io.rollcall.records.RecordStore;
+import io.rollcall.records.RecordStore.Change;
+import io.rollcall.records.RecordStore.Kind;
+import io.rollcall.records.StoredRecords;
 import io.rollcall.server.ops.system.SmallFile;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.DurableFiles;
@@ -11,22 +15,23 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The bearer token that Prometheus and other scrapers send to read {@code /metrics}. Unless it is a
- * {@link ConfiguredScrapeToken}, the token is generated at the first start and stored in the file {@code metrics-token}
- * in the data directory. To change that token, delete or replace the file and restart the gateway. The token is never
- * logged.
+ * {@link ConfiguredScrapeToken}, the token is in the file {@code metrics-token} in the data directory. The store has a
+ * copy, from which a missing file is written, so the token survives a restore. To change the token, replace the file's
+ * content and restart the gateway. The token is never logged.
  *
- * <p>An API token that has access to all namespaces is also accepted. Unlike the token in the file, an API token works
- * at every gateway of a gateway cluster. Thread-safe.
+ * <p>An API token that has access to all namespaces is also accepted. Thread-safe.
  */
 public final class ScrapeToken {
     private static final int MIN_LENGTH = 16;
     private static final int RANDOM_BYTES = 32;
+    private static final String KEY = "generated";
 
     private final Supplier<String> token;
     private final Predicate<String> isApiToken;
@@ -37,18 +42,20 @@ public final class ScrapeToken {
     }
 
     /**
-     * Reads the token from its file, generating the file if it does not exist.
+     * Reads the token from its file or else from the store, or generates one. Afterward, both have the token.
      *
      * @param dataDir the data directory, which is created if it is missing
      * @param isApiToken tests whether a bearer token is an API token that has access to all namespaces
      * @throws IOException if the file cannot be read or written, or the token in it is too short
      */
-    public static ScrapeToken open(Path dataDir, Predicate<String> isApiToken, SecureRandom random) throws IOException {
+    public static ScrapeToken open(Path dataDir, RecordStore store, Predicate<String> isApiToken, SecureRandom random)
+            throws IOException {
         Path file = Files.createDirectories(dataDir).resolve(DataDirectory.METRICS_TOKEN_FILE);
-        if (!Files.exists(file)) {
-            generate(file, random);
+        String fromFile = Files.exists(file) ? read(file) : null;
+        String token = synchronize(store, fromFile, random);
+        if (fromFile == null) {
+            DurableFiles.write(file, (token + "\n").getBytes(StandardCharsets.UTF_8));
         }
-        String token = read(file);
         return new ScrapeToken(() -> token, isApiToken);
     }
 
@@ -63,17 +70,31 @@ public final class ScrapeToken {
         String token = SmallFile.secret(DataDirectory.METRICS_TOKEN_FILE, file);
         if (token.length() < MIN_LENGTH) {
             throw new IOException(file + ": the token has only " + token.length() + " characters (expected: at least "
-                    + MIN_LENGTH + "); delete the file and restart the gateway to generate a new token");
+                    + MIN_LENGTH + "); write a longer token to the file, or delete it to use the stored token");
         }
         return token;
     }
 
-    /** Writes the file atomically, so that a crash cannot leave a truncated token. */
-    private static void generate(Path file, SecureRandom random) throws IOException {
+    /** Returns the token to use, after storing it. Retries if another gateway stores a token at the same time. */
+    private static String synchronize(RecordStore store, @Nullable String fromFile, SecureRandom random)
+            throws IOException {
+        while (true) {
+            String stored = store.get(Kind.METRICS_TOKEN, KEY);
+            if (fromFile == null && stored != null) {
+                return StoredRecords.fromJson(Kind.METRICS_TOKEN, stored, String.class);
+            }
+            String token = fromFile == null ? generate(random) : fromFile;
+            Change change = new Change(Kind.METRICS_TOKEN, KEY, stored, StoredRecords.toJson(token));
+            if (!change.isWrite() || store.commit(List.of(change))) {
+                return token;
+            }
+        }
+    }
+
+    private static String generate(SecureRandom random) {
         byte[] secret = new byte[RANDOM_BYTES];
         random.nextBytes(secret);
-        String token = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
-        DurableFiles.write(file, (token + "\n").getBytes(StandardCharsets.UTF_8));
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
     }
 
     /**

@@ -23,11 +23,9 @@ import java.util.Optional;
  *   w/console/ID      rewritten by each transaction in which that gateway changes a record
  *   w/rolled-back     the id of a registry that was rolled back and must be adopted
  *   r/alpha/0000002a  node 42 of namespace "alpha", together with that node's ended sessions
- *   import            the new registry id, which exists instead of w/meta while a committed restore is incomplete
- *   restore/ID/…      a batch of the keys that a restore has staged for the registry with that id
- *   restored/ID       the record of the restore that created the registry with that id
+ *   restoring         the new registry id, which exists instead of w/meta while a restore is unfinished
  *   p/ID              the lock of the process that uses a gateway id; attached to its lease
- *   c/ACCOUNT/anna    a record of the admin console, here the account "anna"
+ *   c/ACCOUNT/anna    a record of the RecordStore, here the account "anna"
  * </pre>
  *
  * All gateways watch the keys under {@code w/}. The node keys ({@code r/…}) are not watched, so a commit produces only
@@ -53,24 +51,7 @@ public record EtcdKeys(String prefix) {
     }
 
     ByteString restoreMarker() {
-        return key("import");
-    }
-
-    ByteString allStaged() {
-        return key("restore/");
-    }
-
-    ByteString staged(String registry) {
-        return key("restore/" + registry + "/");
-    }
-
-    ByteString staged(String registry, int batch) {
-        return staged(registry).concat(ByteString.copyFromUtf8(HexFormat.of().toHexDigits(batch)));
-    }
-
-    /** Returns the key of a restore's record. For an empty id, returns the prefix of these keys. */
-    ByteString restoreRecord(String registry) {
-        return key("restored/" + registry);
+        return key("restoring");
     }
 
     ByteString rollbackMarker() {

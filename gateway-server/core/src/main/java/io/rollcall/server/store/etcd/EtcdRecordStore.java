@@ -268,7 +268,7 @@ public final class EtcdRecordStore implements RecordStore, AutoCloseable {
                 0);
     }
 
-    /** Reads the records of all kinds at an etcd revision, or at the current revision if the argument is 0. */
+    /** Reads the records of all kinds at an etcd revision. */
     static List<RawRecord> readAll(Etcd etcd, EtcdKeys keys, long revision) throws IOException {
         List<RawRecord> records = new ArrayList<>();
         Snapshot.forEach(etcd, keys.records(), revision, value -> {

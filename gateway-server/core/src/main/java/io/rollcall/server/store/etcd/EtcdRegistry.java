@@ -5,13 +5,11 @@ import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.config.GatewayConfig;
 import io.rollcall.server.config.Setting;
-import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.UnfinishedException;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.util.List;
 
 /** Operations on a whole registry in etcd, for the commands that run outside a gateway. Not thread-safe. */
 public final class EtcdRegistry {
@@ -39,22 +37,12 @@ public final class EtcdRegistry {
         }
     }
 
-    /** Returns the registry id, or an empty string if there is none. */
-    public String id() throws EtcdException {
-        return RegistryPresence.read(etcd, keys.meta()).getValue().toStringUtf8();
-    }
-
-    /** Returns whether etcd has any key of a registry or of the console, even if other keys are missing. */
-    public boolean hasData() throws EtcdException {
-        return RegistryPresence.hasData(etcd, keys);
-    }
-
     /** Reads all namespaces and records at one etcd revision. */
     public StoreContent read() throws IOException {
         requireRegistry();
         Snapshot snapshot = Snapshot.read(etcd, keys);
         if (snapshot.watched().stream().noneMatch(value -> value.getKey().equals(keys.meta()))) {
-            throw RegistryPresence.unfinishedRestore(keys); // the restore began after the check above
+            throw noRegistry(); // the keys were deleted after the check above
         }
         if (!snapshot.damaged().isEmpty()) {
             throw new IOException("the registry in etcd is damaged ("
@@ -62,11 +50,6 @@ public final class EtcdRegistry {
                     + "); restore an earlier backup, or delete the damaged namespace and try again");
         }
         return new StoreContent(snapshot.namespaces(), EtcdRecordStore.readAll(etcd, keys, snapshot.revision()));
-    }
-
-    /** Reads only the records, which works even if the registry is damaged. */
-    public List<RawRecord> readRecords() throws IOException {
-        return EtcdRecordStore.readAll(etcd, keys, 0);
     }
 
     private void requireRegistry() throws IOException {

@@ -1,15 +1,14 @@
 package io.rollcall.server.store.etcd;
 
 import com.google.protobuf.ByteString;
-import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.RequestOp;
 import io.rollcall.etcd.TxnRequest;
+import io.rollcall.etcd.TxnResponse;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import io.rollcall.server.store.RawRecord;
-import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.UnfinishedException;
 import java.io.IOException;
@@ -18,31 +17,19 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Atomically replaces the content of etcd with a backup, although the backup does not fit into one transaction.
+ * Restores a backup into an unused prefix. A backup does not fit into one transaction, so the first transaction writes
+ * a marker, and the last one replaces the marker with the registry id. Gateways refuse a marked prefix (D3).
  *
- * <ol>
- *   <li><b>Stage.</b> The new keys are divided into batches, and each batch is stored as one value under {@code
- *       restore/}. Gateways ignore these values, so the old content is still in effect.
- *   <li><b>Commit.</b> One transaction deletes the old content, including the registry id, and writes the marker key.
- *   <li><b>Complete.</b> Each batch is applied and deleted. The last batch replaces the marker with the registry id.
- * </ol>
- *
- * <p>The last phase needs only etcd, so a gateway that finds the marker at startup completes the restore. Any number of
- * processes can do so concurrently, because a batch is applied only if it still exists. Not thread-safe.
+ * <p>A restore that finds a marker rewrites it and deletes the earlier attempt's keys. Every later write requires the
+ * marker to be unchanged, so an earlier attempt that is still running can write nothing more.
  */
 public final class EtcdRestore {
     /** By default, etcd allows 128 operations and 1.5 MiB in one transaction. */
     private static final int MAX_BATCH_OPERATIONS = 100;
 
     private static final int MAX_BATCH_BYTES = 512 << 10;
-
-    private static final Logger log = LoggerFactory.getLogger(EtcdRestore.class);
 
     private final Etcd etcd;
     private final EtcdKeys keys;
@@ -52,95 +39,43 @@ public final class EtcdRestore {
         this.keys = keys;
     }
 
-    /** @throws IOException if a gateway holds an etcd lease; the message explains what to do */
-    public void requireNoGateway() throws IOException {
-        Set<String> running = new TreeSet<>();
-        ByteString locks = keys.idLock("");
-        Snapshot.forEach(
-                etcd,
-                locks,
-                0,
-                value -> running.add(value.getKey().substring(locks.size()).toStringUtf8()));
-        if (!running.isEmpty()) {
-            throw new IOException("gateways are running on this etcd (ids " + String.join(", ", running)
-                    + "); stop all gateways. If a gateway was killed, wait for cluster-lease-ttl");
-        }
-    }
-
     /**
-     * Replaces the registry and the records. Ends all console sessions.
+     * Writes the content under a new registry id.
      *
-     * @throws UnfinishedException if the restore may have been committed
-     * @throws IOException if the restore failed, and the old content is still in effect
+     * @throws UnfinishedException if etcd failed after the restore had begun
+     * @throws IOException if the prefix is in use, or another process has taken it over
      */
-    public void run(StoreContent content, RestoreRecord record) throws IOException {
-        KeyValue meta = read(keys.meta());
-        KeyValue marker = read(keys.restoreMarker());
-        if (!meta.getValue().toStringUtf8().equals(record.previousRegistry())
-                || !marker.getValue().isEmpty()) {
-            throw conflict();
-        }
-        TxnRequest ifUnchanged = TxnRequest.newBuilder()
-                .addCompare(Requests.hasModRevision(keys.meta(), meta.getModRevision()))
-                .addCompare(Requests.hasModRevision(keys.restoreMarker(), marker.getModRevision()))
-                .build();
-        try {
-            stage(ifUnchanged, content, record);
-            requireNoGateway();
-        } catch (IOException e) {
-            discardStaged(record);
-            throw e;
+    public void run(StoreContent content, String registryId) throws IOException {
+        ByteString id = ByteString.copyFromUtf8(registryId);
+        List<TxnRequest> batches = batches(content, id);
+        StoredFormat.requireReleased(etcd, keys);
+        long earlierMarker = RegistryPresence.read(etcd, keys.restoreMarker()).getModRevision();
+        if (earlierMarker == 0 && RegistryPresence.hasData(etcd, keys)) {
+            throw new IOException("etcd under " + keys.prefix() + " already has data; restore into a new etcd-prefix");
         }
         try {
-            require(commit(ifUnchanged, record));
-            complete();
+            long marker = commit(mark(earlierMarker, id));
+            for (TxnRequest batch : batches) {
+                commit(batch.toBuilder().addCompare(Requests.hasModRevision(keys.restoreMarker(), marker)));
+            }
         } catch (EtcdException e) {
-            throw new UnfinishedException(
-                    "restore",
-                    e,
-                    "A gateway that starts now uses either all of the old data or all of the backup. Run the restore"
-                            + " again with --replace");
+            throw UnfinishedException.ofRestore(e);
         }
     }
 
-    private void stage(TxnRequest ifUnchanged, StoreContent content, RestoreRecord record) throws IOException {
-        // Discard the batches of restores that were never committed.
-        require(ifUnchanged.toBuilder().addSuccess(Requests.deleteAll(keys.allStaged())));
-        int number = 0;
-        for (TxnRequest batch : batches(content, record)) {
-            require(ifUnchanged.toBuilder()
-                    .addSuccess(Requests.put(keys.staged(record.registry(), number++), batch.toByteString(), 0)));
-        }
-    }
-
-    /** The batches may have filled etcd, and compaction cannot free their space while they exist. */
-    private void discardStaged(RestoreRecord record) {
-        try {
-            etcd.txn(TxnRequest.newBuilder()
-                    .addSuccess(Requests.deleteAll(keys.staged(record.registry())))
-                    .build());
-        } catch (EtcdException e) {
-            log.warn(
-                    "the keys under {} remain until the next restore: {}",
-                    keys.allStaged().toStringUtf8(),
-                    e.getMessage());
-        }
-    }
-
-    private TxnRequest.Builder commit(TxnRequest ifUnchanged, RestoreRecord record) {
-        TxnRequest.Builder commit = ifUnchanged.toBuilder()
-                // If a concurrent restore has discarded any of these batches, it has discarded the first one.
-                .addCompare(Requests.exists(keys.staged(record.registry(), 0)))
+    /** Every writer begins with the registry id or the marker, so the conditions detect any use since the check. */
+    private TxnRequest.Builder mark(long earlierMarker, ByteString id) {
+        return TxnRequest.newBuilder()
+                .addCompare(Requests.hasModRevision(keys.meta(), 0))
+                .addCompare(Requests.hasModRevision(keys.restoreMarker(), earlierMarker))
+                .addSuccess(Requests.put(keys.restoreMarker(), id, 0))
                 .addSuccess(StoredFormat.putNewest(keys))
-                .addSuccess(Requests.put(keys.restoreMarker(), ByteString.copyFromUtf8(record.registry()), 0));
-        Stream.of(keys.meta(), keys.rollbackMarker()).map(Requests::delete).forEach(commit::addSuccess);
-        Stream.of(keys.commits(), keys.rows(), keys.slots(), keys.records())
-                .map(Requests::deleteAll)
-                .forEach(commit::addSuccess);
-        return commit;
+                .addSuccess(Requests.deleteAll(keys.commits()))
+                .addSuccess(Requests.deleteAll(keys.rows()))
+                .addSuccess(Requests.deleteAll(keys.records()));
     }
 
-    private List<TxnRequest> batches(StoreContent content, RestoreRecord record) throws IOException {
+    private List<TxnRequest> batches(StoreContent content, ByteString id) throws IOException {
         List<TxnRequest> batches = new ArrayList<>();
         TxnRequest.Builder batch = TxnRequest.newBuilder();
         int bytes = 0;
@@ -153,9 +88,8 @@ public final class EtcdRestore {
                 bytes = 0;
             }
         }
-        batches.add(batch.addSuccess(RestoreHistory.put(keys, record))
-                .addSuccess(Requests.delete(keys.restoreMarker()))
-                .addSuccess(Requests.put(keys.meta(), ByteString.copyFromUtf8(record.registry()), 0))
+        batches.add(batch.addSuccess(Requests.delete(keys.restoreMarker()))
+                .addSuccess(Requests.put(keys.meta(), id, 0))
                 .build());
         return batches;
     }
@@ -180,51 +114,13 @@ public final class EtcdRestore {
         return puts;
     }
 
-    /** Completes a restore that was committed and then interrupted, if there is one. Refuses unreleased formats. */
-    public void completeInterrupted() throws IOException {
-        StoredFormat.requireReleased(etcd, keys);
-        if (!read(keys.restoreMarker()).getValue().isEmpty()) {
-            log.warn("completing a restore into etcd that was interrupted or is still running");
-            complete();
+    /** Returns the etcd revision of the transaction. */
+    private long commit(TxnRequest.Builder request) throws IOException {
+        TxnResponse response = etcd.txn(request.build());
+        if (!response.getSucceeded()) {
+            throw new IOException("a gateway or another restore wrote to " + keys.prefix()
+                    + " during this restore; stop that process, and try again");
         }
-    }
-
-    private void complete() throws IOException {
-        for (KeyValue marker = read(keys.restoreMarker());
-                !marker.getValue().isEmpty();
-                marker = read(keys.restoreMarker())) {
-            ByteString staged = keys.staged(marker.getValue().toStringUtf8());
-            List<KeyValue> next =
-                    etcd.range(Requests.all(staged).setLimit(1).build()).getKvsList();
-            if (!next.isEmpty()) {
-                KeyValue batch = next.get(0);
-                // The condition fails only if another process has made progress, so the result does not matter.
-                etcd.txn(TxnRequest.parseFrom(batch.getValue()).toBuilder()
-                        .addCompare(Requests.hasModRevision(keys.restoreMarker(), marker.getModRevision()))
-                        .addCompare(Requests.exists(batch.getKey()))
-                        .addSuccess(Requests.delete(batch.getKey()))
-                        .build());
-            } else if (read(keys.restoreMarker()).equals(marker)) {
-                throw new IOException("a restore cannot be completed, because the keys under " + staged.toStringUtf8()
-                        + " were deleted; run 'etcdctl del "
-                        + keys.restoreMarker().toStringUtf8()
-                        + "', and then 'rollcall-gateway restore --replace'");
-            }
-        }
-    }
-
-    private void require(TxnRequest.Builder request) throws IOException {
-        if (!etcd.txn(request.build()).getSucceeded()) {
-            throw conflict();
-        }
-    }
-
-    private IOException conflict() {
-        return new IOException("a gateway or another restore wrote to " + keys.prefix()
-                + " during this restore; stop that process, and try again");
-    }
-
-    private KeyValue read(ByteString key) throws EtcdException {
-        return RegistryPresence.read(etcd, key);
+        return response.getHeader().getRevision();
     }
 }

@@ -12,9 +12,9 @@ import java.security.SecureRandom;
 final class RegistryPresence {
     private RegistryPresence() {}
 
-    /** Completes an interrupted restore, and returns the registry id. If etcd has no registry yet, creates one. */
+    /** Returns the registry id. Creates a registry if the prefix is unused, and no restore has marked it. */
     static String findOrCreate(Etcd etcd, EtcdKeys keys, SeenRevision seen, SecureRandom random) throws IOException {
-        new EtcdRestore(etcd, keys).completeInterrupted();
+        StoredFormat.requireReleased(etcd, keys);
         if (!check(etcd, keys)) {
             seen.requireNoRegistrySeen(keys.prefix());
         }
@@ -61,20 +61,20 @@ final class RegistryPresence {
         if (hasData) {
             String meta = keys.meta().toStringUtf8();
             throw new IOException("etcd has keys under " + keys.prefix() + ", but the registry id (" + meta
-                    + ") is missing, so the registry may be incomplete; restore an etcd snapshot, or delete the keys"
-                    + " and restore a backup. If you are certain that only this key was lost, run 'etcdctl put " + meta
+                    + ") is missing, so the registry may be incomplete; restore an etcd snapshot, or restore a backup"
+                    + " into a new etcd-prefix. If you are certain that only this key was lost, run 'etcdctl put "
+                    + meta
                     + " 0' and then rollcall-gateway adopt-restore");
         }
         return false;
     }
 
-    static IOException unfinishedRestore(EtcdKeys keys) {
-        return new IOException(
-                "a restore into etcd under " + keys.prefix()
-                        + " has not finished; wait for it, or run 'rollcall-gateway restore --replace' again if it was interrupted");
+    private static IOException unfinishedRestore(EtcdKeys keys) {
+        return new IOException("a restore into etcd under " + keys.prefix()
+                + " has not finished; wait for it, or run 'rollcall-gateway restore' again if it was interrupted");
     }
 
-    /** Returns whether etcd has any key of a registry or of the console. */
+    /** Returns whether etcd has any key of a registry or of the record store. */
     static boolean hasData(Etcd etcd, EtcdKeys keys) throws EtcdException {
         return hasKeys(etcd, keys.watched()) || hasKeys(etcd, keys.rows()) || hasKeys(etcd, keys.records());
     }

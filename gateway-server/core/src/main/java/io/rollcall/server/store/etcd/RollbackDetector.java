@@ -66,11 +66,10 @@ public final class RollbackDetector {
         } else if (replacedIds.contains(registryId)) {
             // Write no marker, because the adoption may have been a drill on a copy of an etcd that is still in use.
             throw new RolledBackException(
-                    "the registry has the id " + registryId + " again, which an adoption or a restore had replaced;"
+                    "the registry has the id " + registryId + " again, which an adoption had replaced;"
                             + " if that was only a drill on another etcd, delete " + SeenRevision.KEYS_FILE
                             + " in the data directory");
-        } else if (!saved.registry().isEmpty()
-                && (isAdopted() || RestoreHistory.hasReplaced(etcd, keys, saved.registry()))) {
+        } else if (!saved.registry().isEmpty() && isAdopted()) {
             replacedIds.add(saved.registry());
         } else {
             replacedIds.clear(); // an unrelated registry

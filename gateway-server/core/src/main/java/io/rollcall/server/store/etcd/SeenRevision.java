@@ -87,7 +87,7 @@ public final class SeenRevision {
     }
 
     /** Returns the id of the registry that this gateway last used, or an empty string if there is none. */
-    String registry() {
+    public String registry() {
         return seen.registry();
     }
 
@@ -102,7 +102,7 @@ public final class SeenRevision {
         if (!seen.registry().isEmpty()) {
             throw new IOException("etcd has no registry under " + prefix
                     + ", but this gateway previously used registry " + seen.registry()
-                    + " under that prefix; check etcd-endpoints and etcd-prefix, and restore etcd if it has lost its"
+                    + "; check etcd-endpoints and etcd-prefix, and restore etcd if it has lost its"
                     + " data. To start with an empty registry, delete " + file);
         }
         Path embedded = file.resolveSibling(SqliteStore.FILE);

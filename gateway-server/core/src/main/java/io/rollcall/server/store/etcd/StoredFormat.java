@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Negotiates the format in which gateways write the registry. Gateways write the newest format that all of them can
  * read, which allows rolling upgrades. For example, while gateways are being upgraded to a version that supports format
- * 5, they all keep writing format 4. They switch only after every gateway has supported format 5 for some time.
+ * 6, they all keep writing format 5. They switch only after every gateway has supported format 6 for some time.
  *
- * <p>The format is never lowered. Once format 5 is in use, a gateway that can read only format 4 refuses to start. Any
+ * <p>The format is never lowered. Once format 6 is in use, a gateway that can read only format 5 refuses to start. Any
  * release that changes the stored data must increase {@link #newest}. Such a release must not write the new format
  * until {@link #written} returns the new format's number.
  *
@@ -27,9 +27,9 @@ public final class StoredFormat {
     private static final Logger log = LoggerFactory.getLogger(StoredFormat.class);
 
     /** The oldest format that this version can read. Unreleased builds used the lower numbers. */
-    public static final int FIRST = 4;
+    public static final int FIRST = 5;
 
-    private static final int NEWEST = 4;
+    private static final int NEWEST = 5;
 
     private final Etcd etcd;
     private final ByteString key;
@@ -92,9 +92,10 @@ public final class StoredFormat {
 
     /** Refuses a registry or a committed restore of an unreleased build, which has a lower format or none (D3). */
     static void requireReleased(Etcd etcd, EtcdKeys keys) throws IOException {
-        // The format is read last, because another process may write it together with either of these keys.
+        // The format is read last, because another process may write it together with the registry id.
+        // Only unreleased builds wrote the key "import".
         boolean isUsed =
-                RegistryPresence.exists(etcd, keys.restoreMarker()) || RegistryPresence.exists(etcd, keys.meta());
+                RegistryPresence.exists(etcd, keys.key("import")) || RegistryPresence.exists(etcd, keys.meta());
         String text = RegistryPresence.read(etcd, keys.format()).getValue().toStringUtf8();
         Integer format = Ints.tryParse(text);
         if ((isUsed && text.isEmpty()) || (format != null && format < FIRST)) {

@@ -23,6 +23,11 @@ public final class AuditDatabase {
 
     private AuditDatabase() {}
 
+    /** Returns whether a gateway has started an audit log in the directory, with any store. */
+    static boolean wasStartedIn(Path directory) {
+        return Files.exists(directory.resolve(HEAD_FILE)) || Files.isRegularFile(directory.resolve(FILE));
+    }
+
     /**
      * Opens {@value #FILE}, or creates it if there is none.
      *

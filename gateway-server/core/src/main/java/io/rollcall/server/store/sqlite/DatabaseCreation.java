@@ -14,30 +14,32 @@ import java.sql.SQLException;
  * complete. An empty or incomplete file under the final name is therefore always damaged. The temporary file also
  * records that a new database is wanted: a first start that crashed leaves the file behind, and an operator creates it
  * to give up a lost database. The rename consumes that request.
+ *
+ * <p>A restore builds the database under another temporary name, {@code registry.db.restore}. While that file exists,
+ * no empty database is created.
  */
 final class DatabaseCreation {
     static final String SUFFIX = ".create";
 
     private final DatabaseFile file;
     private final DatabaseFile unfinished;
+    private final DatabaseFile restoring;
 
     DatabaseCreation(DatabaseFile file) {
         this.file = file;
         this.unfinished = new DatabaseFile(Path.of(file.path() + SUFFIX));
-    }
-
-    /** Writes the initial content of a database. */
-    interface Initializer {
-        void initialize(Connection connection) throws SQLException, IOException;
+        this.restoring = new DatabaseFile(Path.of(file.path() + ".restore"));
     }
 
     /**
      * Requests a new database if there is none and the data directory is unused.
      *
      * @param isExpected whether other files show that the database has existed
-     * @throws IOException if an expected database is missing, and no new one has been requested
+     * @throws IOException if a restore is unfinished, or if an expected database is missing and no new one has been
+     *     requested
      */
     void requestUnlessLost(boolean isExpected) throws IOException {
+        requireNoUnfinishedRestore();
         file.inspect();
         if (file.exists() || unfinished.exists()) {
             return;
@@ -50,23 +52,40 @@ final class DatabaseCreation {
     }
 
     /** Creates the database unless it exists, and returns whether it was created. */
-    boolean createIfMissing(Initializer initializer) throws SQLException, IOException {
+    boolean createIfMissing(Database.Work initializer) throws SQLException, IOException {
         file.inspect();
         if (file.exists()) {
             // A leftover request must not apply if the database is lost later.
             Files.deleteIfExists(unfinished.path());
             return false;
         }
-        // Empty the file instead of deleting it, so that the request survives another crash.
-        unfinished.createOwnerOnly();
-        Files.write(unfinished.path(), new byte[0]);
-        Files.deleteIfExists(unfinished.rollbackJournal());
-        try (Connection connection = Sqlite.connectWithoutWal(unfinished)) {
-            initializer.initialize(connection);
+        build(unfinished, initializer);
+        return true;
+    }
+
+    void requireNoUnfinishedRestore() throws IOException {
+        if (restoring.exists()) {
+            throw new IOException("a restore into " + file.path().getParent()
+                    + " has not finished; run 'rollcall-gateway restore' again if it was interrupted");
+        }
+    }
+
+    /** Creates the database, which must not exist, and discards the work of an interrupted restore. */
+    void restore(Database.Work initializer) throws SQLException, IOException {
+        build(restoring, initializer);
+    }
+
+    private void build(DatabaseFile temporary, Database.Work initializer) throws SQLException, IOException {
+        temporary.createOwnerOnly();
+        DurableFiles.forceParentDirectory(temporary.path());
+        // Empty the file instead of deleting it, so that it still exists after another crash.
+        Files.write(temporary.path(), new byte[0]);
+        Files.deleteIfExists(temporary.rollbackJournal());
+        try (Connection connection = Sqlite.connectWithoutWal(temporary)) {
+            initializer.run(connection);
             Sqlite.switchToWal(connection);
         }
-        DurableFiles.force(unfinished.path());
-        DurableFiles.replace(unfinished.path(), file.path());
-        return true;
+        DurableFiles.force(temporary.path());
+        DurableFiles.replace(temporary.path(), file.path());
     }
 }

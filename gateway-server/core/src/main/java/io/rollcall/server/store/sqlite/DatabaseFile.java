@@ -39,9 +39,10 @@ final class DatabaseFile {
     DatabaseFile(Path path) {
         this(
                 path,
-                "restore a backup with 'rollcall-gateway restore --replace' (if you leave a damaged file in place, that"
-                        + " command moves it aside and keeps its readable audit records). To start with an empty registry instead, in which every cluster is bootstrapped"
-                        + " again, create an empty file named " + SqliteStore.FILE + DatabaseCreation.SUFFIX
+                "restore a backup into a new data directory with 'rollcall-gateway restore'. To start with an empty"
+                        + " store instead, which has no accounts or certificate blocks and in which every cluster is"
+                        + " bootstrapped again, create an empty file named " + SqliteStore.FILE
+                        + DatabaseCreation.SUFFIX
                         + " in the data directory");
     }
 
@@ -114,7 +115,7 @@ final class DatabaseFile {
     void requireNotBackup() throws IOException {
         if (headerField(APPLICATION_ID_OFFSET) == BACKUP) {
             throw new UnusableDatabaseException(
-                    path + " is part of a backup; pass the whole backup to 'rollcall-gateway restore --replace'",
+                    path + " is part of a backup; pass the whole backup to 'rollcall-gateway restore'",
                     "it is part of a backup",
                     null);
         }
@@ -125,7 +126,6 @@ final class DatabaseFile {
         requireReleasedSchema(headerField(USER_VERSION_OFFSET));
     }
 
-    /** The exception is not an {@link UnusableDatabaseException}, because a restore must not move such a file. */
     void requireReleasedSchema(long version) throws IOException {
         if (version > 0 && version < Schema.FIRST_VERSION) {
             throw new IOException(path + " was written by an unreleased build (schema version " + version
@@ -198,7 +198,7 @@ final class DatabaseFile {
             String problem =
                     "is missing or empty, but its write-ahead log " + walPath().getFileName() + " exists";
             throw new UnusableDatabaseException(
-                    path + " " + problem + "; restore the database file, or run 'rollcall-gateway restore --replace'",
+                    path + " " + problem + "; restore the database file, or restore a backup into a new data directory",
                     "it " + problem,
                     null);
         }

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  *   ended        namespace, node id          how the node's latest sessions ended
  *   log_entry    namespace, revision         an entry of the namespace's change log
  *   branch       namespace, first revision   a branch of the history (comparable to a PostgreSQL timeline)
+ *   record       kind, key                   a record of the RecordStore, such as an account or a tenant's CA
  *   audit_record id                          a record of the audit log (see the audit package)
  *   audit_chain  name                        the state of one of the audit log's hash chains
  * </pre>
@@ -27,9 +28,9 @@ import java.util.stream.Stream;
  */
 final class Schema {
     /** The first version of every database. Unreleased builds used the lower numbers. */
-    static final int FIRST_VERSION = 8;
+    static final int FIRST_VERSION = 9;
 
-    private static final List<String> REGISTRY_TABLES = List.of(
+    private static final List<String> STORE_TABLES = List.of(
             "CREATE TABLE registry (one INTEGER PRIMARY KEY CHECK (one = 1), id TEXT NOT NULL) STRICT",
             """
             CREATE TABLE namespace (
@@ -54,6 +55,10 @@ final class Schema {
             CREATE TABLE branch (
               namespace INTEGER NOT NULL, first INTEGER NOT NULL, body TEXT NOT NULL, checksum INTEGER NOT NULL,
               PRIMARY KEY (namespace, first)
+            ) STRICT, WITHOUT ROWID""",
+            """
+            CREATE TABLE record (
+              kind TEXT NOT NULL, key TEXT NOT NULL, json TEXT NOT NULL, PRIMARY KEY (kind, key)
             ) STRICT, WITHOUT ROWID""");
 
     /** The index on chain and seq is not unique, so that a row that was tampered with cannot block all writes. */
@@ -71,8 +76,8 @@ final class Schema {
               deleted_seq INTEGER NOT NULL, bytes INTEGER NOT NULL
             ) STRICT, WITHOUT ROWID""");
 
-    static final List<List<String>> STEPS = List.of(
-            Stream.concat(REGISTRY_TABLES.stream(), AUDIT_TABLES.stream()).toList());
+    static final List<List<String>> STEPS =
+            List.of(Stream.concat(STORE_TABLES.stream(), AUDIT_TABLES.stream()).toList());
 
     private final List<List<String>> steps;
 

@@ -68,14 +68,13 @@ public final class SqliteStore implements RegistryStore {
     }
 
     /**
-     * Checks that the store has not been lost. Must be called before this start leaves other files in the directory.
+     * Checks that a missing store may be created (D3). Must be called before the audit log is opened, because the audit
+     * log shows that the directory has been used.
      *
-     * @param hasAuditLog whether an earlier start has left an audit log in the directory
-     * @throws IOException if the store is missing from a directory that has been used; the message explains what to do
+     * @throws IOException if the store has been lost, or its restore is unfinished; the message explains what to do
      */
-    static void requireNotLost(Path directory, boolean hasAuditLog) throws IOException {
-        new DatabaseCreation(DatabaseFile.in(directory))
-                .requestUnlessLost(hasAuditLog || Files.exists(directory.resolve(SqliteRecordStore.FILE)));
+    public static void requireNotLost(Path directory) throws IOException {
+        new DatabaseCreation(DatabaseFile.in(directory)).requestUnlessLost(AuditDatabase.wasStartedIn(directory));
     }
 
     /**
@@ -126,7 +125,7 @@ public final class SqliteStore implements RegistryStore {
         }
     }
 
-    /** Returns the store's database, which the audit log shares. Unlike the store, it is thread-safe. */
+    /** Returns the store's database, which the audit log and the record store share. It is thread-safe. */
     public Database database() {
         return database;
     }
@@ -188,7 +187,7 @@ public final class SqliteStore implements RegistryStore {
         }
     }
 
-    static String readId(Connection connection) throws SQLException {
+    private static String readId(Connection connection) throws SQLException {
         return Queries.strings(connection, "SELECT id FROM registry").get(0);
     }
 

@@ -14,7 +14,7 @@ public final class UnreleasedData {
      * @throws IOException if an unreleased build wrote one of the databases; the message explains what to do
      */
     public static void requireNone(Path directory) throws IOException {
-        for (String name : List.of(SqliteStore.FILE, SqliteRecordStore.FILE, AuditDatabase.FILE)) {
+        for (String name : List.of(SqliteStore.FILE, "console.db", AuditDatabase.FILE)) {
             new DatabaseFile(directory.resolve(name)).requireReleasedSchema();
         }
     }

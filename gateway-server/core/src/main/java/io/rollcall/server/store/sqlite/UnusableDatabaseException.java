@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown if the content of a database is damaged or too new, as opposed to a failure of the disk or of permissions.
- * Only such a database may be moved aside by a restore.
  */
 public final class UnusableDatabaseException extends IOException {
     private static final long serialVersionUID = 1;

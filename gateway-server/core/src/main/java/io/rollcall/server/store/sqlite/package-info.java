@@ -1,4 +1,4 @@
-/** The SQLite databases of the registry, the records and the audit log. */
+/** The embedded database, and the audit database of a gateway that uses another store. */
 @NullMarked
 package io.rollcall.server.store.sqlite;
 

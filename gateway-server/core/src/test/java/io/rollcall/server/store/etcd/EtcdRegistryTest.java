@@ -12,7 +12,6 @@ import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
-import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.testing.ScriptedNamespace;
 import io.rollcall.server.testing.SharedEtcd;
 import java.io.IOException;
@@ -73,8 +72,8 @@ class EtcdRegistryTest {
         StoreInternals.restore(etcd, keys, namespaces);
     }
 
-    /** Writes the marker and the format, as a restore does when it commits. */
-    private void commitRestore() throws IOException {
+    /** Writes the marker and the format, as a restore does first. */
+    private void beginRestore() throws IOException {
         etcd.txn(TxnRequest.newBuilder()
                 .addSuccess(Requests.put(keys.restoreMarker(), ByteString.copyFromUtf8("0123"), 0))
                 .addSuccess(StoredFormat.putNewest(keys))
@@ -100,17 +99,17 @@ class EtcdRegistryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"w/meta,", "w/meta, 3", "import,", "import, 3"})
+    @CsvSource({"w/meta,", "w/meta, 4", "import,", "import, 4"})
     void d3_theKeysOfAnUnreleasedBuild_areRefused_andLeftUntouched(String key, String format) throws IOException {
         put(keys.key(key), "0123");
-        put(keys.staged("0123", 0), "");
+        put(keys.key("restore/0123/00000000"), "");
         if (format != null) {
             put(keys.format(), format);
         }
         var before = etcd.range(Requests.all(keys.all()).build()).getKvsList();
 
-        for (Executable use :
-                List.<Executable>of(() -> startGateway(etcd), registry::read, () -> registry.adopt(random))) {
+        for (Executable use : List.<Executable>of(
+                () -> startGateway(etcd), registry::read, () -> registry.adopt(random), () -> restore(Map.of()))) {
             assertThatThrownBy(use::execute).hasMessageContainingAll("unreleased build", "new etcd-prefix");
         }
         assertThat(etcd.range(Requests.all(keys.all()).build()).getKvsList()).isEqualTo(before);
@@ -124,38 +123,27 @@ class EtcdRegistryTest {
 
     @Test
     void d3_anUnfinishedRestore_isNeitherBackedUpNorAdopted() throws IOException {
-        commitRestore();
+        beginRestore();
         assertThatThrownBy(registry::read).hasMessageContaining("has not finished");
         assertThatThrownBy(() -> registry.adopt(random)).hasMessageContaining("has not finished");
     }
 
     @Test
-    void d3_aRestoreThatAnotherRestoreOvertook_writesNothingMore() throws IOException {
-        Etcd overtaken = beforeTxn(3, () -> restore(backup("alpha", 2)));
-        assertThatThrownBy(() -> StoreInternals.restore(overtaken, keys, backup("beta", 2)))
-                .hasMessageContaining("another restore");
-        assertThat(startGateway(etcd)).containsOnlyKeys(new NamespaceName("alpha"));
-    }
-
-    @Test
-    void d3_aRestoreThatCommitsWhileAGatewayStarts_stopsTheGateway() {
-        assertThatThrownBy(() -> startGateway(beforeTxn(1, this::commitRestore)))
+    void d3_aRestoreThatBeginsWhileAGatewayStarts_stopsTheGateway() {
+        assertThatThrownBy(() -> startGateway(beforeTxn(1, this::beginRestore)))
                 .hasMessageContaining("has not finished");
     }
 
     @Test
-    void d3_aCommittedRestoreWhoseBatchesWereDeleted_isRefused() throws Exception {
-        commitRestore();
-        assertThatThrownBy(() -> startGateway(etcd)).hasMessageContainingAll("cannot be completed", "restore/0123/");
-    }
-
-    @Test
-    void d3_aRunningGatewayThatARestoreOverlooked_stopsWriting_andNeedsOnlyARestart() throws IOException {
+    void d3_aRunningGatewayWhosePrefixWasEmptiedForARestore_stopsWriting_andNeedsOnlyARestart() throws IOException {
         try (EtcdStoreFixture gateway = new EtcdStoreFixture(etcd, keys.prefix(), dir).awaitOwnership()) {
             // The lease expires while a gateway is paused or cut off from etcd.
             gateway.crash();
             etcd.revoke(
                     etcd.range(Requests.all(keys.idLock("")).build()).getKvs(0).getLease());
+            etcd.txn(TxnRequest.newBuilder()
+                    .addSuccess(Requests.deleteAll(keys.all()))
+                    .build());
             restore(Map.of());
 
             ScriptedNamespace alpha = new ScriptedNamespace("alpha").startAs(gateway.branch());
@@ -174,32 +162,12 @@ class EtcdRegistryTest {
     }
 
     @Test
-    void aGateway_findsEachRestoreSinceItLastRan_once() throws IOException {
-        SeenRevision seen = SeenRevision.in(dir, random);
-        restore(Map.of());
-        seen.update(registry.id(), etcd.revision(keys.meta()));
-        assertThat(RestoreHistory.unseen(etcd, keys, seen, registry.id())).isEmpty();
-
-        restore(Map.of());
-        String second = registry.id();
-        restore(Map.of());
-        assertThat(RestoreHistory.unseen(etcd, keys, seen, registry.id()))
-                .extracting(RestoreRecord::registry)
-                .containsExactly(second, registry.id());
-
-        seen.update("a registry in another etcd", Long.MAX_VALUE);
-        assertThat(RestoreHistory.unseen(etcd, keys, seen, registry.id()))
-                .extracting(RestoreRecord::registry)
-                .containsExactly(registry.id());
-    }
-
-    @Test
     void d3_keysWithoutARegistryId_areRefused_andKept() throws Exception {
         restore(backup("alpha", 2));
         SharedEtcd.get().ctl("del", keys.meta().toStringUtf8());
         assertThatThrownBy(() -> startGateway(etcd))
                 .hasMessageContainingAll("w/meta", "is missing", "restore a backup");
-        assertThat(registry.hasData()).isTrue();
+        assertThatThrownBy(() -> restore(Map.of())).hasMessageContaining("already has data");
 
         SharedEtcd.get().ctl("put", keys.meta().toStringUtf8(), "0");
         registry.adopt(random);

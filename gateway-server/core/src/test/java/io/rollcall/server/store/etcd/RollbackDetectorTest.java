@@ -195,7 +195,7 @@ class RollbackDetectorTest {
         start("a");
         restore(snapshot);
 
-        assertRefused("a", "which an adoption or a restore had replaced");
+        assertRefused("a", "which an adoption had replaced");
         start("new");
     }
 
@@ -287,7 +287,7 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void anImport_andAReturnToTheOriginalRegistry_areNoRollback() throws IOException {
+    void aRestore_andAReturnToTheOriginalRegistry_areNoRollback() throws IOException {
         createRegistry();
         commit(alpha.register(1, 1));
         start("a");
@@ -301,19 +301,17 @@ class RollbackDetectorTest {
     }
 
     @Test
-    void d3_aRestoredBackup_needsNoAdoption_butASnapshotFromBeforeItIsARollback() throws IOException {
+    void d3_aRestoredBackup_needsNoAdoption() throws IOException {
         long snapshot = createRegistry();
         commit(alpha.register(1, 1));
         start("a");
         restore(snapshot);
         assertRefused("a", "etcd has lost");
 
+        etcd = new ReliableEtcd();
         StoreInternals.restore(etcd, keys, Map.of());
         start("a");
         start("b");
-
-        restore(snapshot);
-        assertRefused("a", "again, which an adoption or a restore had replaced");
     }
 
     @Test

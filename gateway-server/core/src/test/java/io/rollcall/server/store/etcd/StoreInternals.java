@@ -7,12 +7,10 @@ import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import io.rollcall.server.store.RegistryIds;
-import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.testing.EtcdProcess;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,14 +51,7 @@ public final class StoreInternals {
     /** Restores a backup that has only a registry. */
     public static void restore(Etcd etcd, EtcdKeys keys, Map<NamespaceName, StoredNamespace> namespaces)
             throws IOException {
-        RestoreRecord record = new RestoreRecord(
-                RegistryIds.newId(new SecureRandom()),
-                new EtcdRegistry(etcd, keys.prefix()).id(),
-                Instant.EPOCH,
-                "ana",
-                Instant.EPOCH,
-                "");
-        new EtcdRestore(etcd, keys).run(new StoreContent(namespaces, List.of()), record);
+        new EtcdRestore(etcd, keys).run(new StoreContent(namespaces, List.of()), RegistryIds.newId(new SecureRandom()));
     }
 
     /** Records in the data directory that its gateway uses the registry. */

@@ -146,7 +146,7 @@ class DamageTest {
             assertThat(store.load()).containsOnlyKeys(beta.name());
             assertThat(store.damaged()).containsOnlyKeys(alpha.name());
         }
-        assertThatThrownBy(() -> RegistryCopy.read(database())).hasMessageContaining("alpha has a checksum mismatch");
+        assertThatThrownBy(() -> StoreCopy.read(database())).hasMessageContaining("alpha has a checksum mismatch");
     }
 
     @Test
@@ -220,8 +220,7 @@ class DamageTest {
 
     private void assertRefusedEverywhere(String... fragments) {
         assertRefused(fragments);
-        assertThatThrownBy(() -> RegistryCopy.copy(dir, dir.resolve("copy"))).hasMessageContainingAll(fragments);
-        assertThatThrownBy(() -> RegistryCopy.read(database())).hasMessageContainingAll(fragments);
+        assertThatThrownBy(() -> StoreCopy.read(database())).hasMessageContainingAll(fragments);
     }
 
     @Test

@@ -7,14 +7,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.records.RecordStore;
 import io.rollcall.records.RecordStore.Kind;
 import io.rollcall.server.store.RecordStoreContract;
+import io.rollcall.server.store.StoreContent;
+import io.rollcall.server.store.testing.ScriptedNamespace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,7 +33,7 @@ class SqliteRecordStoreTest {
     private Path dir;
 
     private Path file() {
-        return dir.resolve(SqliteRecordStore.FILE);
+        return dir.resolve(SqliteStore.FILE);
     }
 
     @Test
@@ -44,8 +49,7 @@ class SqliteRecordStoreTest {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file())))
                     .isEqualTo("rw-------");
             for (String suffix : new String[] {"", "-wal"}) {
-                Files.copy(
-                        dir.resolve(SqliteRecordStore.FILE + suffix), killed.resolve(SqliteRecordStore.FILE + suffix));
+                Files.copy(dir.resolve(SqliteStore.FILE + suffix), killed.resolve(SqliteStore.FILE + suffix));
             }
         }
         for (Path directory : new Path[] {dir, killed}) {
@@ -67,8 +71,8 @@ class SqliteRecordStoreTest {
         Files.write(file(), half, StandardOpenOption.TRUNCATE_EXISTING);
         assertThatThrownBy(() -> SqliteRecordStore.open(dir))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("console.db is damaged")
-                .hasMessageContaining("a newly created administrator");
+                .hasMessageContaining("registry.db is damaged")
+                .hasMessageContaining("no accounts or certificate blocks");
         assertThat(Files.readAllBytes(file())).isEqualTo(half);
     }
 
@@ -76,10 +80,10 @@ class SqliteRecordStoreTest {
     void d3_anEmptyFile_orOneWithoutTables_isRefused() throws Exception {
         Files.createFile(file());
         assertThatThrownBy(() -> SqliteRecordStore.open(dir).close())
-                .hasMessageContainingAll("console.db is damaged (it is empty", "console.db.create");
+                .hasMessageContainingAll("registry.db is damaged (it is empty", "registry.db.create");
         Sqlite.connect(new DatabaseFile(file())).close();
         assertThatThrownBy(() -> SqliteRecordStore.open(dir).close())
-                .hasMessageContaining("console.db is damaged (it has no Rollcall tables");
+                .hasMessageContaining("registry.db is damaged (it has no Rollcall tables");
     }
 
     @Test
@@ -99,5 +103,27 @@ class SqliteRecordStoreTest {
         try (SqliteRecordStore store = SqliteRecordStore.open(dir)) {
             RecordStoreContract.verify(store, store);
         }
+    }
+
+    @Test
+    void theRegistryAndTheRecords_canBeWrittenConcurrently() throws Exception {
+        ScriptedNamespace alpha = new ScriptedNamespace("alpha");
+        try (SqliteStore registry = SqliteStore.open(dir, new SecureRandom())) {
+            SqliteRecordStore records = new SqliteRecordStore(registry.database());
+            FutureTask<Void> registrations = new FutureTask<>(() -> {
+                for (int id = 1; id <= 30; id++) {
+                    registry.commit(List.of(alpha.register(id, id).take()));
+                }
+                return null;
+            });
+            new Thread(registrations).start();
+            for (int id = 1; id <= 30; id++) {
+                overwrite(records, Kind.ACCOUNT, "user" + id, "{}");
+            }
+            registrations.get();
+        }
+        StoreContent stored = StoreCopy.read(file());
+        assertThat(stored.records()).hasSize(30);
+        assertThat(stored.namespaces().get(alpha.name()).state()).isEqualTo(alpha.state());
     }
 }

@@ -231,8 +231,10 @@ class KubernetesGuideIT {
     private Pod backUpAndRestore(Node registered, Node later) throws Exception {
         follow(Guide.ENROLLMENT, "Back up", 0);
         later.register(kubelet.pod("rollcall-0"));
-        follow(Guide.ENROLLMENT, "Restore", 0);
-        follow(Guide.ENROLLMENT, "Restore", 1);
+        List<String> blocks = Guide.ENROLLMENT.blocks("Restore");
+        values = values.contains("endpoints:") ? values.replace("config:\n", blocks.get(1)) : blocks.get(0) + values;
+        follow(Guide.ENROLLMENT, "Restore", 2);
+        follow(Guide.ENROLLMENT, "Restore", 3);
         Pod pod = kubelet.pod("rollcall-0");
         assertThat(registered.list(pod)).contains(registered.id()).doesNotContain(later.id());
         kubelet.until(() -> registered.renewsLease(pod));

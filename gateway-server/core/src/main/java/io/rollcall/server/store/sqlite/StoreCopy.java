@@ -1,0 +1,96 @@
+package io.rollcall.server.store.sqlite;
+
+import io.rollcall.server.store.RawRecord;
+import io.rollcall.server.store.RegistryIds;
+import io.rollcall.server.store.StoreContent;
+import io.rollcall.server.store.UnfinishedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * Reads and writes the whole content of an embedded database. The audit records are never copied, so a restore cannot
+ * fork the audit log.
+ */
+public final class StoreCopy {
+    private StoreCopy() {}
+
+    /**
+     * Reads and verifies a database in one transaction, without modifying it. A gateway may be writing to it.
+     *
+     * @throws IOException if the file is missing, is corrupt, or is not a Rollcall database
+     */
+    public static StoreContent read(Path from) throws IOException {
+        SqliteLibrary.require();
+        if (!Files.exists(from)) {
+            new DatabaseCreation(new DatabaseFile(from)).requireNoUnfinishedRestore();
+            throw new IOException(from + " does not exist; specify the gateway's data directory");
+        }
+        DatabaseFile file = new DatabaseFile(from.toRealPath());
+        file.inspect();
+        try (Connection connection = Sqlite.connectReadOnly(file)) {
+            Queries.execute(connection, "BEGIN");
+            Sqlite.checkRegistry(file, connection);
+            Schema.current().requireSupported(connection);
+            return new StoreContent(SqliteStore.read(file, connection), SqliteRecordStore.readAll(connection));
+        } catch (SQLException e) {
+            throw Sqlite.failure(file, e);
+        }
+    }
+
+    /** Writes the database of a backup to a new file, which is marked so that a gateway refuses it. */
+    public static void write(StoreContent content, Path to, SecureRandom random) throws IOException {
+        SqliteLibrary.require();
+        DatabaseFile file = new DatabaseFile(to);
+        file.createOwnerOnly();
+        try (Connection connection = Sqlite.connectWithoutWal(file)) {
+            fill(connection, content);
+            DatabaseFile.mark(connection, RegistryIds.newId(random), DatabaseFile.BACKUP);
+        } catch (SQLException e) {
+            throw Sqlite.failure(file, e);
+        }
+    }
+
+    /**
+     * Creates the database of an unused data directory, which the caller must have locked.
+     *
+     * @param audit appends the first record of the new audit log
+     * @throws UnfinishedException if the restore has begun, and must be repeated
+     * @throws IOException if the directory has been used, in which case nothing has changed
+     */
+    public static void restore(StoreContent content, Path dataDir, String registryId, Database.Work audit)
+            throws IOException {
+        SqliteLibrary.require();
+        DatabaseFile file = DatabaseFile.in(dataDir);
+        if (Files.exists(file.path(), LinkOption.NOFOLLOW_LINKS)
+                || file.hasWal()
+                || AuditDatabase.wasStartedIn(dataDir)) {
+            throw new IOException(dataDir + " already has data; restore into a new data-dir");
+        }
+        try {
+            new DatabaseCreation(file).restore(connection -> {
+                fill(connection, content);
+                Sqlite.inTransaction(connection, audit);
+                DatabaseFile.mark(connection, registryId, DatabaseFile.LIVE);
+            });
+        } catch (SQLException e) {
+            throw UnfinishedException.ofRestore(Sqlite.failure(file, e));
+        } catch (IOException e) {
+            throw UnfinishedException.ofRestore(e);
+        }
+    }
+
+    private static void fill(Connection connection, StoreContent content) throws SQLException, IOException {
+        Schema.current().upgrade(connection);
+        Sqlite.inTransaction(connection, open -> {
+            new SqliteSession(open).fill(content.namespaces());
+            for (RawRecord record : content.records()) {
+                SqliteRecordStore.put(open, record);
+            }
+        });
+    }
+}
