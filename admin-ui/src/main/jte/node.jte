@@ -17,6 +17,7 @@
 <section class="card" aria-labelledby="h-problem">
     <h2 id="h-problem">Problem</h2>
     @template.part.problem(problem = model.problem().get(), now = model.now())
+    @if(model.isClustered())<p class="small">Each gateway shows only its own refusals. If the node uses another one, also open this page on <a href="/gateways">that gateway</a>.</p>@endif
 </section>
 @endif
 @if(model.waiting().isPresent())
@@ -96,13 +97,6 @@
 <section class="card" aria-labelledby="h-blocked">
     <h2 id="h-blocked">Blocked certificates</h2>
     @template.part.blocks(blocks = model.blocks(), access = model.access())
-</section>
-@endif
-@if(model.refusal().isPresent() && model.problem().isEmpty())
-!{var refused = model.refusal().get();}
-<section class="card" aria-labelledby="h-refusal" data-testid="refusal">
-    <h2 id="h-refusal">Last refusal</h2>
-    @template.part.refusal(event = refused, now = model.now())
 </section>
 @endif
 <section class="card" aria-labelledby="h-events">

@@ -1,4 +1,5 @@
 @import io.rollcall.adminui.connect.ConnectModel
+@import io.rollcall.adminui.connect.JoinStep
 @import io.rollcall.adminui.connect.Language
 @import io.rollcall.adminui.page.Parameters
 @param ConnectModel model
@@ -27,13 +28,13 @@
     </section>
     <section class="card" aria-labelledby="h-steps">
         <h2 id="h-steps">Connection progress for node ${model.node()} in ${model.namespace()}</h2>
-        @template.connect.steps(steps = model.progress().steps(), now = model.now())
-        @if(model.progress().isConnected())
+        @template.connect.steps(steps = JoinStep.of(model.diagnosis()), now = model.now())
+        @if(model.diagnosis().isWorking())
             <p><a href="/namespaces/${model.namespace()}/nodes/${model.node()}">Node ${model.node()} is connected</a></p>
-        @elseif(model.progress().hasFailed())
+        @elseif(model.diagnosis().problem().isPresent())
             <p class="small">This list updates automatically.</p>
         @else
-            <p class="small">This list updates automatically. If no step completes, the node cannot reach <code>${model.gateway().address()}</code>, or the node and the gateway do not trust each other's certificates. To find out which, run <code>rollcall doctor</code> (the API menu on this page has the full command). If the gateway refuses a connection before it can identify the node, the refusal appears on the <a href="/security">Security</a> page for users with access to all namespaces.</p>
+            <p class="small">This list updates automatically. If no step completes, the node cannot reach <code>${model.gateway().address()}</code>, or the node and the gateway do not trust each other's certificates. To find out which, run <code>rollcall doctor</code> (the API menu on this page has the full command). If the gateway refuses a connection before it can identify the node, the refusal appears on the <a href="/security">Security</a> page for users with access to all namespaces. In a gateway cluster, each gateway shows only its own refusals.</p>
         @endif
     </section>
 </div>

@@ -1,29 +1,29 @@
 @import io.rollcall.adminui.connect.Language
-@import io.rollcall.adminui.connect.TokenProgress
+@import io.rollcall.adminui.connect.JoinTokenModel
 @import io.rollcall.adminui.page.EnrollmentLinks
 @import io.rollcall.adminui.page.Formats
 @import io.rollcall.adminui.page.Parameters
 @import io.rollcall.records.JoinTokenRecord.State
-@param TokenProgress model
+@param JoinTokenModel model
 !{var token = model.token();}
 !{var namespace = token.namespace().name();}
-!{var directory = TokenProgress.directory(token);}
+!{var directory = JoinTokenModel.directory(token);}
 <div class="halves connect">
     <section class="card" aria-labelledby="h-steps">
         <h2 id="h-steps">Progress of join token ${token.id()}</h2>
-        <p class="muted">The token enrolls ${token.options().describe()}@if(token.state(model.now()) == State.USABLE), and can be used until ${Formats.timestamp(token.expiresAt())}@endif.@if(token.options().maxUses() > 1) The steps follow the node that enrolled last.@endif</p>
+        <p class="muted">The token enrolls ${token.options().describe()}@if(token.state(model.now()) == State.USABLE), and can be used until ${Formats.timestamp(token.expiresAt())}@endif.@if(token.options().maxUses() > 1) It was used ${Formats.number(token.uses())} of ${Formats.number(token.options().maxUses())} times. The steps follow the node that enrolled last.@endif</p>
         @template.connect.steps(steps = model.steps(), now = model.now())
-        @if(model.isComplete() && model.enrollsNodes())
+        @if(model.isComplete() && JoinTokenModel.enrollsNodes(token))
             <p><a id="connected" href="/namespaces/${namespace}/nodes/${token.lastEnrolled().name()}">Node ${token.lastEnrolled().name()} is connected</a></p>
         @elseif(token.uses() == 0)
-            <p class="small">This list updates automatically. Some failures appear only in the command's output, such as an unreachable gateway, a wrong host name or clock skew. If you have lost the command, revoke this token and create another.</p>
+            <p class="small">This list updates automatically. Some failures appear only in the command's output, such as an unreachable gateway, a wrong host name or clock skew. In a gateway cluster, each gateway shows only its own refusals. If you have lost the command, revoke this token and create another.</p>
         @elseif(!model.isComplete())
             <p class="small">This list updates automatically. If the node does not connect, run <code>rollcall doctor --credentials ${directory}</code> on it.</p>
         @endif
         <p class="actions"><a class="button" id="another" href="/connect?namespace=${namespace}">Connect another node</a> <a class="button" id="enrollment" href="${EnrollmentLinks.page(namespace)}">Enrollment</a></p>
     </section>
     <section class="card" aria-labelledby="h-use" data-testid="use">
-        @if(model.enrollsNodes())
+        @if(JoinTokenModel.enrollsNodes(token))
         <h2 id="h-use">Then register the node</h2>
         <p class="muted">The directory also contains the gateway's address. Each of these clients renews the credentials automatically.</p>
         @for(var language : Language.values())

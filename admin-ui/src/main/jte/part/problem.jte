@@ -1,12 +1,13 @@
-@import io.rollcall.adminui.nodes.NodeProblem
+@import io.rollcall.adminui.Diagnosis.Problem
 @import java.time.Instant
-@param NodeProblem problem
+@param Problem problem
 @param Instant now
 <div class="refused" data-testid="problem">
     <p>${problem.summary()}</p>
-    @if(problem.event().isPresent())
-    !{var event = problem.event().get();}
-    <p class="message"><a href="${event.path()}">@if(event.cause().isEmpty())Event@else<code>${event.cause()}</code>@endif</a>, @template.part.ago(time = event.time(), now = now)@if(!event.address().isEmpty()) from <span class="mono">${event.address()}</span>@endif</p>
+    @if(problem.refusal().isPresent())
+    !{var refusal = problem.refusal().get();}
+    <p class="message"><code>${refusal.reason()}</code>, @template.part.ago(time = refusal.time(), now = now)@if(!refusal.address().isEmpty()) from <span class="mono">${refusal.address()}</span>@endif</p>
+    @if(!refusal.verified())<p class="message"><strong>Unverified:</strong> the handshake failed, so the client may not be this node. To confirm the cause, run <code>rollcall doctor</code> on the node.</p>@endif
     @endif
     <p class="remedy"><strong>Suggested fix:</strong> ${problem.remedy()}</p>
 </div>

@@ -318,7 +318,7 @@ public final class AdminConsole implements AutoCloseable {
             new IdentityApi(actions, clock).register(config.routes);
             new DeletionApi(actions).register(config.routes);
             new NodeApi().register(config.routes);
-            new JoinApi(clock).register(config.routes);
+            new JoinApi().register(config.routes);
             new QuotaApi().register(config.routes);
             new EventApi().register(config.routes);
             new SecurityApi().register(config.routes);

@@ -220,14 +220,6 @@ public interface ConsoleBackend extends StateFreshness {
         public boolean hasHeartbeatSince(Instant start) {
             return lastSeen.isAfter(start);
         }
-
-        /**
-         * Returns whether the node registered or sent a heartbeat after the given time. A heartbeat within the first
-         * second does not count, because it may have been in flight at that time.
-         */
-        public boolean wasActiveAfter(Instant time) {
-            return joinedAt.isAfter(time) || lastSeen.isAfter(time.plusSeconds(1));
-        }
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.rollcall.adminui;
 
+import io.rollcall.adminui.Diagnosis.Problem;
+import io.rollcall.records.JoinTokenRecord;
 import io.rollcall.records.QuotaChange;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,11 +26,11 @@ public interface ConsoleReports {
      */
     Optional<NodeReport> node(String namespace, int id);
 
-    /**
-     * Returns a new node's progress through the three steps of joining: connecting, registering and sending a
-     * heartbeat. The report has one field per step, and a field is empty if the gateway has no data for that step.
-     */
-    JoinReport joinReport(String namespace, int id);
+    /** Returns how far a node has progressed, and what stops it. The node does not have to be registered. */
+    Diagnosis diagnosis(String namespace, int id);
+
+    /** Returns this gateway's recent refusal of a join token, unless its node has received credentials since then. */
+    Optional<Problem> lastRefusal(JoinTokenRecord token);
 
     /** Returns the latest matching events, newest first. */
     EventPage events(EventQuery query);
@@ -179,23 +181,6 @@ public interface ConsoleReports {
     record TokenView(String id, Instant expiresAt) {}
 
     /**
-     * How far a new node has progressed through connecting, registering and sending its first heartbeat.
-     *
-     * @param connection the node's newest open connection
-     * @param registeredAt the time of registration, or empty if the node is not registered or its lease has expired
-     * @param lastHeartbeatAt the time of the last heartbeat since registration
-     * @param node the node, or empty if it is not in the registry
-     */
-    record JoinReport(
-            Optional<ConnectionView> connection,
-            Optional<Instant> registeredAt,
-            Optional<Instant> lastHeartbeatAt,
-            Optional<ConsoleBackend.NodeView> node) {
-        public static final JoinReport EMPTY =
-                new JoinReport(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
-    }
-
-    /**
      * The validity period of a gateway certificate or of a namespace's CA certificate.
      *
      * @param namespace the CA's namespace, or empty for a certificate of the gateway
@@ -335,8 +320,6 @@ public interface ConsoleReports {
             String remedy,
             OptionalInt node,
             EventOrigin origin) {
-        /** The {@code method} of the events about enrollments and renewals. */
-        public static final String ENROLL = "Enroll";
 
         public GatewayEvent {
             descriptions = List.copyOf(descriptions);
@@ -381,33 +364,6 @@ public interface ConsoleReports {
             boolean isFailedHandshake = (reason.startsWith("CERTIFICATE_") && !reason.equals("CERTIFICATE_REQUIRED"))
                     || reason.equals("KEY_NOT_ENROLLED");
             return kind == EventKind.REFUSAL && (namespace.isEmpty() || isFailedHandshake) && !caller.isEmpty();
-        }
-
-        public boolean isCertificateRefusal() {
-            return cause.startsWith("CERTIFICATE_")
-                    || cause.equals("NAMESPACE_UNKNOWN")
-                    || cause.equals("KEY_NOT_ENROLLED");
-        }
-
-        /**
-         * Returns whether the gateway refused to enroll a key or to renew its credentials. A {@code FAILED} write does
-         * not count, because the gateway or the client repeats it.
-         */
-        public boolean isEnrollmentRefusal() {
-            return kind == EventKind.REFUSAL && method.equals(ENROLL) && !reason.equals("FAILED");
-        }
-
-        public boolean isTokenRefusal() {
-            return cause.startsWith("TOKEN_") || cause.equals("KEYS_UNAVAILABLE");
-        }
-
-        /**
-         * Returns whether the refusal may explain why a node sends no heartbeats. The expiry of a stream's token does
-         * not, because a stream keeps its token even if the node has renewed the token or has crashed.
-         */
-        public boolean mayLockOut() {
-            boolean isStream = method.endsWith("/KeepAlive") || method.endsWith("/WatchNodes");
-            return (isCertificateRefusal() || isTokenRefusal()) && !(isStream && cause.equals("TOKEN_EXPIRED"));
         }
     }
 

@@ -2,8 +2,7 @@ package io.rollcall.adminui;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.adminui.ConsoleReports.GatewayEvent;
-import io.rollcall.adminui.ConsoleReports.JoinReport;
+import io.rollcall.adminui.Diagnosis.Stage;
 import io.rollcall.adminui.enrollment.IdentityRow;
 import io.rollcall.records.EnrolledIdentity;
 import io.rollcall.records.JoinTokenRecord;
@@ -186,17 +185,15 @@ class EnrollmentPagesTest extends ConsoleTest {
     }
 
     @Test
-    void theProgress_explainsAnUnusableToken_andIgnoresTheMachineWhoseKeyWasReplaced() {
+    void theProgress_explainsAnUnusableToken_andFollowsTheEnrolledNode() {
         enrollment.addToken("alpha", "expired00000", 1, Duration.ofHours(2));
         assertResponse(admin.get("/connect?namespace=alpha&token=expired00000"), 200, "expired before it was used");
 
-        Instant now = Instant.now();
-        fixture.backend.reports().joining =
-                new JoinReport(Optional.empty(), Optional.of(now), Optional.of(now), Optional.empty());
+        fixture.backend.reports().diagnoses.put("alpha/node/1", new Diagnosis(Stage.WORKING, Optional.empty()));
         enrollment.enroll(token, "node/1", Duration.ofDays(1));
         assertResponse(admin.get("/connect?namespace=alpha&token=" + TOKEN), 200, "Node 1 is connected");
 
-        enrollment.enroll(token, "node/1", Duration.ZERO);
+        fixture.backend.reports().diagnoses.clear();
         assertThat(admin.get("/connect?namespace=alpha&token=" + TOKEN).body())
                 .contains("Enrolled as node 1")
                 .doesNotContain("Node 1 is connected");
@@ -291,29 +288,6 @@ class EnrollmentPagesTest extends ConsoleTest {
                         "forget alpha operator/ana",
                         "revoke alpha " + TOKEN + ": stolen",
                         "rotate alpha");
-    }
-
-    @Test
-    void aNodesDiagnosis_explainsWhyItsKeyIsRefused() {
-        String page = "/namespaces/alpha/nodes/7";
-        List<GatewayEvent> events = fixture.backend.reports().recordedEvents;
-        events.add(SampleEvents.refusal(1, "alpha", 30, "node/7", "KEY_NOT_ENROLLED", ""));
-        assertResponse(admin.get(page), 200, "an administrator forgot the node");
-
-        enrollment.enroll(token, "node/7", Duration.ofSeconds(10));
-        assertThat(admin.get(page).body()).doesNotContain("h-problem");
-
-        EnrolledIdentity identity = enrollment.enroll(token, "node/7", MINUTE);
-        assertResponse(admin.get(page), 200, "a key that this node has replaced");
-
-        events.add(SampleEvents.refusal(2, "alpha", 20, "node/7", "CERTIFICATE_EXPIRED", "expired"));
-        assertResponse(admin.get(page), 200, "rollcall enroll --keep");
-
-        events.add(SampleEvents.refusal(3, "alpha", 10, "node/7", GatewayEvent.ENROLL, "WRONG_MASTER_KEY", "no key"));
-        assertResponse(admin.get(page), 200, "remedy for WRONG_MASTER_KEY");
-
-        enrollment.put(identity.revoked(new Revocation("ana", Instant.now(), "lost")));
-        assertResponse(admin.get(page), 200, "ana revoked the node: lost", "Forget node");
     }
 
     @Test

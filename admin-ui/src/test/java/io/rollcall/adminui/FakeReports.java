@@ -1,14 +1,20 @@
 package io.rollcall.adminui;
 
 import io.rollcall.adminui.ConsoleBackend.NodeView;
+import io.rollcall.adminui.Diagnosis.Problem;
+import io.rollcall.adminui.Diagnosis.RefusalView;
+import io.rollcall.adminui.Diagnosis.Stage;
+import io.rollcall.records.JoinTokenRecord;
 import io.rollcall.records.QuotaChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
@@ -24,7 +30,10 @@ public final class FakeReports implements ConsoleReports {
     volatile List<String> unownedNamespaces = List.of();
     volatile long lag = 3;
     volatile XdsReport xdsReport = XdsReport.EMPTY;
-    volatile JoinReport joining = JoinReport.EMPTY;
+
+    /** The diagnoses by node name, such as {@code alpha/node/7}. */
+    public final Map<String, Diagnosis> diagnoses = new ConcurrentHashMap<>();
+
     private final Instant lastSeen = Instant.now().minusSeconds(300);
     private final Function<String, List<NodeView>> nodes;
 
@@ -96,12 +105,20 @@ public final class FakeReports implements ConsoleReports {
     }
 
     @Override
-    public JoinReport joinReport(String namespace, int id) {
-        return new JoinReport(
-                joining.connection(),
-                joining.registeredAt(),
-                joining.lastHeartbeatAt(),
-                nodes.apply(namespace).stream().filter(node -> node.id() == id).findFirst());
+    public Diagnosis diagnosis(String namespace, int id) {
+        return diagnoses.getOrDefault(namespace + "/node/" + id, Diagnosis.UNSEEN);
+    }
+
+    public void refuse(String node, Stage stage, String reason, String message) {
+        RefusalView refusal = new RefusalView(reason, Instant.now(), "203.0.113.7:40112", true);
+        diagnoses.put(
+                node,
+                new Diagnosis(stage, Optional.of(new Problem(message, "remedy for " + reason, Optional.of(refusal)))));
+    }
+
+    @Override
+    public Optional<Problem> lastRefusal(JoinTokenRecord token) {
+        return Optional.empty();
     }
 
     @Override

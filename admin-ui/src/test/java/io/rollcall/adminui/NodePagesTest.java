@@ -11,9 +11,9 @@ import io.rollcall.adminui.ConsoleBackend.Severity;
 import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.EventOrigin;
 import io.rollcall.adminui.ConsoleReports.ExcludedNode;
-import io.rollcall.adminui.ConsoleReports.JoinReport;
 import io.rollcall.adminui.ConsoleReports.XdsNack;
 import io.rollcall.adminui.ConsoleReports.XdsReport;
+import io.rollcall.adminui.Diagnosis.Stage;
 import io.rollcall.adminui.page.Formats;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -260,10 +260,7 @@ class NodePagesTest extends ConsoleTest {
     void aFailedNode_keepsItsPage_withTheLastRefusal() throws IOException {
         fixture.backend.putNamespace(
                 "alpha", 7, List.of(FakeBackend.node(17, NodeState.FAILED, Duration.ofSeconds(80), Map.of())));
-        fixture.backend
-                .reports()
-                .recordedEvents
-                .add(SampleEvents.refusal(4, "alpha", 60, "node/17", "TOKEN_EXPIRED", "token: expired 12 s ago"));
+        fixture.backend.reports().refuse("alpha/node/17", Stage.TOKEN, "TOKEN_EXPIRED", "token: expired 12 s ago");
         String page = browser.get("/namespaces/alpha/nodes/17").body();
         assertThat(page)
                 .contains("so its lease expired", "10.0.0.17:50051", "TOKEN_EXPIRED", "token: expired 12 s ago");
@@ -278,6 +275,7 @@ class NodePagesTest extends ConsoleTest {
                 .reports()
                 .recordedEvents
                 .add(SampleEvents.refusal(4, "alpha", 60, "node/9", "TOKEN_INVALID", "token: wrong issuer"));
+        fixture.backend.reports().refuse("alpha/node/9", Stage.TOKEN, "TOKEN_INVALID", "token: wrong issuer");
         assertThat(browser.get("/namespaces/alpha/nodes/9").body())
                 .contains("This node is not registered", "token: wrong issuer");
         assertThat(browser.get("/namespaces/alpha/nodes/10").statusCode()).isEqualTo(404);
@@ -346,10 +344,7 @@ class NodePagesTest extends ConsoleTest {
         String path = "/connect?namespace=alpha&node=9";
         assertThat(states(path)).containsExactly("waiting", "waiting", "waiting", "waiting", "waiting");
 
-        fixture.backend
-                .reports()
-                .recordedEvents
-                .add(SampleEvents.refusal(5, "alpha", 3, "node/9", "TOKEN_EXPIRED", "token: expired 12 s ago"));
+        fixture.backend.reports().refuse("alpha/node/9", Stage.TOKEN, "TOKEN_EXPIRED", "token: expired 12 s ago");
         assertThat(states(path)).containsExactly("done", "done", "failed", "waiting", "waiting");
         JsonNode joining = json("/api/v1/namespaces/alpha/nodes/9/joining");
         assertThat(joining.get("connected").asBoolean()).isFalse();
@@ -357,32 +352,11 @@ class NodePagesTest extends ConsoleTest {
         assertThat(joining.get("steps").get(2).get("refusal").get("reason").asText())
                 .isEqualTo("TOKEN_EXPIRED");
 
-        fixture.backend.reports().joining = new JoinReport(
-                Optional.of(FakeReports.connection("alpha", 9)),
-                Optional.of(Instant.now()),
-                Optional.empty(),
-                Optional.empty());
-        fixture.backend.join("alpha", FakeBackend.node(9, NodeState.ACTIVE, Duration.ZERO, Map.of()));
+        fixture.backend.reports().diagnoses.put("alpha/node/9", new Diagnosis(Stage.HEARTBEAT, Optional.empty()));
         assertThat(states(path)).containsExactly("done", "done", "done", "done", "waiting");
         assertThat(browser.get("/connect?namespace=beta").statusCode()).isEqualTo(404);
         assertThat(browser.get("/api/v1/namespaces/beta/nodes/9/joining").statusCode())
                 .isEqualTo(404);
-    }
-
-    @Test
-    void aNodeThatStoppedSendingHeartbeats_isNotConnected() {
-        fixture.backend.putNamespace(
-                "alpha", 7, List.of(FakeBackend.node(9, NodeState.SUSPECTED, Duration.ofSeconds(9), Map.of())));
-        Optional<Instant> earlier = Optional.of(Instant.now().minusSeconds(9));
-        fixture.backend.reports().joining = new JoinReport(Optional.empty(), earlier, earlier, Optional.empty());
-        fixture.backend
-                .reports()
-                .recordedEvents
-                .add(SampleEvents.refusal(5, "alpha", 600, "node/9", "TOKEN_EXPIRED", "long ago"));
-
-        assertThat(browser.get("/connect?namespace=alpha&node=9").body())
-                .contains("stopped sending heartbeats")
-                .doesNotContain("is connected", "TOKEN_EXPIRED");
     }
 
     @Test

@@ -1,13 +1,14 @@
 package io.rollcall.adminui.api;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.adminui.connect.JoinProgress;
+import io.rollcall.adminui.ConsoleBackend;
+import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
+import io.rollcall.adminui.Diagnosis;
+import io.rollcall.adminui.Diagnosis.Problem;
+import io.rollcall.adminui.Diagnosis.RefusalView;
 import io.rollcall.adminui.connect.JoinStep;
 import io.rollcall.adminui.nodes.NodePage;
-import io.rollcall.adminui.nodes.NodeProblem;
-import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.viewer.Viewer;
-import java.time.Clock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,46 +17,38 @@ import org.jspecify.annotations.Nullable;
  * connecting to sending its first heartbeat. The node does not have to be registered yet.
  */
 public final class JoinApi {
-    private final Clock clock;
-
-    public JoinApi(Clock clock) {
-        this.clock = clock;
-    }
-
     public void register(RoutesConfig routes) {
-        routes.get(
-                "/api/v1/namespaces/{name}/nodes/{id}/joining",
-                ctx -> ctx.json(JoinProgress.of(
-                                Viewer.of(ctx).backend(), ctx.pathParam("name"), NodePage.id(ctx), clock.instant())
-                        .map(Steps::of)
-                        .orElseThrow(Viewer::noSuchNamespace)));
+        routes.get("/api/v1/namespaces/{name}/nodes/{id}/joining", ctx -> {
+            ConsoleBackend backend = Viewer.of(ctx).backend();
+            NamespaceSummary namespace = backend.summary(ctx.pathParam("name")).orElseThrow(Viewer::noSuchNamespace);
+            Diagnosis diagnosis = backend.reports().diagnosis(namespace.name(), NodePage.id(ctx));
+            ctx.json(new Steps(
+                    diagnosis.isWorking(),
+                    JoinStep.of(diagnosis).stream().map(Step::of).toList()));
+        });
     }
 
-    record Steps(boolean connected, List<Step> steps) {
-        static Steps of(JoinProgress progress) {
-            return new Steps(
-                    progress.isConnected(),
-                    progress.steps().stream().map(Step::of).toList());
-        }
-    }
+    record Steps(boolean connected, List<Step> steps) {}
 
     /**
      * @param state {@code waiting}, {@code done} or {@code failed}
-     * @param detail what the gateway observed or, for a failed step, the cause
+     * @param detail the cause of a failed step, or empty if the step has not failed
      * @param remedy how to fix a failed step, or empty if the step has not failed
-     * @param refusal the audit event that recorded the cause of a failed step, or null if there is none
+     * @param refusal the refusal that revealed the cause of a failed step, or null if there is none
      */
-    record Step(String name, String state, String detail, String remedy, EventApi.@Nullable Event refusal) {
+    record Step(
+            String name,
+            String state,
+            String detail,
+            String remedy,
+            @Nullable RefusalView refusal) {
         static Step of(JoinStep step) {
             return new Step(
                     step.name(),
-                    Parameters.enumValue(step.state()),
-                    step.problem().map(NodeProblem::summary).orElse(step.detail()),
-                    step.problem().map(NodeProblem::remedy).orElse(""),
-                    step.problem()
-                            .flatMap(NodeProblem::event)
-                            .map(EventApi.Event::of)
-                            .orElse(null));
+                    step.state(),
+                    step.problem().map(Problem::summary).orElse(""),
+                    step.problem().map(Problem::remedy).orElse(""),
+                    step.problem().flatMap(Problem::refusal).orElse(null));
         }
     }
 }

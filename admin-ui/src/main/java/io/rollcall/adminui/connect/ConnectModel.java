@@ -1,6 +1,7 @@
 package io.rollcall.adminui.connect;
 
 import io.rollcall.adminui.ConsoleBackend.GatewayView;
+import io.rollcall.adminui.Diagnosis;
 import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.Parameters;
 import io.rollcall.adminui.page.QueryString;
@@ -12,19 +13,16 @@ import java.util.List;
  * The model of the "Connect a node" page.
  *
  * @param namespaces the names of the available namespaces
- * @param progress how far the selected node has progressed in joining. If the user cannot access any namespace,
- *     {@code progress.namespace()} is an empty string.
+ * @param namespace the selected namespace, or an empty string if the user cannot access any
  */
 public record ConnectModel(
-        List<String> namespaces, JoinProgress progress, Language language, GatewayView gateway, Instant now) {
-
-    public String namespace() {
-        return progress.namespace();
-    }
-
-    public int node() {
-        return progress.node();
-    }
+        List<String> namespaces,
+        String namespace,
+        int node,
+        Diagnosis diagnosis,
+        Language language,
+        GatewayView gateway,
+        Instant now) {
 
     public String credentialsDirectory() {
         return namespace() + "/node-" + node();

@@ -7,6 +7,7 @@ import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
 import io.rollcall.adminui.ConsoleBackend;
 import io.rollcall.adminui.ConsoleBackend.NamespaceSummary;
 import io.rollcall.adminui.ConsoleEnrollment.CreatedToken;
+import io.rollcall.adminui.Diagnosis;
 import io.rollcall.adminui.actions.EnrollmentOperations;
 import io.rollcall.adminui.page.ApiEquivalent;
 import io.rollcall.adminui.page.AuditedActions;
@@ -89,8 +90,8 @@ public final class ConnectPage {
             CreatedToken created =
                     actions.perform(ctx, EnrollmentOperations.createJoinToken(namespace.name(), options), "");
             JoinTokenRecord stored = created.stored();
-            String command =
-                    "rollcall enroll " + created.token().format() + " --credentials " + TokenProgress.directory(stored);
+            String command = "rollcall enroll " + created.token().format() + " --credentials "
+                    + JoinTokenModel.directory(stored);
             render(ctx, EnrollmentLinks.progress(stored), command, "", () -> progressView(viewer, stored));
         } catch (ActionRefusedException e) {
             refuse(ctx, namespace, HttpStatus.CONFLICT, String.valueOf(e.getMessage()));
@@ -124,16 +125,18 @@ public final class ConnectPage {
 
     private View progressView(Viewer viewer, JoinTokenRecord token) {
         String namespace = token.namespace().name();
-        TokenProgress progress = TokenProgress.of(viewer.backend(), token, clock.instant());
+        JoinTokenModel progress = JoinTokenModel.of(viewer.backend(), token, clock.instant());
         return view(viewer, TITLE + " to " + namespace, tokenApi(namespace), "connect/token.jte", progress);
     }
 
     private View fileBasedView(Viewer viewer, String namespace, int node, Language language) {
         ConsoleBackend backend = viewer.backend();
-        JoinProgress progress = namespace.isEmpty()
-                ? new JoinProgress("", node, List.of())
-                : JoinProgress.of(backend, namespace, node, clock.instant()).orElseThrow(Viewer::noSuchNamespace);
-        ConnectModel model = new ConnectModel(names(viewer), progress, language, backend.gateway(), clock.instant());
+        if (!namespace.isEmpty() && backend.summary(namespace).isEmpty()) {
+            throw Viewer.noSuchNamespace();
+        }
+        Diagnosis diagnosis = backend.reports().diagnosis(namespace, node);
+        ConnectModel model = new ConnectModel(
+                names(viewer), namespace, node, diagnosis, language, backend.gateway(), clock.instant());
         return view(viewer, TITLE, model.api(), "connect/files.jte", model);
     }
 

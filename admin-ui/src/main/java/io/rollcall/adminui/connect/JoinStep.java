@@ -1,86 +1,35 @@
 package io.rollcall.adminui.connect;
 
-import io.rollcall.adminui.ConsoleReports.ConnectionView;
-import io.rollcall.adminui.ConsoleReports.JoinReport;
-import io.rollcall.adminui.ConsoleReports.TokenView;
-import io.rollcall.adminui.nodes.NodeDiagnosis;
-import io.rollcall.adminui.nodes.NodeProblem;
-import io.rollcall.adminui.nodes.NodeProblem.Stage;
-import io.rollcall.adminui.page.Formats;
+import io.rollcall.adminui.Diagnosis;
+import io.rollcall.adminui.Diagnosis.Problem;
+import io.rollcall.adminui.Diagnosis.Stage;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * One step in connecting a new node, such as completing the TLS handshake or registering.
- *
- * @param detail what the gateway observed in this step, such as the node's address, or empty if the step is not done
- * @param problem the reason why this step fails, if it does
- */
-public record JoinStep(String name, State state, String detail, Optional<NodeProblem> problem) {
-    static final String REGISTERED = "Registered";
-    static final String HEARTBEATS = "Heartbeats";
-
-    public enum State {
-        WAITING,
-        DONE,
-        FAILED
-    }
-
-    /**
-     * Returns the steps in order. If the node has a problem, the steps before the failing step are done, and the later
-     * steps are waiting, even if the node is still registered. Otherwise, a completed step implies that the earlier
-     * steps are complete. For example, a registered node has passed the certificate step even if it is disconnected.
-     */
-    static List<JoinStep> of(NodeDiagnosis diagnosis) {
-        JoinReport report = diagnosis.report();
-        Optional<NodeProblem> problem = diagnosis.problem();
-        Optional<ConnectionView> connection = report.connection();
-        Optional<TokenView> token = connection.flatMap(ConnectionView::token);
-        boolean isRegistered = report.registeredAt().isPresent();
-        boolean hasCertificate = isRegistered || connection.isPresent();
+/** One line of a checklist that shows a {@link Diagnosis}. */
+public record JoinStep(String name, boolean isDone, Optional<Problem> problem) {
+    /** Returns the steps of a node that already has credentials. */
+    public static List<JoinStep> of(Diagnosis diagnosis) {
         return List.of(
-                step(Stage.CONNECTION, "TCP and TLS", hasCertificate, connection.map(ConnectionView::address), problem),
-                step(
-                        Stage.CERTIFICATE,
-                        "Certificate",
-                        hasCertificate,
-                        connection.map(open -> "Expires "
-                                + Formats.timestamp(open.certificate().expiresAt())),
-                        problem),
-                step(Stage.TOKEN, "Token", isRegistered || token.isPresent(), token.map(TokenView::id), problem),
-                step(
-                        Stage.REGISTRATION,
-                        REGISTERED,
-                        isRegistered,
-                        report.registeredAt().map(Formats::timestamp),
-                        problem),
-                step(
-                        Stage.HEARTBEAT,
-                        HEARTBEATS,
-                        report.lastHeartbeatAt().isPresent(),
-                        report.lastHeartbeatAt().map(latest -> "Last received " + Formats.timestamp(latest)),
-                        problem));
+                of("TCP and TLS", Stage.CONNECTION, Stage.CONNECTION, diagnosis),
+                of("Certificate", Stage.CERTIFICATE, Stage.CERTIFICATE, diagnosis),
+                of("Token", Stage.TOKEN, Stage.TOKEN, diagnosis),
+                of("Registered", Stage.REGISTRATION, Stage.REGISTRATION, diagnosis),
+                of("Heartbeats", Stage.HEARTBEAT, Stage.HEARTBEAT, diagnosis));
     }
 
-    static JoinStep waiting(String name) {
-        return new JoinStep(name, State.WAITING, "", Optional.empty());
+    /** Returns a step that covers the stages from {@code first} to {@code last}. */
+    static JoinStep of(String name, Stage first, Stage last, Diagnosis diagnosis) {
+        boolean isDone = diagnosis.stage().compareTo(last) > 0;
+        boolean isCurrent = !isDone && diagnosis.stage().compareTo(first) >= 0;
+        return new JoinStep(name, isDone, isCurrent ? diagnosis.problem() : Optional.empty());
     }
 
-    static JoinStep done(String name, String detail) {
-        return new JoinStep(name, State.DONE, detail, Optional.empty());
-    }
-
-    static JoinStep failed(String name, NodeProblem problem) {
-        return new JoinStep(name, State.FAILED, "", Optional.of(problem));
-    }
-
-    private static JoinStep step(
-            Stage stage, String name, boolean isObserved, Optional<String> detail, Optional<NodeProblem> problem) {
-        if (problem.isPresent() && problem.get().stage() == stage) {
-            return failed(name, problem.get());
+    /** Returns {@code waiting}, {@code done} or {@code failed}. */
+    public String state() {
+        if (problem.isPresent()) {
+            return "failed";
         }
-        boolean isDone =
-                problem.map(found -> stage.compareTo(found.stage()) < 0).orElse(isObserved);
-        return isDone ? done(name, detail.orElse("")) : waiting(name);
+        return isDone ? "done" : "waiting";
     }
 }

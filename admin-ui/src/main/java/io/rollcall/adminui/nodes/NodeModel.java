@@ -7,6 +7,7 @@ import io.rollcall.adminui.ConsoleBackend.NodeView;
 import io.rollcall.adminui.ConsoleReports.CertificateView;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.ConsoleReports.NodeReport;
+import io.rollcall.adminui.Diagnosis.Problem;
 import io.rollcall.adminui.NodeReadiness;
 import io.rollcall.adminui.enrollment.IdentityRow;
 import io.rollcall.adminui.page.ApiEquivalent;
@@ -29,7 +30,7 @@ import java.util.TreeMap;
  * @param isManaged whether the gateway issues the namespace's credentials
  * @param enrollment the node's identity, or empty if it is not enrolled
  * @param problem the reason why the node is not working, if any
- * @param refusal the most recent event in which the gateway refused the node
+ * @param isClustered whether other gateways may have refused the node
  * @param events the node's events, newest first
  * @param blocks the node's blocked certificates, most recently blocked first
  * @param access the signed-in user's roles
@@ -41,8 +42,8 @@ public record NodeModel(
         Optional<NodeReport> report,
         boolean isManaged,
         Optional<IdentityRow> enrollment,
-        Optional<NodeProblem> problem,
-        Optional<GatewayEvent> refusal,
+        Optional<Problem> problem,
+        boolean isClustered,
         List<GatewayEvent> events,
         List<CertificateBlock> blocks,
         Access access,

@@ -4,7 +4,6 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.adminui.ConsoleBackend;
-import io.rollcall.adminui.ConsoleReports.EventKind;
 import io.rollcall.adminui.ConsoleReports.GatewayEvent;
 import io.rollcall.adminui.ConsoleReports.NodeReport;
 import io.rollcall.adminui.EventQuery;
@@ -75,9 +74,8 @@ public final class NodePage {
                 report,
                 managed.isPresent(),
                 enrollment,
-                new NodeDiagnosis(backend, namespace, id, clock.instant()).problem(),
-                backend.reports().events(nodeEvents.ofKind(EventKind.REFUSAL)).events().stream()
-                        .findFirst(),
+                backend.reports().diagnosis(namespace, id).problem(),
+                isClustered,
                 events,
                 backend.admission().blocks().stream()
                         .filter(block -> block.certificate().member().equals(NodeModel.member(namespace, id)))

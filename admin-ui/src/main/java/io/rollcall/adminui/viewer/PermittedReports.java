@@ -1,7 +1,10 @@
 package io.rollcall.adminui.viewer;
 
 import io.rollcall.adminui.ConsoleReports;
+import io.rollcall.adminui.Diagnosis;
+import io.rollcall.adminui.Diagnosis.Problem;
 import io.rollcall.adminui.EventQuery;
+import io.rollcall.records.JoinTokenRecord;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -30,8 +33,13 @@ final class PermittedReports implements ConsoleReports {
     }
 
     @Override
-    public JoinReport joinReport(String namespace, int id) {
-        return access.canView(namespace) ? gateway.joinReport(namespace, id) : JoinReport.EMPTY;
+    public Diagnosis diagnosis(String namespace, int id) {
+        return access.canView(namespace) ? gateway.diagnosis(namespace, id) : Diagnosis.UNSEEN;
+    }
+
+    @Override
+    public Optional<Problem> lastRefusal(JoinTokenRecord token) {
+        return access.canView(token.namespace().name()) ? gateway.lastRefusal(token) : Optional.empty();
     }
 
     /**

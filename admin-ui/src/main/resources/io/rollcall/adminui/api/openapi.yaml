@@ -1224,7 +1224,15 @@ components:
         state: {type: string, enum: [waiting, done, failed]}
         detail: {type: string}
         remedy: {type: string}
-        refusal: {oneOf: [{$ref: "#/components/schemas/Event"}, {type: "null"}]}
+        refusal: {oneOf: [{$ref: "#/components/schemas/LastRefusal"}, {type: "null"}]}
+    LastRefusal:
+      type: object
+      required: [reason, time, address, verified]
+      properties:
+        reason: {type: string}
+        time: {type: string, format: date-time}
+        address: {type: string, description: Empty if no CA of the namespace has signed the certificate.}
+        verified: {type: boolean, description: "False for a failed handshake, in which any client can claim to be the node."}
     Security:
       type: object
       required: [credentials, blocks, refusals]

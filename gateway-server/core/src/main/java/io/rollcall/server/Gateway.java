@@ -23,6 +23,7 @@ import io.rollcall.server.console.AdmissionConsole;
 import io.rollcall.server.console.ConsoleChanges;
 import io.rollcall.server.console.ConsoleServer;
 import io.rollcall.server.console.DeletionConsole;
+import io.rollcall.server.console.Diagnoses;
 import io.rollcall.server.console.EnrollmentConsole;
 import io.rollcall.server.console.GatewayReports;
 import io.rollcall.server.console.GatewaySummary;
@@ -277,10 +278,17 @@ public final class Gateway implements AutoCloseable {
         DuplicateNodeDetector duplicates =
                 new DuplicateNodeDetector(alarms, config.get(Setting.HEARTBEAT_INTERVAL), ticker);
         nodeCredentials = new NodeCredentialMonitor(
-                auth.connections(), config.settings().leases(), alarms, audit::recordLockout, clock, ticker);
+                auth.connections(),
+                audit.lastRefusals(),
+                config.settings().leases(),
+                alarms,
+                audit::recordLockout,
+                clock,
+                ticker);
         List<RegistryListener> listeners = new ArrayList<>(List.of(
                 leases,
                 nodeCredentials,
+                audit.lastRefusals(),
                 claims,
                 feed,
                 lastHour,
@@ -457,10 +465,12 @@ public final class Gateway implements AutoCloseable {
                 nodeCredentials,
                 quotas::bootstrapPolicy,
                 clock);
+        Diagnoses diagnoses = new Diagnoses(views, audit.lastRefusals(), enrollmentConsole, blocklist);
         GrpcEndpoint endpoint = nodePort.endpoint();
         GatewayReports reports = new GatewayReports(
                 registry,
                 views,
+                diagnoses,
                 new QuotaUsage(
                         quotas, quotaOverrides, auth.connections()::count, feed::watchers, nodePort.admission()::usage),
                 auth.policies(),
@@ -479,7 +489,7 @@ public final class Gateway implements AutoCloseable {
                         () -> console.externalAddress(enrollment.publicAddress().host()),
                         clock),
                 views,
-                new NamespaceAttention(sweeper::massFailure, registry.storeHealth(), alarms, reports, views, clock),
+                new NamespaceAttention(sweeper::massFailure, registry.storeHealth(), alarms, diagnoses, views, clock),
                 consoleChanges,
                 new OverviewConsole(registry, lastHour, endpoint::certificateExpiry),
                 reports,

@@ -3,6 +3,10 @@ package io.rollcall.server.audit;
 import io.grpc.Attributes;
 import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.auth.IdentityListener;
+import io.rollcall.server.auth.LastRefusal;
+import io.rollcall.server.auth.LastRefusal.Evidence;
+import io.rollcall.server.auth.LastRefusal.Stage;
+import io.rollcall.server.auth.LastRefusals;
 import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.auth.cert.PresentedCertificate;
 import io.rollcall.server.auth.grpc.ConnectionIdentifier;
@@ -23,7 +27,7 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * Audits accepted and refused access: every new connection, the first use of a token on a connection, and every
  * refusal. Accepted calls are not logged. This class runs on event loops, so it only counts and queues events and never
- * blocks.
+ * blocks. It also updates the {@link LastRefusals}, to which the rate limits of the log do not apply.
  */
 final class AccessAudit implements IdentityListener, RefusalListener {
     private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(10, 10);
@@ -65,12 +69,14 @@ final class AccessAudit implements IdentityListener, RefusalListener {
 
     private final AuditTrail trail;
     private final AuditRateLimiter limiter;
+    private final LastRefusals lastRefusals;
     private final Clock clock;
     private final Map<Enum<?>, LongAdder> counts = new ConcurrentHashMap<>();
 
-    AccessAudit(AuditTrail trail, AuditRateLimiter limiter, Clock clock) {
+    AccessAudit(AuditTrail trail, AuditRateLimiter limiter, LastRefusals lastRefusals, Clock clock) {
         this.trail = trail;
         this.limiter = limiter;
+        this.lastRefusals = lastRefusals;
         this.clock = clock;
     }
 
@@ -85,12 +91,23 @@ final class AccessAudit implements IdentityListener, RefusalListener {
 
     @Override
     public void connected(CallIdentity identity) {
+        lastRefusals.passed(identity.caller(), Stage.CERTIFICATE);
         logAccepted(Kind.CONNECTION, identity);
     }
 
     @Override
     public void tokenAccepted(CallIdentity identity) {
+        lastRefusals.passed(identity.caller(), Stage.TOKEN);
         logAccepted(Kind.TOKEN, identity);
+    }
+
+    @Override
+    public void tokenRefused(CallIdentity identity, RefusedException reason) {
+        remember(identity, reason);
+    }
+
+    private void remember(CallIdentity identity, RefusedException reason) {
+        lastRefusals.put(identity.caller(), LastRefusal.of(identity, reason, clock.instant()));
     }
 
     private void logAccepted(Kind kind, CallIdentity identity) {
@@ -104,6 +121,7 @@ final class AccessAudit implements IdentityListener, RefusalListener {
 
     @Override
     public void disconnected(CallIdentity identity, RefusedException cause) {
+        remember(identity, cause);
         String reason = cause.refusal().name();
         if (limiter.tryAcquire(Kind.DISCONNECTED, identity.namespace(), reason, CONNECTION_BUDGET)) {
             AuditEvent event = AuditEvent.of(clock.instant(), Kind.DISCONNECTED).in(identity.namespace());
@@ -155,6 +173,19 @@ final class AccessAudit implements IdentityListener, RefusalListener {
         PresentedCertificate presented = failure.certificate();
         NamespaceName claimed = presented == null ? null : presented.claimedNamespace();
         boolean isSigned = SIGNED_CERTIFICATE_REASONS.contains(failure.reason());
+        if (presented != null) {
+            lastRefusals.put(
+                    presented.claimedCaller(),
+                    new LastRefusal(
+                            Stage.CERTIFICATE,
+                            failure.reason(),
+                            // An unknown client chooses the text of its certificate, and may belong to another tenant.
+                            isSigned ? failure.detail() : "the gateway refused a certificate that names this node",
+                            isSigned ? Evidence.SIGNED : Evidence.CLAIMED,
+                            isSigned ? failure.address() : "",
+                            presented.serial(),
+                            clock.instant()));
+        }
         String limitedAs = isSigned ? failure.reason().name() : "CERTIFICATE_REFUSED";
         if (failure.reason().isCertificateFailure()
                 && limiter.tryAcquire(Kind.CERTIFICATE_REFUSED, claimed, limitedAs, REFUSAL_BUDGET)) {
@@ -180,6 +211,10 @@ final class AccessAudit implements IdentityListener, RefusalListener {
     void refused(CallIdentity caller, String method, RefusedException refusal) {
         Refusal reason = refusal.refusal();
         counter(reason).increment();
+        // SESSION_ENDED is only the consequence of a removal or of missed heartbeats.
+        if (method.endsWith("/RegisterNode") && reason != Refusal.SESSION_ENDED) {
+            remember(caller, refusal);
+        }
         // A caller on the peer port has no namespace.
         boolean isOutage =
                 reason == Refusal.GATEWAY_BEHIND || (reason == Refusal.NOT_PERMITTED && caller.namespace() == null);

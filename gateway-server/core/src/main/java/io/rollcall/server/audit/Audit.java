@@ -4,12 +4,11 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.api.xds.NackListener;
 import io.rollcall.server.audit.AuditEvent.Kind;
 import io.rollcall.server.auth.IdentityListener;
+import io.rollcall.server.auth.LastRefusals;
 import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.auth.expiry.Lockout;
-import io.rollcall.server.auth.identity.CallIdentity;
 import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusalListener;
-import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.alarm.Alarms;
@@ -68,6 +67,7 @@ public final class Audit implements AutoCloseable {
     private final AuditRetention retention;
     private final ChangeAudit changes;
     private final AccessAudit access;
+    private final LastRefusals lastRefusals;
     private final Clock clock;
     private final FlushMonitor flushes = new FlushMonitor(WRITE_TIMEOUT);
     private final SharedTimer writer = new SharedTimer("audit-writer");
@@ -91,7 +91,8 @@ public final class Audit implements AutoCloseable {
         this.checkpoints = new Checkpoints(dataDir, name, trail, reader, alarms, clock);
         this.retention = new AuditRetention(settings, trail, reader, checkpoints, alarms, clock);
         this.changes = new ChangeAudit(trail, limiter, clock, store != null);
-        this.access = new AccessAudit(trail, limiter, clock);
+        this.lastRefusals = new LastRefusals(clock);
+        this.access = new AccessAudit(trail, limiter, lastRefusals, clock);
         this.clock = clock;
         if (store != null) {
             store.commitThrough(changes::commit);
@@ -233,9 +234,8 @@ public final class Audit implements AutoCloseable {
         return access;
     }
 
-    /** Records a refused request that is not a gRPC call. */
-    public void refused(CallIdentity caller, String method, RefusedException refusal) {
-        access.refused(caller, method, refusal);
+    public LastRefusals lastRefusals() {
+        return lastRefusals;
     }
 
     /**

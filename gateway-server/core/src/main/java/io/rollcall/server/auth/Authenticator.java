@@ -155,7 +155,7 @@ public final class Authenticator {
             }
             return accepted;
         } catch (RefusedException e) {
-            connection.recordRefusal(e, now);
+            listener.tokenRefused(connection.identity(), e);
             connections.closeIfRevoked(connection, e);
             throw e;
         }

@@ -34,7 +34,7 @@ public final class Connection {
     private volatile boolean skipNextSweep;
     private volatile long presentedAtMillis;
     private volatile long streamOpenAtMillis;
-    private volatile CredentialUse.@Nullable Refused firstRefusal;
+
     private final AtomicReference<@Nullable RefusedException> refusal = new AtomicReference<>();
 
     /**
@@ -123,14 +123,6 @@ public final class Connection {
         return Instant.ofEpochMilli(Math.max(presentedAtMillis, streamOpenAtMillis));
     }
 
-    /** Records a refusal of the credentials, unless they have not been accepted since the previous refusal. */
-    void recordRefusal(RefusedException refused, long now) {
-        CredentialUse.Refused previous = firstRefusal;
-        if (previous == null || previous.at().isBefore(activeAt())) {
-            CredentialUse.Refused.of(refused, Instant.ofEpochMilli(now)).ifPresent(first -> firstRefusal = first);
-        }
-    }
-
     /** Returns empty if no token has been accepted on this connection. */
     Optional<CredentialUse> credentialUse() {
         return Optional.ofNullable(last)
@@ -139,8 +131,7 @@ public final class Connection {
                         validation.path().lifetime(),
                         token.lifetime(),
                         Instant.ofEpochMilli(presentedAtMillis),
-                        activeAt(),
-                        firstRefusal));
+                        activeAt()));
     }
 
     Set<OpenStream> streams() {

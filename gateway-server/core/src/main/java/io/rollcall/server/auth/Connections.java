@@ -298,10 +298,6 @@ public final class Connections {
             stream.requireValid(tokens, policy, now);
             requireNotBehind(connection, stream.required());
         } catch (RefusedException e) {
-            // A stream keeps the token with which it was opened, which expires even if the client has a newer token.
-            if (e.refusal() != Refusal.TOKEN_EXPIRED) {
-                connection.recordRefusal(e, now);
-            }
             stream.abort(e);
             closeIfRevoked(connection, e);
         }
@@ -315,7 +311,6 @@ public final class Connections {
     }
 
     private RefusedException close(Connection connection, RefusedException reason) {
-        connection.recordRefusal(reason, now());
         if (connection.close(reason)) {
             listener.disconnected(connection.identity(), reason);
         }

@@ -20,6 +20,12 @@ public interface IdentityListener extends KeySetListener {
     void tokenAccepted(CallIdentity identity);
 
     /**
+     * Called when the token of a new call is refused. The expiry of an open stream's token does not count, because a
+     * stream keeps its first token even if the client has renewed that token or has crashed.
+     */
+    default void tokenRefused(CallIdentity identity, RefusedException reason) {}
+
+    /**
      * Called when the gateway closes a connection, either because the connection's certificate, token or namespace is
      * no longer valid, or because the namespace has too many connections.
      */

@@ -32,7 +32,7 @@ final class AttentionRules {
     /**
      * A problem with the credentials of a node that sends no heartbeats.
      *
-     * @param likelyCause the cause as a phrase, or empty if the only evidence is a refusal in the audit log
+     * @param likelyCause the cause as a phrase, or empty if the only evidence is the node's last refusal
      */
     record Refused(int node, String cause, String remedy, Optional<String> likelyCause) {}
 

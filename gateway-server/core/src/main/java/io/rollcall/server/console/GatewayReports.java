@@ -7,7 +7,10 @@ import io.rollcall.adminui.ConsoleReports.GatewayClusterView;
 import io.rollcall.adminui.ConsoleReports.QuotaReport;
 import io.rollcall.adminui.ConsoleReports.RefusalCount;
 import io.rollcall.adminui.ConsoleReports.XdsReport;
+import io.rollcall.adminui.Diagnosis;
+import io.rollcall.adminui.Diagnosis.Problem;
 import io.rollcall.adminui.EventQuery;
+import io.rollcall.records.JoinTokenRecord;
 import io.rollcall.server.api.xds.XdsApi;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.auth.cert.CertificateInfo;
@@ -32,6 +35,7 @@ import java.util.stream.Stream;
 public final class GatewayReports implements ConsoleReports {
     private final Registry registry;
     private final NodeViews views;
+    private final Diagnoses diagnoses;
     private final QuotaUsage quotas;
     private final TrustPolicies policies;
     private final Supplier<List<CertificateInfo>> ownCertificates;
@@ -44,6 +48,7 @@ public final class GatewayReports implements ConsoleReports {
     public GatewayReports(
             Registry registry,
             NodeViews views,
+            Diagnoses diagnoses,
             QuotaUsage quotas,
             TrustPolicies policies,
             Supplier<List<CertificateInfo>> ownCertificates,
@@ -53,6 +58,7 @@ public final class GatewayReports implements ConsoleReports {
             Cluster cluster) {
         this.registry = registry;
         this.views = views;
+        this.diagnoses = diagnoses;
         this.quotas = quotas;
         this.policies = policies;
         this.ownCertificates = ownCertificates;
@@ -86,10 +92,15 @@ public final class GatewayReports implements ConsoleReports {
     }
 
     @Override
-    public JoinReport joinReport(String namespace, int id) {
+    public Diagnosis diagnosis(String namespace, int id) {
         return find(namespace)
-                .flatMap(found -> nodeId(id).map(node -> views.joinReport(found.name(), found.state(), node)))
-                .orElse(JoinReport.EMPTY);
+                .flatMap(found -> nodeId(id).map(node -> diagnoses.of(found.name(), found.state(), node)))
+                .orElse(Diagnosis.UNSEEN);
+    }
+
+    @Override
+    public Optional<Problem> lastRefusal(JoinTokenRecord token) {
+        return diagnoses.of(token);
     }
 
     @Override

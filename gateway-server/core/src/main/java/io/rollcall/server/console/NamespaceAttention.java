@@ -3,16 +3,12 @@ package io.rollcall.server.console;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.rollcall.adminui.ConsoleBackend.Issue;
-import io.rollcall.adminui.ConsoleBackend.NodeView;
-import io.rollcall.adminui.ConsoleReports;
-import io.rollcall.adminui.ConsoleReports.EventKind;
-import io.rollcall.adminui.ConsoleReports.GatewayEvent;
-import io.rollcall.adminui.EventQuery;
 import io.rollcall.net.Host;
+import io.rollcall.server.auth.LastRefusal;
 import io.rollcall.server.console.AttentionRules.Refused;
+import io.rollcall.server.console.events.Remedies;
 import io.rollcall.server.liveness.MassFailure;
 import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.ops.alarm.Alarm;
 import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.registry.BootstrapPolicy;
@@ -37,13 +33,10 @@ public final class NamespaceAttention {
     /** How long advice is cached if it depends on refusals or connections, which change no state. */
     private static final Duration MAX_ADVICE_AGE = Duration.ofSeconds(10);
 
-    /** A node that is locked out keeps retrying, so its refusal is among the latest. */
-    private static final int MIN_SCANNED_REFUSALS = 1_000;
-
     private final Function<NamespaceName, Optional<MassFailure>> massFailure;
     private final StoreHealth store;
     private final Alarms alarms;
-    private final ConsoleReports reports;
+    private final Diagnoses diagnoses;
     private final NodeViews views;
     private final Clock clock;
     /**
@@ -61,13 +54,13 @@ public final class NamespaceAttention {
             Function<NamespaceName, Optional<MassFailure>> massFailure,
             StoreHealth store,
             Alarms alarms,
-            ConsoleReports reports,
+            Diagnoses diagnoses,
             NodeViews views,
             Clock clock) {
         this.massFailure = massFailure;
         this.store = store;
         this.alarms = alarms;
-        this.reports = reports;
+        this.diagnoses = diagnoses;
         this.views = views;
         this.clock = clock;
     }
@@ -119,26 +112,14 @@ public final class NamespaceAttention {
      * certificate or token. The result is ordered by node ID.
      */
     private Map<Integer, Refused> lockouts(NamespaceName namespace, NamespaceState state) {
-        EventQuery query = EventQuery.newest(
-                        MIN_SCANNED_REFUSALS + 2 * state.nodes().size())
-                .inNamespace(namespace.value())
-                .ofKind(EventKind.REFUSAL);
-        Map<Integer, GatewayEvent> latest = new TreeMap<>();
-        for (GatewayEvent event : reports.events(query).events()) {
-            if (event.mayLockOut()) {
-                event.node().ifPresent(node -> latest.putIfAbsent(node, event));
-            }
-        }
-        Function<Node, NodeView> describe = views.in(namespace, state);
-        latest.entrySet().removeIf(refusal -> state.node(NodeId.of(refusal.getKey()))
-                .map(node ->
-                        describe.apply(node).wasActiveAfter(refusal.getValue().time()))
-                .orElse(true));
         Map<Integer, Refused> lockouts = new TreeMap<>();
-        latest.forEach(
-                (id, event) -> lockouts.put(id, new Refused(id, event.cause(), event.remedy(), Optional.empty())));
         for (Node node : state.nodes().values()) {
             int id = node.id().value();
+            diagnoses
+                    .unresolved(namespace, node.id(), Optional.of(node))
+                    .filter(LastRefusal::isLockout)
+                    .map(refusal -> refusal.cause().name())
+                    .ifPresent(code -> lockouts.put(id, new Refused(id, code, Remedies.of(code), Optional.empty())));
             views.likelyCause(namespace, node)
                     .ifPresent(cause -> lockouts.put(
                             id, new Refused(id, cause.code(), cause.remedy(), Optional.of(cause.label()))));

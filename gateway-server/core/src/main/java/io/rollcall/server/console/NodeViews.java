@@ -6,7 +6,6 @@ import io.rollcall.adminui.ConsoleBackend.NodeState;
 import io.rollcall.adminui.ConsoleBackend.NodeView;
 import io.rollcall.adminui.ConsoleReports.CertificateView;
 import io.rollcall.adminui.ConsoleReports.ConnectionView;
-import io.rollcall.adminui.ConsoleReports.JoinReport;
 import io.rollcall.adminui.ConsoleReports.NodeReport;
 import io.rollcall.adminui.ConsoleReports.TokenView;
 import io.rollcall.adminui.NodeReadiness;
@@ -47,12 +46,6 @@ public record NodeViews(
         NodeCredentialMonitor credentials,
         Function<NamespaceName, BootstrapPolicy> policies,
         Clock clock) {
-    /**
-     * A lease renewal within this time after a node's registration is not counted as a heartbeat. Registering a node
-     * starts its lease slightly after the recorded registration time. Without this margin, the start of the lease would
-     * be mistaken for the node's first heartbeat.
-     */
-    private static final int REGISTRATION_MARGIN_MILLIS = 250;
 
     /** Returns a function that describes the nodes of one snapshot, and scans that snapshot at most once. */
     Function<Node, NodeView> in(NamespaceName namespace, NamespaceState state) {
@@ -101,19 +94,6 @@ public record NodeViews(
                 settings.nodeTimeout(),
                 connectionsOf(namespace, node.id()),
                 heartbeats.of(namespace, node.id()));
-    }
-
-    JoinReport joinReport(NamespaceName name, NamespaceState state, NodeId id) {
-        Optional<Node> live = state.live(id);
-        List<ConnectionView> open = connectionsOf(name, id);
-        return new JoinReport(
-                open.isEmpty() ? Optional.empty() : Optional.of(open.get(open.size() - 1)),
-                live.map(Node::joinedAt),
-                live.map(in(name, state))
-                        .map(NodeView::lastSeen)
-                        .filter(lastSeen ->
-                                lastSeen.isAfter(live.get().joinedAt().plusMillis(REGISTRATION_MARGIN_MILLIS))),
-                state.node(id).map(in(name, state)));
     }
 
     /** Returns the first of the nodes that is connected to this gateway from another machine. */

@@ -2,11 +2,18 @@ package io.rollcall.server.enroll;
 
 import io.rollcall.join.KeyFingerprint;
 import io.rollcall.records.IdentityName;
+import io.rollcall.records.JoinTokenRecord;
 import io.rollcall.records.ManagedNamespace;
 import io.rollcall.server.audit.AuditEvent;
+import io.rollcall.server.auth.LastRefusal;
+import io.rollcall.server.auth.LastRefusal.Evidence;
+import io.rollcall.server.auth.LastRefusal.Stage;
+import io.rollcall.server.auth.LastRefusals;
+import io.rollcall.server.auth.identity.Caller.NodeCaller;
 import io.rollcall.server.config.IdentityConfig;
 import io.rollcall.server.enroll.keys.CredentialSigner;
 import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.namespace.NodeId;
 import java.security.PublicKey;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -23,6 +30,7 @@ final class Attempt {
     private String key = "";
     private @Nullable ManagedNamespace namespace;
     private @Nullable IdentityName identity;
+    private @Nullable String joinTokenId;
 
     Attempt(String address) {
         this.address = address;
@@ -46,6 +54,12 @@ final class Attempt {
         identity = name;
     }
 
+    void presents(JoinTokenRecord token) {
+        joinTokenId = token.id();
+        detail("join_token", token.id());
+        detail("join_token_by", token.createdBy());
+    }
+
     /** Adds a field to the audit record. The value must not be secret. */
     void detail(String field, String value) {
         details.put(field, value);
@@ -54,6 +68,27 @@ final class Attempt {
     @Nullable
     NamespaceName namespace() {
         return namespace == null ? null : new NamespaceName(namespace.name());
+    }
+
+    /** Keeps a refusal for the join token and the node of a genuine proof. */
+    void remember(EnrollmentRefusedException refused, LastRefusals refusals, Instant now) {
+        NamespaceName proven = namespace();
+        String message = String.valueOf(refused.getMessage());
+        LastRefusal refusal =
+                new LastRefusal(Stage.ENROLLMENT, refused.reason(), message, Evidence.VERIFIED, address, "", now);
+        if (proven != null && joinTokenId != null) {
+            refusals.put(proven, joinTokenId, refusal);
+        }
+        refusals.put(node(), refusal);
+    }
+
+    /** Returns null unless the request has a genuine proof and concerns a node. */
+    @Nullable
+    NodeCaller node() {
+        NamespaceName proven = namespace();
+        return proven == null || identity == null || identity.nodeId().isEmpty()
+                ? null
+                : new NodeCaller(proven, NodeId.of(identity.nodeId().getAsInt()));
     }
 
     AuditEvent toEvent(IdentityConfig config, Instant now) {

@@ -67,7 +67,7 @@ public final class Enroller {
         Attempt attempt = new Attempt(address);
         try {
             IssuedCredentials issued = issueOrRefuse(EnrollmentRequest.parse(body, clock.instant()), attempt);
-            audit.issued();
+            audit.issued(attempt);
             return issued;
         } catch (EnrollmentRefusedException e) {
             audit.refused(attempt, e);
@@ -144,8 +144,7 @@ public final class Enroller {
         }
         ManagedNamespace namespace = state.namespaces().find(name).orElseThrow(TokenEnrollment::unknownToken);
         JoinTokenRecord token = state.tokens().find(namespace.ref(), secret).orElseThrow(TokenEnrollment::unknownToken);
-        attempt.detail("join_token", token.id());
-        attempt.detail("join_token_by", token.createdBy());
+        attempt.presents(token);
         accept(namespace, attempt);
         return new Proven(namespace, tokenEnrollment.enroll(namespace, token, attempt));
     }

@@ -4,6 +4,7 @@ import io.rollcall.records.WriteConflictException;
 import io.rollcall.server.audit.Audit;
 import io.rollcall.server.audit.AuditEvent;
 import io.rollcall.server.audit.AuditRateLimiter;
+import io.rollcall.server.auth.LastRefusal.Stage;
 import io.rollcall.server.config.IdentityConfig;
 import java.io.IOException;
 import java.time.Clock;
@@ -47,12 +48,14 @@ final class EnrollmentAudit {
         }
     }
 
-    void issued() {
+    void issued(Attempt attempt) {
+        audit.lastRefusals().passed(attempt.node(), Stage.ENROLLMENT);
         counts.countIssued();
     }
 
     void refused(Attempt attempt, EnrollmentRefusedException refusal) {
         counts.countRefused(refusal.reason());
+        attempt.remember(refusal, audit.lastRefusals(), clock.instant());
         String reason = refusal.reason().name();
         if (audit.limiter().tryAcquire(AuditEvent.Kind.ENROLLMENT, attempt.namespace(), reason, REFUSAL_BUDGET)) {
             audit.trail().enqueue(event(attempt).refused(reason).with("message", String.valueOf(refusal.getMessage())));

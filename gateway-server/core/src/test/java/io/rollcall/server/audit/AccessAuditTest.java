@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Attributes;
 import io.grpc.Grpc;
+import io.rollcall.server.auth.LastRefusals;
 import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.auth.cert.HandshakeFailure.Reason;
 import io.rollcall.server.auth.cert.PresentedCertificate;
@@ -25,7 +26,7 @@ class AccessAuditTest extends AuditTrailFixture {
 
     @BeforeEach
     void setUp() {
-        audit = new AccessAudit(trail, limiter, clock);
+        audit = new AccessAudit(trail, limiter, new LastRefusals(clock), clock);
     }
 
     @Test

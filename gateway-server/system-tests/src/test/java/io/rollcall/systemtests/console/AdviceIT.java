@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.StatusRuntimeException;
+import io.rollcall.devcerts.DevNamespace;
+import io.rollcall.issuer.Credential;
+import io.rollcall.records.NamespaceSettings;
 import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.EnrollingGateway;
+import io.rollcall.systemtests.harness.EnrollmentClient;
+import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.LongLivedClient;
 import io.rollcall.systemtests.harness.MemberChannel;
@@ -13,6 +19,7 @@ import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.TenantFiles;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,15 +41,14 @@ class AdviceIT {
                 LongLivedClient retiredKey = new LongLivedClient(gateway, files.alpha.node(4), 4);
                 LongLivedClient retiredCa = new LongLivedClient(gateway, files.beta.node(1), 1);
                 MemberChannel overQuota = NodeCalls.node(gateway, 5)) {
-            ConsoleHttp admin = new ConsoleHttp(gateway);
-            admin.signIn("admin", gateway.consolePassword());
+            ConsoleHttp admin = signIn(gateway);
 
             submit(admin, "/namespaces/alpha/quotas/quota-nodes/change", Map.of("value", "4"));
             assertThatThrownBy(() -> NodeCalls.register(overQuota, 5, 55)).isInstanceOf(StatusRuntimeException.class);
             awaitAdvice(admin, "alpha", 5, "raise quota-nodes");
 
             submit(admin, "/namespaces/alpha/nodes/3/remove", Map.of());
-            awaitAdvice(admin, "alpha", 3, "console/admin removed the node");
+            awaitAdvice(admin, "alpha", 3, "the node has left or was removed", "restart the node");
 
             String serial = files.alpha
                     .node(2)
@@ -51,7 +57,7 @@ class AdviceIT {
                     .getSerialNumber()
                     .toString(16);
             submit(admin, "/certificates/block", Map.of("member", "alpha/node/2", "serial", serial));
-            awaitAdvice(admin, "alpha", 2, "admin blocked the node", "unblock the certificate");
+            awaitAdvice(admin, "alpha", 2, "blocked by an administrator", "unblock the certificate");
             submit(admin, "/certificates/unblock?member=alpha/node/2&serial=" + serial, Map.of());
             assertThat(admin.page("/connect?namespace=alpha&node=2")).doesNotContain("unblock");
 
@@ -75,6 +81,101 @@ class AdviceIT {
                     .doesNotContain("restart the"));
             awaitAdvice(admin, "beta", 1, "issue a certificate from a CA in the");
         }
+    }
+
+    @Test
+    void i1_aFailedHandshake_isMarked_andHidesNoVerifiedRefusal(@TempDir Path dir) throws Exception {
+        try (InProcessGateway gateway = InProcessGateway.start(dir);
+                MemberChannel genuine = NodeCalls.node(gateway, 1)) {
+            ConsoleHttp admin = signIn(gateway);
+            DevNamespace alpha = gateway.certs().namespace("alpha");
+            Credential forged = TenantFiles.newAuthority("impostor").certificate(alpha.nodeSpec(1));
+            Instant tomorrow = Instant.now().plus(Duration.ofDays(1));
+            Credential early =
+                    alpha.issuer().certificate(alpha.nodeSpec(1).validity(tomorrow, tomorrow.plusSeconds(60)));
+            String api = "/api/v1/namespaces/alpha/nodes/1/joining";
+
+            refuse(new MemberChannel(gateway, forged, null), 1);
+            await().untilAsserted(() -> assertThat(admin.page(api))
+                    .contains("CERTIFICATE_UNTRUSTED", "trust bundle", "\"address\":\"\",\"verified\":false")
+                    .doesNotContain("impostor"));
+            assertThat(admin.page(api.replace("alpha", "beta")))
+                    .contains("waiting")
+                    .doesNotContain("failed");
+
+            refuse(new MemberChannel(gateway, early, null), 1);
+            awaitAdvice(admin, "alpha", 1, "CERTIFICATE_NOT_YET_VALID", "check the clocks", "Unverified");
+
+            refuse(new MemberChannel(gateway, alpha.node(1).credential(), null), 1);
+            refuse(new MemberChannel(gateway, forged, null), 1);
+            await().untilAsserted(() -> assertThat(admin.page("/api/v1/security"))
+                    .containsPattern("CERTIFICATE_UNTRUSTED\",\"count\":[2-9]"));
+            assertThat(admin.page(api)).contains("TOKEN_MISSING", "\"verified\":true");
+
+            NodeCalls.listed(genuine);
+            assertThat(admin.page(api)).contains("done").doesNotContain("failed");
+            NodeCalls.register(genuine, 1, 1);
+            gateway.elapse(Duration.ofMinutes(3));
+            awaitAdvice(admin, "alpha", 1, "stopped sending heartbeats", "check that the node is running");
+        }
+    }
+
+    @Test
+    void theAdviceForAnEnrolledNode_followsItsIdentity(@TempDir Path dir) throws Exception {
+        try (EnrollingGateway enrolling = EnrollingGateway.start(GatewayBuilder.in(dir))) {
+            InProcessGateway gateway = enrolling.gateway();
+            ConsoleHttp admin = signIn(gateway);
+            String name = enrolling.newNamespace(new NamespaceSettings(Duration.ofMinutes(5), false, null, "once"));
+            String page = "/namespaces/" + name + "/nodes/7";
+            EnrollmentClient.Reply old = new EnrollmentClient(name).enroll(gateway, enrolling.token(name, "node/7"));
+            try (MemberChannel channel = old.connect(gateway)) {
+                NodeCalls.register(channel, 7, 1);
+                gateway.elapse(Duration.ofSeconds(1));
+                NodeCalls.heartbeat(channel, 7, 1);
+            }
+            awaitPage(admin, "/api/v1" + page + "/joining", "\"connected\":true");
+
+            EnrollmentClient node = new EnrollmentClient(name);
+            EnrollmentClient.Reply current = node.enroll(gateway, enrolling.token(name, "node/7"));
+            awaitPage(admin, "/api/v1" + page + "/joining", "\"connected\":false");
+            refuse(old.connect(gateway), 7);
+            awaitPage(admin, page, "a key that this node has replaced", "stop the client");
+
+            node.enroll(gateway, enrolling.token(name, "node/8"));
+            awaitPage(admin, page, "KEY_IN_USE", "an empty credentials directory");
+            node.renew(gateway, "node/7");
+            assertThat(admin.page(page)).contains("Node 7").doesNotContain("h-problem");
+
+            submit(admin, "/namespaces/" + name + "/identities/node/7/revoke", Map.of());
+            awaitPage(admin, page, "admin revoked the node: a test", "Forget node");
+            submit(admin, "/namespaces/" + name + "/identities/node/7/forget", Map.of());
+            refuse(current.connect(gateway), 7);
+            awaitPage(admin, page, "an administrator forgot the node");
+
+            EnrollmentClient.Reply expired =
+                    new EnrollmentClient(name).enroll(gateway, enrolling.token(name, "node/7"));
+            gateway.elapse(Duration.ofMinutes(7));
+            refuse(expired.connect(gateway), 7);
+            awaitPage(admin, page, "CERTIFICATE_EXPIRED", "rollcall enroll --keep");
+        }
+    }
+
+    private static ConsoleHttp signIn(InProcessGateway gateway) throws Exception {
+        ConsoleHttp admin = new ConsoleHttp(gateway);
+        admin.signIn("admin", gateway.consolePassword());
+        return admin;
+    }
+
+    /** Causes a refusal, whose reason the test then reads in the console. */
+    static void refuse(MemberChannel channel, int node) throws InterruptedException {
+        try (channel) {
+            assertThatThrownBy(() -> NodeCalls.register(channel, node, 2)).isInstanceOf(StatusRuntimeException.class);
+        }
+    }
+
+    private static void awaitPage(ConsoleHttp user, String path, String... content) {
+        await().pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(user.page(path)).contains(content));
     }
 
     private static void submit(ConsoleHttp user, String path, Map<String, String> fields) throws Exception {

@@ -4,20 +4,23 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
+import io.rollcall.issuer.Credential;
 import io.rollcall.systemtests.console.PageChecks.Display;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.systemtests.harness.TenantFiles;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the pages of joining nodes and of a conflict without terms, in Chromium against a real gateway. */
+/** Checks the pages of joining and refused nodes and of a conflict without terms, in Chromium against a real gateway. */
 @Tag("browser")
 @Tag("long")
 class JoiningPagesIT {
@@ -74,6 +77,52 @@ class JoiningPagesIT {
             page.waitForURL("**/connect?*");
             page.navigate(gateway.consoleUrl() + "/namespaces/cache");
             assertThat(page.getByTestId("revision-tile")).containsText("when-empty");
+        }
+    }
+
+    @Test
+    void aTenant_seesRefusalsLive_atTheGatewayThatItsNodeUses(@TempDir Path dir) throws Exception {
+        String[] options = {"--cluster-lease-ttl=60s", "--quota-nodes=1", "--peer-port=0"};
+        try (InProcessGateway owner = GatewayBuilder.in(dir.resolve("a"))
+                        .onEtcd()
+                        .options(options)
+                        .start();
+                InProcessGateway standby = GatewayBuilder.in(dir.resolve("b"))
+                        .onEtcd()
+                        .certs(owner.certs())
+                        .options(options)
+                        .start();
+                MemberChannel one = NodeCalls.node(owner, 1);
+                MemberChannel two = NodeCalls.node(owner, 2)) {
+            ConsoleHttp admin = new ConsoleHttp(standby);
+            admin.signIn("admin", owner.consolePassword());
+            ConsoleHttp tenant = new ConsoleHttp(standby);
+            tenant.signIn("anna", admin.addAccount("anna", "viewer", "alpha"));
+            page = BROWSER.tab(ColorScheme.LIGHT, 1440);
+            ConsoleBrowser.useSession(
+                    page, standby.consoleUrl(), tenant.cookie().split("=", 2)[1]);
+            NodeCalls.register(one, 1, 1);
+
+            page.navigate(standby.consoleUrl() + "/connect?namespace=alpha&node=2");
+            assertThat(page.locator("#live-state")).hasText("Live");
+
+            Credential wrongCa = TenantFiles.newAuthority()
+                    .certificate(owner.certs().namespace("alpha").nodeSpec(2));
+            AdviceIT.refuse(new MemberChannel(standby, wrongCa, null), 2);
+            assertThat(page.getByTestId("problem")).containsText("CERTIFICATE_UNTRUSTED");
+            assertThat(page.getByTestId("problem")).containsText("Unverified");
+            check("refusal-checklist");
+
+            AdviceIT.refuse(NodeCalls.node(standby, 2), 2);
+            assertThat(page.getByTestId("problem")).containsText("raise quota-nodes");
+            page.navigate(standby.consoleUrl() + "/namespaces/alpha/nodes/2");
+            assertThat(page.getByTestId("problem")).containsText("TOO_MANY_NODES");
+            assertThat(page.getByTestId("node")).containsText("Each gateway shows only its own refusals");
+            check("refusal-node");
+
+            admin.submit("/namespaces/alpha/nodes/1/remove", Map.of("reason", "a test"));
+            NodeCalls.register(two, 2, 3);
+            assertThat(page.getByTestId("problem")).hasCount(0);
         }
     }
 

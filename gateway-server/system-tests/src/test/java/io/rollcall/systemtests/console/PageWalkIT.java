@@ -10,6 +10,7 @@ import io.rollcall.adminui.ConsoleBackend.Issue;
 import io.rollcall.adminui.ConsoleBackend.Severity;
 import io.rollcall.adminui.ConsoleDeletion.Cause;
 import io.rollcall.adminui.ConsoleDeletion.UnservedNamespace;
+import io.rollcall.adminui.Diagnosis.Stage;
 import io.rollcall.adminui.FakeBackend;
 import io.rollcall.adminui.FakeEnrollment;
 import io.rollcall.adminui.SampleEvents;
@@ -157,9 +158,11 @@ class PageWalkIT extends ChromiumIT {
         visit("", "/namespaces/vision-train/nodes/17");
         fixture.backend
                 .reports()
-                .recordedEvents
-                .add(SampleEvents.refusal(
-                        9, "troubled", 0, "node/17", "CERTIFICATE_REVOKED", "the certificate is revoked by a CRL"));
+                .refuse(
+                        "troubled/node/17",
+                        Stage.CERTIFICATE,
+                        "CERTIFICATE_REVOKED",
+                        "the certificate is revoked by a CRL");
         visit("revoked-", "/namespaces/troubled/nodes/17", "/connect?namespace=troubled&node=17");
 
         fixture.backend.startedAt = Instant.now().minusSeconds(1_500);

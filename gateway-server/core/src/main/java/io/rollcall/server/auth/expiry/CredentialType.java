@@ -1,7 +1,9 @@
 package io.rollcall.server.auth.expiry;
 
 import io.rollcall.server.auth.CredentialUse;
+import io.rollcall.server.auth.cert.HandshakeFailure;
 import io.rollcall.server.auth.cert.Lifetime;
+import io.rollcall.server.error.Refusal;
 import java.util.Locale;
 
 /** The two credentials of a node. */
@@ -16,7 +18,7 @@ public enum CredentialType {
 
     /** Returns the likely cause of a node that has stopped responding because this credential has expired. */
     LikelyCause expired() {
-        return new LikelyCause(name() + "_EXPIRED");
+        return new LikelyCause(this == TOKEN ? Refusal.TOKEN_EXPIRED : HandshakeFailure.Reason.CERTIFICATE_EXPIRED);
     }
 
     Lifetime lifetime(CredentialUse use) {

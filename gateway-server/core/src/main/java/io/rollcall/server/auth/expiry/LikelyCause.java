@@ -1,6 +1,7 @@
 package io.rollcall.server.auth.expiry;
 
 import io.rollcall.server.auth.CredentialUse;
+import io.rollcall.server.auth.LastRefusal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -10,20 +11,19 @@ import java.util.Optional;
 /**
  * A problem with a node's credentials that explains why its heartbeats have stopped.
  *
- * @param code the reason with which the credentials are refused, such as {@code TOKEN_EXPIRED}
+ * @param reason the reason with which the credentials are refused, such as {@code TOKEN_EXPIRED}
  */
-public record LikelyCause(String code) {
+public record LikelyCause(Enum<?> reason) {
     /**
-     * Returns a cause only if the credentials became unusable at about the time at which the node last used them. A
-     * node that stopped earlier has crashed, and one that continued has recovered.
+     * Returns a cause only if the credentials were refused since the node last used them, or expired at about that time.
+     * A node that stopped earlier has crashed, and one that continued has recovered.
      *
+     * @param refusal the last refusal of the node's credentials
      * @param tolerance the longest normal time between two uses
      */
-    static Optional<LikelyCause> of(CredentialUse use, Duration tolerance, Instant now) {
-        CredentialUse.Refused refusal = use.refusal();
-        if (refusal != null
-                && Duration.between(use.activeAt(), refusal.at()).abs().compareTo(tolerance) <= 0) {
-            return Optional.of(new LikelyCause(refusal.cause()));
+    static Optional<LikelyCause> of(CredentialUse use, Optional<LastRefusal> refusal, Duration tolerance, Instant now) {
+        if (refusal.isPresent() && !refusal.get().at().plus(tolerance).isBefore(use.activeAt())) {
+            return Optional.of(new LikelyCause(refusal.get().cause()));
         }
         // There may be no refusal, because Rollcall's clients do not send credentials that have expired.
         return Arrays.stream(CredentialType.values())
@@ -33,8 +33,12 @@ public record LikelyCause(String code) {
                 .map(CredentialType::expired);
     }
 
+    public String code() {
+        return reason.name();
+    }
+
     /** Returns a phrase such as "token expired". */
     public String label() {
-        return code.toLowerCase(Locale.ROOT).replace('_', ' ');
+        return code().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 }

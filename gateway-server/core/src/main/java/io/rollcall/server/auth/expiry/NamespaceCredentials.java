@@ -2,6 +2,8 @@ package io.rollcall.server.auth.expiry;
 
 import io.rollcall.server.auth.Connections;
 import io.rollcall.server.auth.CredentialUse;
+import io.rollcall.server.auth.LastRefusal;
+import io.rollcall.server.auth.LastRefusals;
 import io.rollcall.server.auth.identity.Caller.NodeCaller;
 import io.rollcall.server.liveness.LeaseSettings;
 import io.rollcall.server.namespace.NamespaceName;
@@ -33,6 +35,7 @@ final class NamespaceCredentials {
 
     private final NamespaceName name;
     private final Connections connections;
+    private final LastRefusals refusals;
     private final Duration tolerance;
 
     /** A node that has not used a connection for this long has failed, or has moved to another gateway. */
@@ -44,10 +47,16 @@ final class NamespaceCredentials {
     private final Map<NodeId, LikelyCause> causes = new ConcurrentHashMap<>();
     private volatile NamespaceState state;
 
-    NamespaceCredentials(NamespaceName name, NamespaceState state, Connections connections, LeaseSettings settings) {
+    NamespaceCredentials(
+            NamespaceName name,
+            NamespaceState state,
+            Connections connections,
+            LastRefusals refusals,
+            LeaseSettings settings) {
         this.name = name;
         this.state = state;
         this.connections = connections;
+        this.refusals = refusals;
         this.tolerance = settings.heartbeatInterval().plus(MARGIN);
         this.maxIdleTime = settings.nodeTimeout().plus(tolerance);
     }
@@ -97,8 +106,11 @@ final class NamespaceCredentials {
                 if (before.node(node.id())
                         .filter(old -> old.status() == NodeStatus.ACTIVE)
                         .isPresent()) {
+                    Optional<LastRefusal> refusal = refusals.of(name, node.id())
+                            .filter(LastRefusal::isLockout)
+                            .findFirst();
                     latest(node.id(), now)
-                            .flatMap(use -> LikelyCause.of(use, tolerance, now))
+                            .flatMap(use -> LikelyCause.of(use, refusal, tolerance, now))
                             .ifPresent(cause -> causes.put(node.id(), cause));
                 }
                 likelyCause(node.id())

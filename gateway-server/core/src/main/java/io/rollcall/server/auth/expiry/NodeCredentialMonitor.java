@@ -2,6 +2,7 @@ package io.rollcall.server.auth.expiry;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.auth.Connections;
+import io.rollcall.server.auth.LastRefusals;
 import io.rollcall.server.auth.identity.Caller.NodeCaller;
 import io.rollcall.server.liveness.LeaseSettings;
 import io.rollcall.server.namespace.NamespaceName;
@@ -26,6 +27,7 @@ import java.util.function.Consumer;
  */
 public final class NodeCredentialMonitor implements RegistryListener {
     private final Connections connections;
+    private final LastRefusals refusals;
     private final LeaseSettings settings;
     private final Alarms alarms;
     private final Consumer<Lockout> audit;
@@ -38,12 +40,14 @@ public final class NodeCredentialMonitor implements RegistryListener {
     /** @param audit called on the registry's writer thread, so it must not block */
     public NodeCredentialMonitor(
             Connections connections,
+            LastRefusals refusals,
             LeaseSettings settings,
             Alarms alarms,
             Consumer<Lockout> audit,
             Clock clock,
             Ticker ticker) {
         this.connections = connections;
+        this.refusals = refusals;
         this.settings = settings;
         this.alarms = alarms;
         this.audit = audit;
@@ -65,7 +69,7 @@ public final class NodeCredentialMonitor implements RegistryListener {
         namespaces.put(
                 namespace,
                 new Monitored(
-                        new NamespaceCredentials(namespace, state, connections, settings),
+                        new NamespaceCredentials(namespace, state, connections, refusals, settings),
                         new CredentialWarnings(namespace, alarms, ticker.read())));
     }
 

@@ -70,7 +70,7 @@ final class EventDescriber {
                 describer.caller(),
                 describer.text("from"),
                 describer.text("serial"),
-                describer.kind == Kind.ENROLLMENT ? GatewayEvent.ENROLL : describer.text("method"),
+                describer.kind == Kind.ENROLLMENT ? "Enroll" : describer.text("method"),
                 reason,
                 cause,
                 describer.kind == Kind.LIKELY_CAUSE ? "" : describer.textOr("detail", "message"),

@@ -37,6 +37,17 @@ public final class Remedies {
         return BY_REASON.getOrDefault(reason, "");
     }
 
+    /** Returns the remedy for a node whose credentials the gateway issues. */
+    public static String ofEnrolledNode(Enum<?> reason) {
+        if (reason == Refusal.TOKEN_EXPIRED || reason == HandshakeFailure.Reason.CERTIFICATE_EXPIRED) {
+            return "check that the node can reach the enrollment port; unless it uses one of Rollcall's clients, run"
+                    + " 'rollcall enroll --keep' to renew its credentials";
+        }
+        return reason == HandshakeFailure.Reason.KEY_NOT_ENROLLED
+                ? "stop the client that uses the old credentials directory, and start the node with the new one"
+                : of(reason.name());
+    }
+
     private static String of(Refusal reason) {
         return switch (reason) {
             case CERTIFICATE_REQUIRED -> "give the node a valid certificate";
@@ -132,7 +143,7 @@ public final class Remedies {
         };
     }
 
-    private static String of(EnrollmentRefusedException.Reason reason) {
+    public static String of(EnrollmentRefusedException.Reason reason) {
         return switch (reason) {
             case MALFORMED_REQUEST -> "enroll with 'rollcall enroll' or one of Rollcall's client libraries";
             case CLOCK_SKEW -> "synchronize the clocks of the node and the gateway, for example with NTP";

@@ -15,6 +15,8 @@ import io.rollcall.server.auth.Authenticator;
 import io.rollcall.server.auth.Connection;
 import io.rollcall.server.auth.ConnectionSweeper;
 import io.rollcall.server.auth.Connections;
+import io.rollcall.server.auth.LastRefusal;
+import io.rollcall.server.auth.LastRefusals;
 import io.rollcall.server.auth.identity.RequiredCredentials;
 import io.rollcall.server.auth.token.TokenCache;
 import io.rollcall.server.auth.trust.ClientTrustManager;
@@ -64,6 +66,7 @@ class NodeCredentialMonitorTest {
 
     private final TestClock clock = new TestClock(START);
     private final Alarms alarms = new Alarms(clock, namespace -> {});
+    private final LastRefusals refusals = new LastRefusals(clock);
     private final List<Lockout> audited = new ArrayList<>();
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private final Map<NamespaceName, SynchronousNamespace> registry =
@@ -92,8 +95,9 @@ class NodeCredentialMonitorTest {
         LeaseSettings leases =
                 new LeaseSettings(Duration.ofSeconds(5), minute, Duration.ofSeconds(15), Duration.ofSeconds(2), minute);
         monitor = new NodeCredentialMonitor(
-                connections, leases, alarms, audited::add, clock, () -> clock.millis() * 1_000_000);
+                connections, refusals, leases, alarms, audited::add, clock, () -> clock.millis() * 1_000_000);
         registry.forEach((name, namespace) -> monitor.begin(name, namespace.state(), List.of()));
+        registry.forEach((name, namespace) -> refusals.begin(name, namespace.state(), List.of()));
         log.start();
         logger().addAppender(log);
     }
@@ -140,7 +144,12 @@ class NodeCredentialMonitorTest {
         }
 
         Authentication call() {
-            return authenticator.authenticate(authenticator.identify(connection), List.of("Bearer " + token));
+            try {
+                return authenticator.authenticate(authenticator.identify(connection), List.of("Bearer " + token));
+            } catch (RefusedException e) {
+                refusals.put(connection.caller(), LastRefusal.of(connection.identity(), e, clock.instant()));
+                throw e;
+            }
         }
 
         void openStream() {
