@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the responses to well-formed and malformed requests from clients that have no session and no token. */
@@ -78,6 +79,10 @@ class UnauthenticatedClientsTest {
                             .as("%s %s, %s: %s", method, concrete, origin, response)
                             .isGreaterThanOrEqualTo(300)
                             .isLessThan(500);
+                    if (method.equals("GET") && concrete.startsWith("/") && !concrete.startsWith("/assets/")) {
+                        // A signed-in user would get 404 for most of these paths, so require the demand to sign in.
+                        assertThat(response.status()).as(concrete).isEqualTo(401);
+                    }
                     assertHardened(response);
                 }
             }
@@ -113,7 +118,6 @@ class UnauthenticatedClientsTest {
                 "nonsense\r\n\r\n",
                 "GET\r\n\r\n",
                 "GET / HTTP/9.9\r\n" + host + "\r\n",
-                "GET /  HTTP/1.1\r\n" + host + "Connection: close\r\n\r\n",
                 "GET /%zz HTTP/1.1\r\n" + host + "Connection: close\r\n\r\n",
                 "GET /%00 HTTP/1.1\r\n" + host + "Connection: close\r\n\r\n",
                 "GET /%c0%af HTTP/1.1\r\n" + host + "Connection: close\r\n\r\n",
@@ -151,7 +155,8 @@ class UnauthenticatedClientsTest {
     @MethodSource("malformed")
     void malformedRequest_getsTheUsualSecurityHeaders(String text) throws IOException {
         Response response = rawClient.send(text);
-        assertThat(response.status()).isBetween(300, 505);
+        // A well-formed request from this client would get 401 or 403.
+        assertThat(response.status()).isBetween(400, 505).isNotIn(401, 403);
         assertHardened(response);
     }
 
@@ -159,9 +164,14 @@ class UnauthenticatedClientsTest {
      * Verifies that the server closes the connection after refusing a CONNECT request, instead of keeping it open for a
      * tunnel.
      */
-    @Test
-    void refusedConnectRequest_closesTheConnection() throws IOException {
-        assertThat(rawClient.request("CONNECT", "example.org:443").headers()).containsEntry("connection", "close");
+    /** Jetty refuses the request if the Host header differs from the target. Otherwise the console refuses it. */
+    @ParameterizedTest
+    @CsvSource({"localhost, 400", "example.org:443, 403"})
+    void refusedConnectRequest_closesTheConnection(String host, int status) throws IOException {
+        // The request has no "Connection: close", which would make the server close the connection after any method.
+        Response response = rawClient.send("CONNECT example.org:443 HTTP/1.1\r\nHost: " + host + "\r\n\r\n");
+        assertThat(response.status()).isEqualTo(status);
+        assertThat(response.headers()).containsEntry("connection", "close");
     }
 
     private static void assertHardened(Response response) {

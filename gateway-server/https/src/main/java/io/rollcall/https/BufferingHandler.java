@@ -68,6 +68,7 @@ final class BufferingHandler extends Handler.Wrapper {
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
+        PlainTextErrorHandler.closeAfterConnect(request, response);
         Exchange exchange = new Exchange(callers.identify(request), request, response, quiet(callback));
         Request.addCompletionListener(
                 request, failure -> refusals.requestCompleted(exchange.caller(), response.getStatus()));

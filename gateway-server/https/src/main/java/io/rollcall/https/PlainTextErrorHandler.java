@@ -23,12 +23,7 @@ final class PlainTextErrorHandler implements Request.Handler {
     public boolean handle(Request request, Response response, Callback callback) {
         SecurityHeaders.forEach(Request.getServerName(request), (name, value) -> response.getHeaders()
                 .put(new HttpField(name, value)));
-        if (HttpMethod.CONNECT.is(request.getMethod())
-                && request.getConnectionMetaData().getHttpVersion() != HttpVersion.HTTP_2) {
-            // After a CONNECT request, Jetty keeps the connection open for a tunnel, even if the request was refused
-            // and the client sent "Connection: close". Close the connection explicitly, as RFC 9112 §9.6 requires.
-            response.getHeaders().put(HttpFields.CONNECTION_CLOSE);
-        }
+        closeAfterConnect(request, response);
         int status = response.getStatus();
         if (HttpStatus.hasNoBody(status)) {
             callback.succeeded();
@@ -41,5 +36,16 @@ final class PlainTextErrorHandler implements Request.Handler {
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, isJson ? "application/json" : "text/plain; charset=utf-8");
         response.write(true, StandardCharsets.UTF_8.encode(body), callback);
         return true;
+    }
+
+    /**
+     * Closes an HTTP/1 connection after a CONNECT request. Jetty would keep it open for a tunnel, even if the request was
+     * refused and the client sent "Connection: close" (RFC 9112 §9.6).
+     */
+    static void closeAfterConnect(Request request, Response response) {
+        if (HttpMethod.CONNECT.is(request.getMethod())
+                && request.getConnectionMetaData().getHttpVersion() != HttpVersion.HTTP_2) {
+            response.getHeaders().put(HttpFields.CONNECTION_CLOSE);
+        }
     }
 }
