@@ -1,5 +1,6 @@
 package io.rollcall.server.transport;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ServerTransportFilter;
@@ -67,6 +68,18 @@ class GrpcEndpointTest {
         assertThatThrownBy(() -> endpoint(0, certificate, key))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message);
+    }
+
+    /** Reads the limit from the server's fields, because gRPC measures the window with a clock that a test cannot move. */
+    @Test
+    void i4_aConnection_mayReset500StreamsInTenSeconds() {
+        try (GrpcEndpoint endpoint = endpoint(0, config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY))) {
+            assertThat(endpoint)
+                    .extracting("server.transportServer")
+                    .hasFieldOrPropertyWithValue("maxRstCount", 500)
+                    .hasFieldOrPropertyWithValue(
+                            "maxRstPeriodNanos", Duration.ofSeconds(10).toNanos());
+        }
     }
 
     @Test
