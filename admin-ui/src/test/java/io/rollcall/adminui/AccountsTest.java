@@ -144,9 +144,9 @@ class AccountsTest extends ConsoleTest {
                     "/accounts/admin/remove",
                     "/tokens",
                     "/tokens/job/remove")) {
-                assertThat(post(browser, path, ConsoleFixture.access("administrator"))
-                                .statusCode())
-                        .isEqualTo(403);
+                HttpResponse<String> response = post(browser, path, ConsoleFixture.access("administrator"));
+                assertThat(response.statusCode()).isEqualTo(403);
+                assertThat(response.body()).contains("Only administrators of all namespaces");
             }
         }
         assertThat(fixture.signedIn().get("/").statusCode()).isEqualTo(200);

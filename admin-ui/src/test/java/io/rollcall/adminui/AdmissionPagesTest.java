@@ -170,7 +170,9 @@ class AdmissionPagesTest extends ConsoleTest {
         assertThat(certificate).isEqualTo(new MemberCertificate("alpha/operator/ana", "af01"));
         assertThat(certificate.namespace()).isEqualTo("alpha");
         for (String bad : List.of("", "alpha", "alpha/node/00", "alpha/node/7/x", "Alpha/node/7")) {
-            assertThatThrownBy(() -> new MemberCertificate(bad, "af01")).isInstanceOf(IllegalArgumentException.class);
+            assertThatThrownBy(() -> new MemberCertificate(bad, "af01"))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageStartingWith("member: ");
         }
     }
 

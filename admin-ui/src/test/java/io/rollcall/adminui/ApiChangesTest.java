@@ -115,9 +115,9 @@ class ApiChangesTest extends ConsoleTest {
         // Another gateway has removed the token, and this gateway receives that change only during the second request.
         store.notifyListeners();
         store.all(Kind.API_TOKEN, (key, json) -> {}).keySet().forEach(key -> store.put(Kind.API_TOKEN, key, null));
-        assertRefused(post(admin, "/tokens", NEW_TOKEN), 409, "");
+        assertRefused(post(admin, "/tokens", NEW_TOKEN), 409, "another request changed");
         fixture.audit.onAction(store::notifyListeners);
-        assertRefused(post(admin, REMOVE, REASON), 409, "");
+        assertRefused(post(admin, REMOVE, REASON), 409, "another request changed");
 
         assertThat(store.content()).doesNotContain("more");
         assertThat(fixture.backend.reports().node("alpha", 1)).isPresent();

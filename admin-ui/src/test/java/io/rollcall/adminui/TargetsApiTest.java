@@ -184,6 +184,7 @@ class TargetsApiTest extends ConsoleTest {
         List<String> hostile = List.of("__address__", "job", "instance", "__scheme__", "__param_x", "");
         for (String name : hostile) {
             assertThat(labels(List.of(name), Map.of(name, "x")).keySet())
+                    .isNotEmpty()
                     .allMatch(label -> label.startsWith("__meta_rollcall_"));
         }
         assertThat(labels(List.of("leader"), Map.of("node_id", "8", "namespace", "beta")))

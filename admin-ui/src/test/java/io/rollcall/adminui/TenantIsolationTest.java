@@ -113,6 +113,7 @@ class TenantIsolationTest extends ConsoleTest {
 
     @Test
     void i1_noRoute_leaksDataOfAnotherTenant() throws Exception {
+        assertThat(globalAdmin.get("/namespaces/" + OTHER).body()).contains(MARKER, Integer.toString(NODE));
         for (String route : fixture.console.paths()) {
             if (SKIPPED_ROUTES.contains(route) || route.contains("*")) {
                 continue;
@@ -155,7 +156,7 @@ class TenantIsolationTest extends ConsoleTest {
     }
 
     @Test
-    void i1_anotherTenantsNamespace_appearsNotToExist() {
+    void i1_anotherTenantsNamespace_appearsNotToExist() throws Exception {
         for (String path : List.of(
                 "/namespaces/%s",
                 "/namespaces/%s/enrollment",
@@ -165,6 +166,9 @@ class TenantIsolationTest extends ConsoleTest {
                 "/api/v1/namespaces/%s/nodes",
                 "/api/v1/namespaces/%s/targets",
                 "/api/v1/namespaces/%s/events")) {
+            try (Browser.Stream visible = globalAdmin.events(path.formatted(OTHER))) {
+                assertThat(visible.status()).as(path).isEqualTo(200);
+            }
             var hidden = tenantAdmin.get(path.formatted(OTHER));
             var missing = tenantAdmin.get(path.formatted("nobody"));
             assertThat(hidden.statusCode()).as(path).isEqualTo(404);

@@ -397,8 +397,12 @@ class DevCertsTest {
                 .hasMessageContaining("run scripts/dev-certs");
         certs.issue(ALPHA);
         assertThat(DevCerts.open(dir).namespaces()).containsExactly(new NamespaceName("alpha"));
-        assertThatThrownBy(() -> DevCerts.open(dir).namespace("beta")).isInstanceOf(DevCertsException.class);
-        assertThatThrownBy(() -> alpha().node(7)).isInstanceOf(DevCertsException.class);
+        assertThatThrownBy(() -> DevCerts.open(dir).namespace("beta"))
+                .isInstanceOf(DevCertsException.class)
+                .hasMessageContainingAll("beta", "is missing");
+        assertThatThrownBy(() -> alpha().node(7))
+                .isInstanceOf(DevCertsException.class)
+                .hasMessageContainingAll("node-7", "is missing");
     }
 
     @Test

@@ -79,6 +79,7 @@ class MainTest {
                 .as(err.toString())
                 .isZero();
         assertThat(run(dir.toString(), "--namespace", "a".repeat(64) + ":1-1")).isEqualTo(2);
+        assertThat(err.toString()).contains("1 to 63 lowercase letters");
     }
 
     @Test

@@ -103,12 +103,13 @@ class MintTest {
     }
 
     @Test
-    void aDifferentCaWithTheSameName_isNotTrusted() {
+    void aDifferentCaWithTheSameName_isNotTrusted() throws Exception {
         CertificateIssuer impostor = CertificateIssuer.selfSigned(DevCerts.authoritySpec("alpha"), clock);
         X509Certificate certificate = impostor.certificate(alpha.nodeSpec(7)).certificate();
 
         assertThat(certificate.getIssuerX500Principal())
                 .isEqualTo(alpha.issuer().authority().getSubjectX500Principal());
+        Verifiers.path(impostor.authority(), clock.instant(), certificate);
         assertThatThrownBy(() -> Verifiers.path(alpha.issuer().authority(), clock.instant(), certificate))
                 .isInstanceOf(CertPathValidatorException.class);
     }

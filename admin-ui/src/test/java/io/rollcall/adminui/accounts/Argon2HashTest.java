@@ -49,6 +49,8 @@ class Argon2HashTest {
                 "$argon2id$v=19$m=64,t=1,p=1$c2FsdHNhbHQ$aGFza"
             })
     void anotherFormat_isNotParsed(String text) {
+        assertThat(Argon2Hash.parse("$argon2id$v=19$m=64,t=1,p=1$c2FsdHNhbHQ$aGFzaGhhc2g"))
+                .isPresent();
         assertThat(Argon2Hash.parse(text)).isEmpty();
     }
 }

@@ -481,7 +481,7 @@ class CredentialsTest {
         try (GatewayClient client = builder().build()) {
             assertThatThrownBy(client::stats)
                     .isInstanceOf(GatewayException.class)
-                    .hasMessageContaining("localhost");
+                    .hasMessageContaining("a certificate for a different name");
             assertThat(tokens).isEmpty();
         }
         try (GatewayClient client = builder().serverName("gateway.example").build()) {
@@ -549,9 +549,11 @@ class CredentialsTest {
         try (GatewayClient client = builder()
                 .credentials(NodeCredentials.fromDirectory(directory, unrelatedCa.certificate()))
                 .build()) {
-            assertThatThrownBy(client::stats).isInstanceOfSatisfying(GatewayException.class, refused -> {
-                assertThat(refused.code()).isEqualTo("UNAVAILABLE");
-            });
+            assertThatThrownBy(client::stats)
+                    .hasMessageContaining("is not trusted")
+                    .isInstanceOfSatisfying(GatewayException.class, refused -> {
+                        assertThat(refused.code()).isEqualTo("UNAVAILABLE");
+                    });
             assertThat(tokens).isEmpty();
         }
     }
@@ -565,7 +567,9 @@ class CredentialsTest {
         try (GatewayClient client = builder()
                 .credentials(NodeCredentials.fromDirectory(directory, trusted))
                 .build()) {
-            assertThatThrownBy(client::stats).isInstanceOf(GatewayException.class);
+            assertThatThrownBy(client::stats)
+                    .isInstanceOf(GatewayException.class)
+                    .hasMessageContaining("is not trusted");
             replace("trusted.pem", correctCa);
             assertThat(client.stats().total()).isZero();
         }

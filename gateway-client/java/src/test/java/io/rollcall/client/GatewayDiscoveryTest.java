@@ -60,7 +60,9 @@ class GatewayDiscoveryTest {
     @Test
     void aNodeThatHasNotJoined_isNotTheBootstrapNode_andCannotReportALeader() {
         assertThat(node.isBootstrapNode()).isFalse();
-        assertThatThrownBy(() -> node.reportLeader(7, OptionalLong.empty())).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> node.reportLeader(7, OptionalLong.empty()))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("has not joined");
         node.leaveCluster();
     }
 

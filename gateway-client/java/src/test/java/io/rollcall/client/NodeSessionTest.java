@@ -265,7 +265,9 @@ class NodeSessionTest {
         scheduler.runNext();
         assertThat(client.nodes().find(7)).map(Node::port).contains(9000);
         session.close();
-        assertThatThrownBy(() -> session.update(moved)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> session.update(moved))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("has ended with state CLOSED");
     }
 
     @Test

@@ -76,8 +76,7 @@ class ServerChannelTest {
 
     private void call() {
         try {
-            var unused = GatewayServiceGrpc.newBlockingStub(server.channel())
-                    .healthCheck(HealthCheckRequest.getDefaultInstance());
+            GatewayServiceGrpc.newBlockingStub(server.channel()).healthCheck(HealthCheckRequest.getDefaultInstance());
         } catch (StatusRuntimeException e) {
             server.recordFailure(e.getStatus().getCode());
             throw e;

@@ -123,11 +123,16 @@ class BoundedHttpClientTest {
 
     @Test
     void oversizedHeaders_areRefused() throws Exception {
-        URL large = endpoint("/large", exchange -> {
-            exchange.getResponseHeaders().set("Padding", "x".repeat(40 << 10));
+        assertThat(client.get(withHeaderOf(1 << 10), Map.of())).isEqualTo(KEYS);
+        URL large = withHeaderOf(40 << 10);
+        assertThatThrownBy(() -> client.get(large, Map.of())).hasMessage("the response is incomplete or invalid");
+    }
+
+    private URL withHeaderOf(int length) throws Exception {
+        return endpoint("/padded-" + length, exchange -> {
+            exchange.getResponseHeaders().set("Padding", "x".repeat(length));
             responding(200, bytes(KEYS)).handle(exchange);
         });
-        assertThatThrownBy(() -> client.get(large, Map.of())).hasMessage("the response is incomplete or invalid");
     }
 
     @ParameterizedTest

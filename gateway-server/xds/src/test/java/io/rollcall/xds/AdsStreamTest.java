@@ -159,7 +159,8 @@ class AdsStreamTest {
                 .isEqualTo(2L * AdsRequest.BYTES_PER_NAME);
         assertThatThrownBy(() -> client.requests.onNext(
                         request(maxNames).addResourceNames("x").build()))
-                .isInstanceOf(RefusedException.class);
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining("resource_names: 101 names");
     }
 
     /**

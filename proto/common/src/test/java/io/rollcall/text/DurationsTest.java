@@ -20,7 +20,9 @@ class DurationsTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "5", "s", "-1s", "1 s", "1S", "9999999999s", "PT5S"})
     void invalidText_isRejected(String text) {
-        assertThatThrownBy(() -> Durations.parse(text)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> Durations.parse(text))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("expected a duration");
     }
 
     @Test

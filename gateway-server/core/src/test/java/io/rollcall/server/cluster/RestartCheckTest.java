@@ -57,7 +57,7 @@ class RestartCheckTest {
     void i3_aMissingFile_isRefused(String setting) {
         assertThatThrownBy(() -> reload(setting, dir.resolve("missing").toString()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("cannot be read");
+                .hasMessageContainingAll(dir.resolve("missing").toString(), "cannot be read");
     }
 
     @Test

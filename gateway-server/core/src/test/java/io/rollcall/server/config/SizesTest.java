@@ -18,6 +18,8 @@ class SizesTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "5", "KiB", "-1B", "1 KiB", "1kib", "1KB", "1.5MiB", "9999999999B"})
     void invalidText_isRejected(String text) {
-        assertThatThrownBy(() -> Sizes.parse(text)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> Sizes.parse(text))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("expected a size");
     }
 }

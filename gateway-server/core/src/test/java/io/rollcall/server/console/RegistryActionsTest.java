@@ -113,7 +113,9 @@ class RegistryActionsTest {
 
     @Test
     void anUnknownNamespace_isRefusedWithoutAnInternalError() {
-        assertThatThrownBy(() -> actions.removeNode(ANA, "no such name", 1)).isInstanceOf(ActionRefusedException.class);
+        assertThatThrownBy(() -> actions.removeNode(ANA, "no such name", 1))
+                .isInstanceOf(ActionRefusedException.class)
+                .hasMessageContaining("the namespace is no longer served");
     }
 
     @Test

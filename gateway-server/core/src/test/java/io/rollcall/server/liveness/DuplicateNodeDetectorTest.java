@@ -218,7 +218,10 @@ class DuplicateNodeDetectorTest {
             register(node, HOST_A);
         }
         sendStaleHeartbeat(1); // ignored, because node 1 has been evicted
-        simulateDuplicate(1, 3, Duration.ofSeconds(1));
+        simulateDuplicate(1, 2, Duration.ofSeconds(1));
+        assertThat(activeAlarms()).isEmpty();
+
+        simulateDuplicate(1, 1, Duration.ofSeconds(1));
         assertThat(activeAlarms()).hasSize(1);
     }
 }

@@ -180,7 +180,9 @@ class LeaseTest {
         for (int i = 0; i < Lease.MAX_WAITERS; i++) {
             rest.add(lease.renewAsync(2));
         }
-        assertThatThrownBy(oldest::join).hasCauseInstanceOf(RefusedException.class);
+        assertThatThrownBy(oldest::join)
+                .hasCauseInstanceOf(RefusedException.class)
+                .hasMessageContaining("send the heartbeat again");
         assertThat(rest).noneMatch(CompletableFuture::isDone);
         lease.unseal();
         assertThat(rest).allMatch(CompletableFuture::join);

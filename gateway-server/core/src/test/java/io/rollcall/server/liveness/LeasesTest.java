@@ -207,7 +207,10 @@ class LeasesTest {
     @Test
     void aDemotedGateway_holdsNoLeases() {
         leases.demoted(ALPHA);
-        assertThat(renew(NODE_1, 11)).isCompletedExceptionally();
+        assertThat(renew(NODE_1, 11))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining("does not currently own the namespace");
         assertThat(leases.all(ALPHA)).isEmpty();
     }
 

@@ -188,13 +188,13 @@ class AuditOrderTest {
                 new FakeRegistryStore(), new RecordingAuditSink(), List.of(ALPHA), List.of(), nanos::get);
         NamespaceRegistry alpha = busy.registry().of(ALPHA);
         injectedFailure = new IOException("disk full");
-        var unusedChange = alpha.submit(Registrations.command(1, 11));
+        alpha.submit(Registrations.command(1, 11));
         busy.turn();
         assertThat(busy.registry().storeHealth().isWritable()).isFalse();
 
         injectedFailure = null;
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
-        var unusedRejection = alpha.submit(Registrations.report(1, 11, 7));
+        alpha.submit(Registrations.report(1, 11, 7));
         busy.turn();
         assertThat(busy.registry().storeHealth().isWritable()).isTrue();
     }

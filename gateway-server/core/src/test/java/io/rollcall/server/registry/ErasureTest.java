@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.testing.DiscardingAuditSink;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -48,8 +49,14 @@ class ErasureTest {
         CompletableFuture<?> before = alpha.submit(Registrations.command(2, 21));
         registry.beginDeletion(ALPHA);
         CompletableFuture<Long> erasure = registry.erase(ALPHA, revision);
-        assertThat(afterATurn(alpha.submit(Registrations.command(3, 31)))).isCompletedExceptionally();
-        assertThat(before).isCompletedExceptionally();
+        assertThat(afterATurn(alpha.submit(Registrations.command(3, 31))))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining("is not served by this gateway");
+        assertThat(before)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining("is not served by this gateway");
         assertThat(erasure).isCompletedWithValue(revision + 1);
         assertThat(registry.find(ALPHA)).isEmpty();
 
@@ -59,10 +66,15 @@ class ErasureTest {
 
     @Test
     void d1_aDelayedErasure_doesNotEraseTheNextNamespace() throws Exception {
-        assertThat(afterATurn(registry.erase(ALPHA, registry.revision(ALPHA)))).isCompletedExceptionally();
+        assertThat(afterATurn(registry.erase(ALPHA, registry.revision(ALPHA))))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining("is not served by this gateway");
         registry.beginDeletion(ALPHA);
         assertThat(afterATurn(registry.erase(ALPHA, registry.revision(ALPHA) - 1)))
-                .isCompletedExceptionally();
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining("changed before it could be erased");
         assertThat(registry.withData()).containsOnlyKeys(ALPHA);
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import static io.rollcall.server.registry.ReportAssertions.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -61,7 +62,7 @@ class LeaderReportsTest {
     void l2_aSecondClaimant_isRefused_evenAfterTheTermsLeaderExpired() {
         alpha.report(1, 11, 2, 7);
         alpha.expire(2);
-        assertThat(alpha.report(3, 33, 3, 7).accepted()).isFalse();
+        assertRejected(alpha.report(3, 33, 3, 7), "won by node 2");
         assertThat(alpha.leader()).isZero();
     }
 
@@ -104,9 +105,9 @@ class LeaderReportsTest {
 
     @Test
     void aReport_fromOrAboutAnUnregisteredNode_fails() {
-        assertThat(alpha.report(9, 99, 1, 7).accepted()).isFalse();
+        assertRejected(alpha.report(9, 99, 1, 7), "node 9 is not registered");
         assertThat(alpha.report(1, 11, 9, 7).message())
                 .isEqualTo("leader_id: node 9 is not registered, so it cannot be the leader");
-        assertThat(alpha.report(1, 10, 1, 7).accepted()).isFalse();
+        assertRejected(alpha.report(1, 10, 1, 7), "a different incarnation");
     }
 }

@@ -9,6 +9,7 @@ import io.rollcall.server.error.Refusal;
 import io.rollcall.server.error.RefusedException;
 import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.namespace.NodeId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -154,7 +155,10 @@ class NamespaceRegistryTest {
         SizedCommand fillsQueue = new SizedCommand((int) NamespaceRegistry.MAX_QUEUED_BYTES - overhead);
         for (int round = 1; round <= 3; round++) {
             assertThat(alpha.submit(CALLER, fillsQueue)).isNotDone();
-            assertThat(alpha.submit(CALLER, new SizedCommand(1))).isCompletedExceptionally();
+            assertThat(alpha.submit(CALLER, new SizedCommand(1)))
+                    .failsWithin(Duration.ZERO)
+                    .withThrowableThat()
+                    .withMessageContaining("too many changes are queued");
             assertThat(alpha.dequeue(Integer.MAX_VALUE)).hasSize(1);
         }
     }

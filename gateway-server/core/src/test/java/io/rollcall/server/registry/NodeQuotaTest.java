@@ -74,7 +74,9 @@ class NodeQuotaTest {
         register(2, 22);
         alpha.expire(1);
         assertThat(register(3, 33).isNew()).isTrue();
-        assertThatThrownBy(() -> register(1, 12)).isInstanceOf(RefusedException.class);
+        assertThatThrownBy(() -> register(1, 12))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining("quota of live nodes");
         alpha.remove(2, 22);
         assertThat(register(1, 12).isNew()).isTrue();
     }

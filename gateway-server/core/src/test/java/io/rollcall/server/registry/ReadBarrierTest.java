@@ -48,7 +48,9 @@ class ReadBarrierTest {
         assertThatThrownBy(refused::join).cause().isInstanceOfSatisfying(RefusedException.class, e -> assertThat(
                         e.refusal())
                 .isEqualTo(Refusal.GATEWAY_BEHIND));
-        assertThatThrownBy(barrier::readNow).isInstanceOf(RefusedException.class);
+        assertThatThrownBy(barrier::readNow)
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining("revision 2 has not reached this gateway");
 
         CompletableFuture<NamespaceState> read = barrier.read(0);
         apply(2);
@@ -102,7 +104,7 @@ class ReadBarrierTest {
         assertThat(barrier.waiting()).isZero();
         assertThat(madeUp).as("a canceled call gets no reply").isNotDone();
 
-        var unused = barrier.read(Long.MAX_VALUE);
+        barrier.read(Long.MAX_VALUE);
         timeOut();
         assertThat(barrier.waiting()).isZero();
         assertRevision(barrier.read(0), 0);

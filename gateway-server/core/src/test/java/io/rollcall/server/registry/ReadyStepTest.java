@@ -4,6 +4,7 @@ import static io.rollcall.server.registry.NodeRole.INELIGIBLE;
 import static io.rollcall.server.registry.NodeRole.JOINING;
 import static io.rollcall.server.registry.NodeRole.JOINING_INELIGIBLE;
 import static io.rollcall.server.registry.NodeRole.MEMBER;
+import static io.rollcall.server.registry.ReportAssertions.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,8 +23,8 @@ class ReadyStepTest {
         assertThat(alpha.register(1, 11, 0, JOINING).isBootstrapNode()).isTrue();
         alpha.register(2, 22, 0, JOINING);
         alpha.register(3, 33, 0, MEMBER);
-        assertThat(alpha.report(1, 11, 1, 1).accepted()).isFalse();
-        assertThat(alpha.report(3, 33, 3, 1).accepted()).isFalse();
+        assertRejected(alpha.report(1, 11, 1, 1), "node 1 is not ready yet");
+        assertRejected(alpha.report(3, 33, 3, 1), "node 3 is not ready yet");
         assertRefused(Refusal.BOOTSTRAP_PENDING, () -> alpha.ready(2, 22, 1, false));
         assertThat(bootstrap().confirmed()).isFalse();
         assertThat(readyNodes()).isEmpty();
@@ -121,8 +122,8 @@ class ReadyStepTest {
         assertThat(alpha.register(1, 11, 0, INELIGIBLE).isBootstrapNode()).isFalse();
         alpha.register(2, 22, 0, MEMBER);
         alpha.register(3, 33, 0, INELIGIBLE);
-        assertThat(alpha.report(1, 11, 2, 1).accepted()).isFalse();
-        assertThat(alpha.report(2, 22, 1, 1).accepted()).isFalse();
+        assertRejected(alpha.report(1, 11, 2, 1), "node 1 is not leader-eligible");
+        assertRejected(alpha.report(2, 22, 1, 1), "node 1 is not leader-eligible");
         assertThat(bootstrap().confirmed()).isFalse();
         alpha.register(4, 44, 0, JOINING);
         alpha.expire(2);

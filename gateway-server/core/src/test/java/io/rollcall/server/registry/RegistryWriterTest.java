@@ -197,7 +197,8 @@ class RegistryWriterTest {
         Registry registry = open();
         registry.close();
         assertThatThrownBy(() -> Registrations.register(registry.of(ALPHA), 1, 11))
-                .hasCauseInstanceOf(RefusedException.class);
+                .hasCauseInstanceOf(RefusedException.class)
+                .hasMessageContaining("the gateway is shutting down");
     }
 
     private record CrashingCommand() implements Command<String> {

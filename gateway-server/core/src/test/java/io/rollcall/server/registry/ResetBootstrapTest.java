@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import static io.rollcall.server.registry.ReportAssertions.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -49,11 +50,11 @@ class ResetBootstrapTest {
     void b5_sessionsOfTheOldEpoch_stayLive_butCannotAffectTheNewCluster() {
         alpha.reset(true, 1);
         assertThat(alpha.state().live(SynchronousNamespace.session(1, 11))).isPresent();
-        assertThat(alpha.report(1, 11, 1, 51).accepted()).isFalse();
+        assertRejected(alpha.report(1, 11, 1, 51), "registered in an earlier epoch");
         assertThat(alpha.leader()).isZero();
         assertThat(alpha.register(2, 23).isBootstrapNode()).isTrue();
-        assertThat(alpha.report(2, 23, 1, 1).accepted()).isFalse();
-        assertThat(alpha.report(1, 11, 2, 1).accepted()).isFalse();
+        assertRejected(alpha.report(2, 23, 1, 1), "registered in an earlier epoch");
+        assertRejected(alpha.report(1, 11, 2, 1), "registered in an earlier epoch");
     }
 
     /** The reply has the new epoch, so the client would never register again. */

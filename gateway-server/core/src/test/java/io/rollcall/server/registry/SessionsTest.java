@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import static io.rollcall.server.registry.ReportAssertions.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -60,7 +61,7 @@ class SessionsTest {
     void aRequestWithoutAnIncarnation_doesNotMatchAnExplicitSession() {
         alpha.register(1, 11);
         assertThat(alpha.remove(1, 0).found()).isFalse();
-        assertThat(alpha.report(1, 0, 1, 0).accepted()).isFalse();
+        assertRejected(alpha.report(1, 0, 1, 0), "a different incarnation");
     }
 
     @Test

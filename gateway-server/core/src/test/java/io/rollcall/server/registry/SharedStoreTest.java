@@ -415,7 +415,7 @@ class SharedStoreTest {
         for (CompletableFuture<?> reply : replies) {
             reply.get();
         }
-        assertThat(store.batches).allSatisfy(batch -> assertThat(batch.stream()
+        assertThat(store.batches).isNotEmpty().allSatisfy(batch -> assertThat(batch.stream()
                         .flatMap(changes -> changes.entries().stream())
                         .mapToInt(LogEntry::rows)
                         .sum())

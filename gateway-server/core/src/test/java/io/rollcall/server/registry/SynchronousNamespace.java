@@ -118,7 +118,7 @@ public final class SynchronousNamespace {
     /** Registers a node under the policy {@code once}, with its ID as the incarnation. */
     public void registerAs(NodeRole role, int node, long memberOfEpoch) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), Map.of());
-        var unused = decide(new RegisterNode(
+        decide(new RegisterNode(
                 NodeId.of(node),
                 details,
                 node,

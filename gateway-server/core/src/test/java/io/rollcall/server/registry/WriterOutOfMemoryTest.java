@@ -130,7 +130,7 @@ class WriterOutOfMemoryTest {
     void theProcessExits_beforeTheCommitIsRetracted() {
         failurePoint = "commit";
         assertThatThrownBy(() -> registry.of(ALPHA).submit(new Register()).join())
-                .isNotNull();
+                .hasMessageContaining("could not be written to the store");
         assertThat(order).startsWith("commit", "exited", "retracted");
     }
 
@@ -152,8 +152,8 @@ class WriterOutOfMemoryTest {
                 registry.of(ALPHA).submit(new Register()); // Keeps the writer from becoming idle.
         failurePoint = "probe";
         delegate.releaseHeldCommit();
-        assertThatThrownBy(first::join).isNotNull();
-        assertThatThrownBy(next::join).isNotNull();
+        assertThatThrownBy(first::join).hasMessageContaining("could not be written to the store");
+        assertThatThrownBy(next::join).hasMessageContaining("could not be written to the store");
         assertThat(order).containsExactly("retracted", "probe", "exited");
     }
 
@@ -161,7 +161,7 @@ class WriterOutOfMemoryTest {
     void theProcessExits_ifTheErrorOccursInAnIdleProbe() {
         delegate.setFailing(true);
         assertThatThrownBy(() -> registry.of(ALPHA).submit(new Register()).join())
-                .isNotNull();
+                .hasMessageContaining("could not be written to the store");
         failurePoint = "probe";
         await().until(() -> order.contains("exited"));
         assertThat(order).containsExactly("retracted", "probe", "exited");

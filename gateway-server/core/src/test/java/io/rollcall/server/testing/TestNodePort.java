@@ -156,7 +156,7 @@ public final class TestNodePort implements AutoCloseable {
 
     /** Reloads a namespace's trust bundle, CRL and signing keys from their files. */
     public void reload(String namespace) {
-        var unused = loader.apply(config.identity(), namespaceConfig(namespace));
+        loader.apply(config.identity(), namespaceConfig(namespace));
     }
 
     /** Adds a node's certificate to the blocklist, as if an administrator had blocked the certificate. */

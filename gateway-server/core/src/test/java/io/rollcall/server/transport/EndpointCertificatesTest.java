@@ -42,12 +42,15 @@ class EndpointCertificatesTest extends EndpointTestBase {
     void withoutAnAcceptedCertificate_theHandshakeFails(HostileCertificates.Case testCase) {
         // HostileCredentialsIT tests the same invalid certificates with each TLS version.
         assertHandshakeFails(endpoint.channel(testCase.chain()));
+        // A client that failed to send its certificate would be refused too, but as CERTIFICATE_MISSING.
+        awaitHandshakeFailure(endpoint, "CERTIFICATE_(?!MISSING)\\w+|NAMESPACE_UNKNOWN|MESSAGE_TOO_LARGE");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
     void withoutAnyCertificate_theHandshakeFails(String protocol) {
         assertHandshakeFails(endpoint.channel((Credential) null, protocol));
+        awaitHandshakeFailure(endpoint, "CERTIFICATE_MISSING");
     }
 
     @ParameterizedTest

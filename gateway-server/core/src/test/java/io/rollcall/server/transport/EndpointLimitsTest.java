@@ -129,6 +129,7 @@ class EndpointLimitsTest extends EndpointTestBase {
                         .getStatus()
                         .getCode())
                 .isEqualTo(Status.Code.UNAVAILABLE);
+        awaitHandshakeFailure(limited, "PROTOCOL_VERSION");
         limited.stub(node).heartbeat(HEARTBEAT);
     }
 
@@ -143,6 +144,7 @@ class EndpointLimitsTest extends EndpointTestBase {
                         .getStatus()
                         .getCode())
                 .isEqualTo(Status.Code.UNAVAILABLE);
+        awaitHandshakeFailure(endpoint, "MESSAGE_TOO_LARGE");
 
         startWithOptions(Map.of("max-certificate-chain-size", "32KiB"));
         limited.stub(large).heartbeat(HEARTBEAT);

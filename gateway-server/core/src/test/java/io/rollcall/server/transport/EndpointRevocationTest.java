@@ -177,6 +177,7 @@ class EndpointRevocationTest extends EndpointTestBase {
                         .getStatus()
                         .getCode())
                 .isEqualTo(Status.Code.UNAVAILABLE);
+        awaitHandshakeFailure(endpoint, "CERTIFICATE_BLOCKED");
         assertThat(echo.requestCount).hasValue(0);
         endpoint.stub(alpha.mint(alpha.nodeSpec(3))).heartbeat(HEARTBEAT);
         assertThat(otherTenant.termination).isNotDone();
@@ -208,6 +209,8 @@ class EndpointRevocationTest extends EndpointTestBase {
         pendingCall.halfClose();
 
         assertThat(finalStatus.get(30, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
+        await().untilAsserted(() -> assertThat(endpoint.listener.events())
+                .anyMatch(event -> event.endsWith("Heartbeat CREDENTIAL_REVOKED")));
         assertThat(echo.requestCount).hasValue(0);
     }
 
@@ -222,6 +225,7 @@ class EndpointRevocationTest extends EndpointTestBase {
         pendingCall.halfClose();
 
         assertThat(finalStatus.get(30, TimeUnit.SECONDS).getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
+        assertThat(finalStatus.get().getDescription()).contains("token", "expired");
         assertThat(echo.requestCount).hasValue(0);
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.transport;
 
+import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -68,5 +69,11 @@ public abstract class EndpointTestBase {
         assertThat(refused).as("the call must be refused").isNotNull();
         assertThat(TestNodePort.reason(refused)).as(refused.getMessage()).isEqualTo(expected.name());
         assertThat(refused.getStatus().getCode()).isEqualTo(RefusalStatus.code(expected));
+    }
+
+    /** Waits for the reason of a failed handshake, because the client sees only UNAVAILABLE. */
+    static void awaitHandshakeFailure(TestNodePort port, String reasonPattern) {
+        await().untilAsserted(() -> assertThat(port.listener.events())
+                .anyMatch(event -> event.matches("handshake (" + reasonPattern + ")[ :].*")));
     }
 }

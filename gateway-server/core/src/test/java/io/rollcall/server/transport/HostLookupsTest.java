@@ -41,8 +41,7 @@ class HostLookupsTest {
                 channel.shutdownNow();
             }
             for (int i = 0; i < 2; i++) {
-                var unused =
-                        HostLookups.resolve(UNRESOLVABLE, host -> new InetAddress[] {InetAddress.getLoopbackAddress()});
+                HostLookups.resolve(UNRESOLVABLE, host -> new InetAddress[] {InetAddress.getLoopbackAddress()});
             }
         } finally {
             logger.detachAppender(logged);

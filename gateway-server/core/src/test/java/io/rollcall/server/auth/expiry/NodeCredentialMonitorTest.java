@@ -153,7 +153,7 @@ class NodeCredentialMonitorTest {
         }
 
         void openStream() {
-            var unused = authenticator.registerStream(call(), RequiredCredentials.CERTIFICATE_AND_TOKEN, refusal -> {});
+            authenticator.registerStream(call(), RequiredCredentials.CERTIFICATE_AND_TOKEN, refusal -> {});
         }
 
         void disconnect() {

@@ -157,7 +157,9 @@ class IdentityInterceptorTest {
 
     @Test
     void outsideOfACall_thereIsNoCaller() {
-        assertThatThrownBy(CurrentCall::caller).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(CurrentCall::caller)
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("not serving an authenticated call");
     }
 
     private static final class FakeServerCall extends ServerCall<HeartbeatRequest, HeartbeatResponse> {

@@ -77,8 +77,9 @@ class SpiffeIdTest {
 
     @Test
     void anOverlongId_isRefused() {
-        String uri = "spiffe://example.org/ns/alpha/operator/" + "a".repeat(2048);
-
-        assertThatThrownBy(() -> SpiffeId.parse(uri)).isInstanceOf(IllegalArgumentException.class);
+        String prefix = "spiffe://example.org/ns/alpha/operator/";
+        String longest = prefix + "a".repeat(2048 - prefix.length());
+        assertThat(SpiffeId.parse(longest)).hasToString(longest);
+        assertThatThrownBy(() -> SpiffeId.parse(longest + "a")).isInstanceOf(IllegalArgumentException.class);
     }
 }

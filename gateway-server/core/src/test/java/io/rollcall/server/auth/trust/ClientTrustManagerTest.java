@@ -286,7 +286,9 @@ class ClientTrustManagerTest {
         X509Certificate outlivesItsCa = issuedByAlpha(alpha.nodeSpec(1).validity(NOW, NOW.plus(Duration.ofDays(40))));
         clock.advance(Duration.ofDays(31));
 
-        assertThatThrownBy(() -> check(outlivesItsCa)).isInstanceOf(CertificateException.class);
+        assertThatThrownBy(() -> check(outlivesItsCa))
+                .isInstanceOf(CertificateException.class)
+                .hasMessageContaining("development' expired on 2030-01-31");
     }
 
     @Test
@@ -298,7 +300,9 @@ class ClientTrustManagerTest {
     void serverCertificates_areAlwaysRefused() {
         X509Certificate[] chain = {issuedByAlpha(alpha.nodeSpec(1))};
 
-        assertThatThrownBy(() -> trust.checkServerTrusted(chain, "UNKNOWN")).isInstanceOf(CertificateException.class);
+        assertThatThrownBy(() -> trust.checkServerTrusted(chain, "UNKNOWN"))
+                .isInstanceOf(CertificateException.class)
+                .hasMessageContaining("validates only client certificates");
     }
 
     private static ClientTrustManager load(boolean dev, Path bundle) {

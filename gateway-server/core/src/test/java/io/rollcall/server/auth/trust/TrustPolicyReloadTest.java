@@ -203,10 +203,14 @@ class TrustPolicyReloadTest {
                 .hasMessageContaining("is a development CA; use a production CA, or start with --dev");
 
         Files.writeString(bundle, BadFile.expiredCaPem() + validContents.get(bundle));
-        assertThatThrownBy(() -> start("dev", "false")).isInstanceOf(StartRefusedException.class);
+        assertThatThrownBy(() -> start("dev", "false"))
+                .isInstanceOf(StartRefusedException.class)
+                .hasMessageContaining("is a development CA");
 
         Files.writeString(jwks, "no key set");
-        assertThatThrownBy(() -> start("dev", "false")).isInstanceOf(StartRefusedException.class);
+        assertThatThrownBy(() -> start("dev", "false"))
+                .isInstanceOf(StartRefusedException.class)
+                .hasMessageContaining("is a development CA");
 
         restoreFiles();
         start();

@@ -87,8 +87,10 @@ class TrustPolicyTest {
                 DevCerts.authoritySpec("alpha").subject("CN=second").validity(NOW, NOW.plus(Duration.ofDays(5)));
         second = CertificateIssuer.selfSigned(another, clock);
         issuedByFirst = certs.namespace("alpha").node(1).credential().certificate();
-        issuedBySecond =
-                second.certificate(certs.namespace("alpha").nodeSpec(2)).certificate();
+        // This certificate outlives its CA, so that only the expiry of the CA can invalidate it.
+        issuedBySecond = second.certificate(
+                        certs.namespace("alpha").nodeSpec(2).validity(NOW, NOW.plus(Duration.ofDays(30))))
+                .certificate();
         writeBundle(first, second);
         writeCrls(first.revocationList() + second.revocationList());
         load();
@@ -352,7 +354,7 @@ class TrustPolicyTest {
         clock.advance(Duration.ofDays(6));
         load();
         assertTrusted(issuedByFirst);
-        assertRefused(issuedBySecond, "");
+        assertRefused(issuedBySecond, "the CA 'CN=second' expired");
         assertThat(active.bundle().describeExpired(clock.instant()))
                 .containsExactly("'CN=second' on 2030-01-06T00:00:00Z");
         assertThat(active.bundle().describeExpired(NOW)).isEmpty();
@@ -364,7 +366,7 @@ class TrustPolicyTest {
         Files.writeString(Path.of(namespace.jwks().address()), "{\"keys\":[]}");
         load();
         assertTrusted(issuedByFirst);
-        assertRefused(issuedBySecond, "");
+        assertRefused(issuedBySecond, "the CA 'CN=second' expired");
     }
 
     @Test

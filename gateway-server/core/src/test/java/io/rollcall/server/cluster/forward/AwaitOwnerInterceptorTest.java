@@ -117,7 +117,7 @@ class AwaitOwnerInterceptorTest {
 
     @Test
     void aCall_waitsForAnOwner_andGetsOneResponse() throws Exception {
-        var unused = call();
+        call();
         elapse(Duration.ofSeconds(1));
         elapse(Duration.ofSeconds(1));
         assertThat(requests).hasSize(3);
@@ -131,7 +131,7 @@ class AwaitOwnerInterceptorTest {
 
     @Test
     void i2_aHeldCallWithRevokedCredentials_doesNotReachTheService() throws Exception {
-        var unused = call();
+        call();
         isRevoked = true;
         int before = requests.size();
         hasOwner = true;
@@ -143,7 +143,7 @@ class AwaitOwnerInterceptorTest {
 
     @Test
     void aHeldCall_isRefusedAfterTheTimeout() throws Exception {
-        var unused = call();
+        call();
         elapse(TIMEOUT.minusSeconds(1));
         assertThat(closeStatuses).isEmpty();
         elapse(Duration.ofSeconds(1));
@@ -155,7 +155,7 @@ class AwaitOwnerInterceptorTest {
     void aHealthCheck_isRefusedImmediately(String healthCheck) throws Exception {
         method = healthCheck;
 
-        var unused = call();
+        call();
 
         assertThat(closeStatuses).hasSize(1);
         assertThat(refusal()).isEqualTo(Refusal.NOT_OWNER);

@@ -613,7 +613,7 @@ final class ClusterSimulation {
                     logEvent(this + " releases its slots");
                     isLeaving = true;
                     running.cluster.publisher.reportLeaving();
-                    var unused = running.cluster.slots.leave();
+                    running.cluster.slots.leave();
                     return;
                 }
                 logEvent(this + " shuts down");
@@ -959,7 +959,7 @@ final class ClusterSimulation {
                 pending = new PendingCall(
                         change(edge, Registrations.report(node, current, term)), current, now, term, before);
             } else if (chance(0.05)) {
-                var unused = change(edge, Registrations.command(node, current + 1));
+                change(edge, Registrations.command(node, current + 1));
                 incarnation++;
                 isRegistered = false;
             } else {

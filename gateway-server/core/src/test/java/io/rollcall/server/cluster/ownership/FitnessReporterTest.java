@@ -69,7 +69,7 @@ class FitnessReporterTest {
             FakeRegistryStore store = new FakeRegistryStore();
             SteppedRegistry stepped = new SteppedRegistry(store, audit.changes(), List.of(ALPHA), List.of(), ticker);
             store.setFailing(true);
-            var unused = stepped.registry().of(ALPHA).submit(Registrations.command(1, 11));
+            stepped.registry().of(ALPHA).submit(Registrations.command(1, 11));
             stepped.turn();
             assertThat(stepped.registry().storeHealth().isWritable()).isFalse();
 

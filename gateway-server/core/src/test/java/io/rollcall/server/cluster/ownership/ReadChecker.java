@@ -49,16 +49,15 @@ final class ReadChecker {
     void read(int node, NamespaceRegistry edge, boolean withLostPosition) {
         readAsLegacyClient(edge);
         long position = seen.getOrDefault(node, 0L);
-        var unused = check(edge, position, position, "node " + node + " has seen")
+        check(edge, position, position, "node " + node + " has seen")
                 .thenAccept(revision -> seen.merge(node, revision, Math::max));
         if (withLostPosition) {
-            unused = check(edge, Long.MAX_VALUE, storedRevision.getAsLong(), "etcd had")
-                    .thenAccept(revision -> {});
+            check(edge, Long.MAX_VALUE, storedRevision.getAsLong(), "etcd had").thenAccept(revision -> {});
         }
     }
 
     private void readAsLegacyClient(NamespaceRegistry edge) {
-        var unused = check(edge, 0, answered.getOrDefault(edge, 0L), "the gateway has answered a write at");
+        check(edge, 0, answered.getOrDefault(edge, 0L), "the gateway has answered a write at");
     }
 
     private CompletableFuture<Long> check(NamespaceRegistry edge, long position, long expected, String source) {

@@ -165,7 +165,7 @@ class PeerEndpointTest {
 
     private static Status.Code callStatus(ManagedChannel channel) {
         try {
-            var unused = callOnBehalfOf(NODE, channel);
+            callOnBehalfOf(NODE, channel);
             return Status.Code.OK;
         } catch (StatusRuntimeException e) {
             return e.getStatus().getCode();
@@ -197,20 +197,25 @@ class PeerEndpointTest {
 
     @Test
     void i1_nonGatewayCertificates_areRefused() throws IOException {
-        assertThat(callStatus(channelWith(certs.namespace("alpha").node(1).credential())))
-                .isEqualTo(Status.Code.UNAVAILABLE);
-        assertThat(callStatus(channelWith(certs.namespace("alpha").operator().credential())))
-                .isEqualTo(Status.Code.UNAVAILABLE);
-        assertThat(callStatus(channelWith(certs.server())))
-                .as("a certificate without a SPIFFE ID")
-                .isEqualTo(Status.Code.UNAVAILABLE);
+        assertHandshakeFails(certs.namespace("alpha").node(1).credential(), "CERTIFICATE_PROFILE");
+        assertHandshakeFails(certs.namespace("alpha").operator().credential(), "CERTIFICATE_PROFILE");
+        assertHandshakeFails(certs.server(), "CERTIFICATE_PROFILE");
+
         CertificateIssuer unrelatedCa =
                 CertificateIssuer.selfSigned(DevCerts.authoritySpec("unrelated"), Clock.systemUTC());
-        assertThat(callStatus(channelWith(unrelatedCa.certificate(DevCerts.peer("dev")))))
-                .isEqualTo(Status.Code.UNAVAILABLE);
-        assertThat(callStatus(channelWith(certs.namespace("alpha").issuer().certificate(DevCerts.peer("dev")))))
-                .as("a tenant's CA cannot issue gateway certificates")
-                .isEqualTo(Status.Code.UNAVAILABLE);
+        assertHandshakeFails(unrelatedCa.certificate(DevCerts.peer("dev")), "CERTIFICATE_UNTRUSTED");
+        // A tenant's CA cannot issue gateway certificates.
+        assertHandshakeFails(
+                certs.namespace("alpha").issuer().certificate(DevCerts.peer("dev")), "CERTIFICATE_UNTRUSTED");
+    }
+
+    private void assertHandshakeFails(Credential credential, String reason) throws IOException {
+        int before = listener.events().size();
+        ManagedChannel channel = channelWith(credential);
+        assertThat(callStatus(channel)).isEqualTo(Status.Code.UNAVAILABLE);
+        await().untilAsserted(() -> assertThat(listener.events().stream().skip(before))
+                .anyMatch(event -> event.startsWith("handshake " + reason)));
+        channel.shutdownNow();
     }
 
     @Test
@@ -356,7 +361,11 @@ class PeerEndpointTest {
     @Test
     void calls_areNotForwardedToAGatewayWithAnUnexpectedId() {
         ManagedChannel peer = track(tls.connect(
-                new HostPort("localhost", endpoint.port()), "spiffe://rollcall.dev/ns/gateway/gateway/other"));
-        assertThatThrownBy(() -> callOnBehalfOf(NODE, peer)).isInstanceOf(StatusRuntimeException.class);
+                new HostPort("localhost", endpoint.port()),
+                "spiffe://rollcall.dev/ns/gateway/gateway/other",
+                toThisGateway()));
+        assertThatThrownBy(() -> callOnBehalfOf(NODE, peer))
+                .isInstanceOf(StatusRuntimeException.class)
+                .hasStackTraceContaining("expected to reach gateway");
     }
 }

@@ -64,7 +64,7 @@ class FreshnessMonitorTest {
     @Test
     void r2_aWatchThatDeliversNothing_raisesTheLagAlarm() throws IOException {
         EtcdRecordStore store = StoreInternals.recordStore(etcd, keys, freshness);
-        var unused = store.all(Kind.ACCOUNT, (key, json) -> {});
+        store.all(Kind.ACCOUNT, (key, json) -> {});
         assertThat(store.commit(List.of(new RecordStore.Change(Kind.ACCOUNT, "anna", null, "{}"))))
                 .isTrue();
         assertThat(alarmsAfter(ReplicaFreshness.STALE_AFTER.plusSeconds(1))).isEmpty();

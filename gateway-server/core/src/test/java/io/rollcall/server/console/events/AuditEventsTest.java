@@ -107,7 +107,8 @@ class AuditEventsTest extends AuditTrailFixture {
                 assertThat(event.address()).isEqualTo("127.0.0.1:4711");
             });
             isDiskFull = true;
-            assertThatThrownBy(() -> Registrations.register(registry.of(ALPHA), NODE_1, 2, 22));
+            assertThatThrownBy(() -> Registrations.register(registry.of(ALPHA), NODE_1, 2, 22))
+                    .hasMessageContaining("could not be written to the store");
             assertThat(find(CHANGES).events()).hasSize(1);
         }
         restart();

@@ -127,7 +127,7 @@ class KubernetesKeysTest {
     @Test
     void i4_aFetchThatDoesNotComplete_delaysNoOtherNamespace() throws Exception {
         keys.update(Map.of("slow", LOCAL), POLICY);
-        var unused = nextFetch();
+        nextFetch();
         keys.update(Map.of("slow", LOCAL, "alpha", remoteRule()), POLICY);
         nextFetch().run();
 

@@ -121,7 +121,7 @@ class EnrollmentStateTest {
     @Test
     void e4_storingARenewal_doesNotUndoARevocationThatCameInBetween() throws Exception {
         EnrolledIdentity identity = enroll(create("alpha"), "key");
-        var unused = state.identities().revoke(ADMIN, identity.namespace(), identity.name(), "stolen");
+        state.identities().revoke(ADMIN, identity.namespace(), identity.name(), "stolen");
 
         assertThat(renewAfter(Duration.ofDays(2), 1, identity).revocation()).isNotNull();
     }
@@ -148,7 +148,7 @@ class EnrollmentStateTest {
         IdentityName name = enroll(alpha, "stolen").name();
         clock.advance(Duration.ofDays(8));
         state.prune();
-        var unused = state.identities().revoke(ADMIN, alpha.ref(), name, "stolen");
+        state.identities().revoke(ADMIN, alpha.ref(), name, "stolen");
 
         state.identities().forget(ADMIN, alpha.ref(), name);
         state.prune();

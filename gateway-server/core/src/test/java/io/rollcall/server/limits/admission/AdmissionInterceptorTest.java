@@ -451,7 +451,9 @@ class AdmissionInterceptorTest {
         new TestCall().begin().complete();
         ticker.advance(Duration.ofSeconds(1));
         write();
-        assertThatThrownBy(this::write).isInstanceOf(RefusedException.class);
+        assertThatThrownBy(this::write)
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining("exceeded its write rate limit");
     }
 
     @Test

@@ -175,7 +175,7 @@ class OutOfMemoryTest {
             for (int i = 0; i < 3; i++) {
                 long before = threads.getCurrentThreadAllocatedBytes();
                 OutOfMemory.exitIfOutOfMemory(outer);
-                var unused = OutOfMemory.exitOrRefuse(error);
+                OutOfMemory.exitOrRefuse(error);
                 used = threads.getCurrentThreadAllocatedBytes() - before;
             }
             assertThat(used).isZero();

@@ -23,7 +23,7 @@ class SharedThreadsTest {
         AtomicInteger runs = new AtomicInteger();
         CountDownLatch third = new CountDownLatch(3);
         try (Closing<SharedTimer> timer = new Closing<>(new SharedTimer("timer"))) {
-            var unused = timer.executor.scheduleWithFixedDelay(
+            timer.executor.scheduleWithFixedDelay(
                     () -> {
                         third.countDown();
                         if (runs.incrementAndGet() == 1) {

@@ -137,7 +137,10 @@ class CommitInDoubtTest {
     @Test
     void d2_aCommitThatAFullEtcdRefuses_isRetracted_andTheOwnerContinues() {
         isFull = true;
-        assertThat(register(1)).isCompletedExceptionally();
+        assertThat(register(1))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining("could not be written to the store");
         assertThat(retractions).isOne();
 
         isFull = false;
@@ -147,7 +150,10 @@ class CommitInDoubtTest {
     @Test
     void d2_anAttemptInFlight_keepsTheCommitInDoubt_untilAReadShowsIt() {
         delaysNextRequest = true;
-        assertThat(register(1)).isCompletedExceptionally();
+        assertThat(register(1))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining("could not be written to the store");
         registry.turn();
 
         connection.etcd.txn(delayed);

@@ -75,7 +75,7 @@ final class EtcdStoreFixture implements Follower, AutoCloseable {
         store = gateway.store;
         store.load();
         store.follow(this);
-        var unused = ticks.scheduleWithFixedDelay(this::tick, 0, 50, TimeUnit.MILLISECONDS);
+        ticks.scheduleWithFixedDelay(this::tick, 0, 50, TimeUnit.MILLISECONDS);
     }
 
     private void tick() {

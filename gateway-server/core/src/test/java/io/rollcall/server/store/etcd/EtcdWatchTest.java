@@ -189,7 +189,7 @@ class EtcdWatchTest {
     }
 
     private void watch(long from) {
-        var unused = client.watch(ByteString.copyFromUtf8("/rollcall/"), from, new RecordingListener());
+        client.watch(ByteString.copyFromUtf8("/rollcall/"), from, new RecordingListener());
     }
 
     @Test

@@ -37,7 +37,7 @@ class ReplicaFreshnessTest {
     }
 
     private Etcd.Listener watch(EtcdRecordStore store, Kind kind) throws IOException {
-        var unused = store.all(kind, (key, json) -> {});
+        store.all(kind, (key, json) -> {});
         return etcd.listeners.get(etcd.listeners.size() - 1);
     }
 
