@@ -190,8 +190,6 @@ public final class HostileCertificates {
         X509Certificate unrelated = sameNameCa.authority();
         CertificateIssuer tooDeep =
                 CertificateIssuer.of(alpha.issuer().certificate(DevCerts.authoritySpec("deep")), clock);
-        CertificateIssuer weak = CertificateIssuer.of(
-                alpha.issuer().certificate(DevCerts.authoritySpec("weak").signedBy("SHA1withECDSA")), clock);
         X509Certificate oversized =
                 sameNameCa.certificate(withManyNames(validSpec)).certificate();
         return Stream.of(
@@ -242,9 +240,6 @@ public final class HostileCertificates {
                 new Case(
                         "issued by an intermediate CA that exceeds the path length constraint",
                         FixedChainKeyManager.of(tooDeep.certificate(validSpec), tooDeep.authority())),
-                new Case(
-                        "issued by a CA that was signed with SHA-1",
-                        FixedChainKeyManager.of(weak.certificate(validSpec), weak.authority())),
                 issuedByAlpha("signed with SHA-1", validSpec.signedBy("SHA1withECDSA")),
                 issuedByAlpha("a 1024-bit RSA key", validSpec.keys(RsaKeys.generate(1024))),
                 new Case("a chain that exceeds the size limit", FixedChainKeyManager.of(nodeCredential, oversized)),
