@@ -265,8 +265,8 @@ public final class ConfigReader {
     private Optional<NamespaceConfig> namespace(String name, JsonNode tree) {
         ConfigSection keys = new ConfigSection(tree, NAMESPACES + "." + name + ".", file.directory(), problems);
         // Read these keys so that they are not reported as unknown. They are parsed later, in namespaceSettings().
-        var unused = keys.get(QUOTAS);
-        unused = keys.get(Setting.BOOTSTRAP_POLICY.name());
+        keys.get(QUOTAS);
+        keys.get(Setting.BOOTSTRAP_POLICY.name());
         try {
             return new NamespaceReader(keys).read(name);
         } catch (IllegalArgumentException e) {
