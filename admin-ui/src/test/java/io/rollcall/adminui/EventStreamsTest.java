@@ -10,6 +10,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -214,6 +215,7 @@ class EventStreamsTest {
     }
 
     @Test
+    @Tag("long")
     void browsersThatDoNotRead_neverBlockTheWriter() throws Exception {
         try (ConsoleFixture fixture = console(ConsoleFixture.changesOnlyTimings(200))) {
             addNamespaceSilently(fixture, "alpha", 1);

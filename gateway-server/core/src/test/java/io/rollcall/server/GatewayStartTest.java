@@ -105,6 +105,7 @@ class GatewayStartTest {
     }
 
     @Test
+    @Tag("long")
     void failureAtAnyPoint_releasesAllResources() throws Exception {
         int failed = 0;
         FailingClock clock;

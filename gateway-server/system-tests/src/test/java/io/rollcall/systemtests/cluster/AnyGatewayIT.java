@@ -270,6 +270,7 @@ class AnyGatewayIT {
     }
 
     @Test
+    @Tag("long")
     void namespacesAreRebalanced_andSessionsContinue() throws Exception {
         List<MemberChannel> nodes = new ArrayList<>();
         try (InProcessGateway first = startFrozen(first(dir).nodes(oneNodePerNamespace()));
@@ -348,6 +349,7 @@ class AnyGatewayIT {
      * because their deadline is shorter than that lease.
      */
     @Test
+    @Tag("long")
     void lastSeenIsSharedWithPeers_andShutdownHandsOverSlotsFirst() throws Exception {
         try (InProcessGateway first = startFrozen(first(dir));
                 InProcessGateway other = startFrozen(second(first, dir));
@@ -401,6 +403,7 @@ class AnyGatewayIT {
     }
 
     @Test
+    @Tag("long")
     void settingsAreComparedAfterAReload_andAStoppingNonOwnerRedirectsItsNodes() throws Exception {
         try (InProcessGateway first = first(dir, "--quota-nodes=77").start();
                 InProcessGateway nonOwner = second(first, dir).start();
@@ -434,6 +437,7 @@ class AnyGatewayIT {
      * revoked certificate would own every namespace.
      */
     @Test
+    @Tag("long")
     void i2_aGatewayWithARevokedCertificate_stepsDown_andRejoinsWithANewCertificate() throws Exception {
         try (InProcessGateway first = first(dir).start()) {
             CertificateIssuer issuer = first.certs().serverIssuer();
@@ -476,6 +480,7 @@ class AnyGatewayIT {
      * the outage.
      */
     @Test
+    @Tag("long")
     void anIdleGatewayWithoutEtcd_isNotReady() throws Exception {
         try (EtcdProcess etcd = EtcdProcess.start(dir, 1);
                 InProcessGateway gateway = InProcessGateway.start(

@@ -31,6 +31,7 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,7 @@ class EtcdMaintenanceIT {
      * that the recovery steps in the alarm message work.
      */
     @Test
+    @Tag("long")
     void whenEtcdIsFull_changesAreRefused_heartbeatsContinue_andAnAlarmIsRaised() throws Exception {
         try (EtcdProcess etcd = start("etcd", "--quota-backend-bytes=4000000");
                 InProcessGateway gateway =
@@ -123,6 +125,7 @@ class EtcdMaintenanceIT {
      * catches up after reconnecting (W1).
      */
     @Test
+    @Tag("long")
     void aGatewayDisconnectedDuringACompaction_catchesUp() throws Exception {
         Semaphore relayPermit = new Semaphore(1);
         try (EtcdProcess etcd = start("etcd");
@@ -219,6 +222,7 @@ class EtcdMaintenanceIT {
 
     /** Migrates a registry from a single gateway's embedded store to etcd, and back. */
     @Test
+    @Tag("long")
     void aRegistry_canBeMigratedToEtcdAndBack() throws Exception {
         Path single = dir.resolve("single");
         try (InProcessGateway gateway = InProcessGateway.start(single, "--store", "sqlite");

@@ -138,6 +138,7 @@ class ConsoleBrowserIT {
     }
 
     @Test
+    @Tag("long")
     void tenThousandNodes_canBeFilteredAndPaged_andTheExportUsesTheFilter() throws IOException {
         open(page, "/namespaces/many");
         page.locator("#filter-text").fill(StoredNodes.NORTH);
@@ -162,6 +163,7 @@ class ConsoleBrowserIT {
      * transfers at most 20 kB.
      */
     @Test
+    @Tag("long")
     void withTenThousandNodes_theOverviewAndUpdatesTransferFewBytes() {
         var network = page.context().newCDPSession(page);
         var cache = new JsonObject();
@@ -286,6 +288,7 @@ class ConsoleBrowserIT {
     }
 
     @Test
+    @Tag("long")
     void aBrokenEventStream_reconnectsAndShowsMissedChanges() throws IOException {
         int port = URI.create(gateway.consoleUrl()).getPort();
         try (Relay relay = new Relay(port)) {
@@ -314,6 +317,7 @@ class ConsoleBrowserIT {
     }
 
     @Test
+    @Tag("long")
     void aGatewayRestart_showsDisconnected_thenRecoversWithoutAReload() throws Exception {
         open(page, "/namespaces/alpha");
         assertThat(row(page, 1)).isVisible();

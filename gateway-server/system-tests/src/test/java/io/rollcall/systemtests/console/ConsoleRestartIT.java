@@ -8,10 +8,12 @@ import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests durability (D1) for the console: accounts and sessions survive {@code kill -9}. */
+@Tag("long")
 class ConsoleRestartIT {
     @TempDir
     private Path dir;

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -90,6 +91,7 @@ class LivePagesIT extends ChromiumIT {
     }
 
     @Test
+    @Tag("long")
     void theme_followsTheSystemUntilSwitched_andIsRemembered() throws IOException {
         Page page = open(ColorScheme.DARK, 1440, "/");
         assertThat(page.locator("body")).hasCSS("background-color", "rgb(10, 13, 20)");
@@ -107,6 +109,7 @@ class LivePagesIT extends ChromiumIT {
 
     @ParameterizedTest
     @MethodSource("accountDisplays")
+    @Tag("long")
     void accountsAndTokens_canBeCreated_andANewUserCanSignIn(Display display) throws IOException {
         addTwoNamespaces();
         String user = "a.person-with-a-long-name@department.example";
@@ -145,6 +148,7 @@ class LivePagesIT extends ChromiumIT {
      * the Content Security Policy allows sign-out at the provider.
      */
     @Test
+    @Tag("long")
     void oidcSignInAndSignOut_workAcrossSites_inTwoTabs() throws Exception {
         fixture.close();
         try (FakeOidcProvider issuer = new FakeOidcProvider()) {

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the node and event pages in Chromium. */
@@ -43,6 +44,7 @@ class NodePagesIT extends ChromiumIT {
     }
 
     @Test
+    @Tag("long")
     void theApiMenu_opensWithTheKeyboard_followsTheFilter_andCopiesCommands() throws IOException {
         fixture.backend.putNamespace("vision-train", 68, SampleNodes.mixed(11, 6));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/vision-train");
@@ -68,6 +70,7 @@ class NodePagesIT extends ChromiumIT {
 
     /** Uses the accounts page, which has no live updates, to verify that copy buttons also work on static pages. */
     @Test
+    @Tag("long")
     void aCopyButton_restoresItsOwnLabel() throws IOException {
         Page page = open(ColorScheme.LIGHT, 1440, "/accounts");
         page.context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
@@ -83,6 +86,7 @@ class NodePagesIT extends ChromiumIT {
     }
 
     @Test
+    @Tag("long")
     void theLeader_theCounts_andSeveralNodes_areOnTheFirstScreen() throws IOException {
         Issue issue = new Issue(Severity.WARNING, "Node 17 failed", Instant.now(), "It is not listed", "Restart it");
         SampleEvents.fill(fixture.backend.reports(), "vision-train");
@@ -98,6 +102,7 @@ class NodePagesIT extends ChromiumIT {
     }
 
     @Test
+    @Tag("long")
     void quotas_areCollapsedUnlessNearlyFull_andKeepTheUsersChoiceAcrossUpdates() throws IOException {
         // The fake backend has a quota of 10 nodes. The page treats that quota as nearly full at 8 nodes.
         fixture.backend.putNamespace("alpha", 1, SampleNodes.nodes(1, 6, 0));
@@ -121,6 +126,7 @@ class NodePagesIT extends ChromiumIT {
     }
 
     @Test
+    @Tag("long")
     void clickingACellOfALargeNamespace_opensItsNodePage() throws IOException {
         fixture.backend.putNamespace("vision-train", 68, SampleNodes.mixed(1, 10_000));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/vision-train");

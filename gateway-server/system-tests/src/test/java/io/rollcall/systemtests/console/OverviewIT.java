@@ -9,12 +9,14 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import java.io.IOException;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests the overview page and the namespace list in Chromium, including keyboard navigation and the grid that shows one
  * cell per node.
  */
+@Tag("long")
 class OverviewIT extends ChromiumIT {
     @Test
     void theMap_updatesWithTenThousandNodes_andOpensTheClickedCell() throws IOException {

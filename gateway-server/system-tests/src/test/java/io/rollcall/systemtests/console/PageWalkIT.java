@@ -35,16 +35,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks every page for accessibility violations, horizontal overflow and script errors. The default run shows each
- * page once, and varies the theme and the window width from page to page. Under {@code scripts/test --all}, each page
- * is shown in every combination of theme and width.
+ * Checks every page for accessibility violations, horizontal overflow and script errors, in every combination of theme
+ * and window width.
  */
+@Tag("long")
 class PageWalkIT extends ChromiumIT {
     /**
      * Additional window widths at which pages are checked for overflow. 961 px is the narrowest window that shows the
      * sidebar.
      */
-    private static final List<Integer> OTHER_WIDTHS = ALL ? List.of(2560, 961, 768, 320) : List.of(961, 320);
+    private static final List<Integer> OTHER_WIDTHS = List.of(2560, 961, 768, 320);
 
     private static final String MISSING = "/nothing";
     private static final List<String> PAGES = List.of(
@@ -127,7 +127,6 @@ class PageWalkIT extends ChromiumIT {
     }
 
     @Test
-    @Tag("long")
     void pagesInOtherStates_areAccessible_andFitTheWindow() throws Exception {
         visit("empty-", "/", "/namespaces", "/accounts/admin");
         fixture.backend.enrollment().isEnabled = true;
@@ -188,7 +187,7 @@ class PageWalkIT extends ChromiumIT {
         for (String path : paths) {
             String name = screenshotPrefix
                     + (path.equals("/") ? "overview" : path.substring(1).replaceAll("\\W+", "-"));
-            for (Display display : ALL ? Display.ALL : List.of(Display.rotating(visited.size()))) {
+            for (Display display : Display.ALL) {
                 display.applyTo(page);
                 assertThat(page.navigate(url(path)).status()).as(path).isEqualTo(path.equals(MISSING) ? 404 : 200);
                 problems.addAll(PageChecks.problems(page, name + "-" + display));

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Follows docs/guides/production.md, without OpenSSL, development credentials or the setting {@code dev}. */
+@Tag("long")
 class ProductionGuideIT extends HostGuideFixture {
     private static final Pattern JOIN_TOKEN = Pattern.compile("rollcall1\\.\\S+");
 
@@ -37,7 +38,6 @@ class ProductionGuideIT extends HostGuideFixture {
     }
 
     @Test
-    @Tag("long")
     void anOperatorWithOnlyAJre_canFollowTheGuide() throws Exception {
         MemberNode alpha = join(runFiveCommands());
         run("doctor");
@@ -57,7 +57,6 @@ class ProductionGuideIT extends HostGuideFixture {
 
     /** With "sudo -u rollcall" in root's home directory, a backup must not end up in another directory. */
     @Test
-    @Tag("long")
     void aCommand_staysInAWorkingDirectoryThatItCannotRead() throws Exception {
         run("install");
 

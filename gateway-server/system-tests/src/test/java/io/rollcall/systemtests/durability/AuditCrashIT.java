@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(600)
 class AuditCrashIT {
-    private static final int CRASHES = Boolean.getBoolean("rollcall.all") ? 4 : 2;
+    private static final int CRASHES = 4;
     private static final int POWER_CUTS = Boolean.getBoolean("rollcall.all") ? 12 : 2;
 
     @TempDir
@@ -105,6 +105,7 @@ class AuditCrashIT {
 
     @Test
     @Tag("etcd")
+    @Tag("long")
     void d1_theChainsSurviveSigkillAndRestart_andNoAcknowledgedChangeIsMissing() throws Exception {
         Random random = seededRandom();
         for (int crash = 0; crash < CRASHES; crash++) {

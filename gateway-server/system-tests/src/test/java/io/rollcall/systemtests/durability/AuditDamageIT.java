@@ -56,8 +56,9 @@ class AuditDamageIT {
     }
 
     @Test
+    @Tag("long")
     void aLocaleWithNonAsciiDigits_doesNotAffectTheLog_whichContinuesAfterARestart() throws Exception {
-        assertLogContinuesWithLocale("-Duser.language=ar -Duser.country=EG", Boolean.getBoolean("rollcall.all"));
+        assertLogContinuesWithLocale("-Duser.language=ar -Duser.country=EG");
     }
 
     @Tag("long")
@@ -69,10 +70,10 @@ class AuditDamageIT {
                 "-Duser.language=tr -Duser.country=TR"
             })
     void otherLocales_doNotAffectTheLog(String properties) throws Exception {
-        assertLogContinuesWithLocale(properties, true);
+        assertLogContinuesWithLocale(properties);
     }
 
-    private void assertLogContinuesWithLocale(String properties, boolean restartWithSameLocale) throws Exception {
+    private void assertLogContinuesWithLocale(String properties) throws Exception {
         GatewayJvm jvm = new GatewayJvm().environment(Map.of("JAVA_TOOL_OPTIONS", properties, "LC_ALL", "C.UTF-8"));
         GatewayBuilder builder = GatewayBuilder.in(dir);
         AuditLines audit = new AuditLines(dir.resolve("data"));
@@ -82,7 +83,7 @@ class AuditDamageIT {
             before = audit.text();
             gateway.process().kill();
         }
-        try (RunningGateway gateway = restartWithSameLocale ? builder.startProcess(jvm) : builder.start()) {
+        try (RunningGateway gateway = builder.startProcess(jvm)) {
             register(gateway, 2);
             gateway.shutDown();
         }

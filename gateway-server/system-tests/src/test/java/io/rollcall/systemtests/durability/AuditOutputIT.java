@@ -80,6 +80,7 @@ class AuditOutputIT {
     }
 
     @Test
+    @Tag("long")
     void standardOutput_receivesEveryRecord_upToTheShutdown() throws Exception {
         try (GatewayProcess gateway = GatewayProcess.start(dir, "--audit-stdout=true")) {
             registerNode(gateway, 1);

@@ -20,6 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
@@ -193,6 +194,7 @@ class AuditVerifyIT {
     }
 
     @Test
+    @Tag("long")
     void invalidArguments_areReported() throws Exception {
         assertThat(script(copy, "--head", "17:abc")).satisfies(result -> {
             assertThat(result.exit()).isEqualTo(2);

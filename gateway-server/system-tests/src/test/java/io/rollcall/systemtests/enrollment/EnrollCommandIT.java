@@ -287,6 +287,7 @@ class EnrollCommandIT {
 
     @ParameterizedTest
     @CsvSource({"600, (clock_skew)", "200, are not valid until", "-200, expire at"})
+    @Tag("long")
     void clockSkew_isReported_alsoIfTheGatewayToleratesIt(int seconds, String message) throws Exception {
         token = admin.token(admin.newNamespace(new NamespaceSettings(Duration.ofSeconds(30), false, null, "once")), 1);
         gateway.clock().stepWallClock(Duration.ofSeconds(seconds));

@@ -63,6 +63,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * retrying.
  */
 @ExtendWith(GrpcLogLevel.class)
+@Tag("long")
 class ClientFaultsIT {
     /**
      * The registration timeout. It is deliberately very long, so that the test itself times out if the client keeps
@@ -334,7 +335,6 @@ class ClientFaultsIT {
     }
 
     @Test
-    @Tag("long")
     void aNewCertificateThatIsNotValidYet_isUsedOnceItIsValid(@TempDir Path testDir) throws Exception {
         Caller caller = new Caller(testDir);
         try (Relay relay = new Relay(gateway.port());

@@ -267,6 +267,7 @@ class CommandLineIT {
     }
 
     @Test
+    @Tag("long")
     void anInterruptedJoin_deregistersTheNode() throws Exception {
         try (ChildProcess join =
                 gateway.commandLine(node("beta", 1), "join", "--json", "--timeout", "60", "--ip", "node-1.example")) {

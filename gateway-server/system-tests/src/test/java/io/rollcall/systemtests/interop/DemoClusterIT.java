@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that a running cluster does not depend on the gateway. A cluster of demo nodes must keep its leader and keep
  * working while the gateway is down.
  */
+@Tag("long")
 class DemoClusterIT {
     private static final int NODES = 2;
     private static final Pattern REPORT = Pattern.compile(": the (replicated counter is \\d+|view has 2 members.*)");
@@ -146,7 +147,6 @@ class DemoClusterIT {
     }
 
     @Test
-    @Tag("long")
     @Tag("alone")
     void aRatisGroupKeepsItsLeader_whileItsKilledGatewayIsDownForManyNodeTimeouts() throws Exception {
         GatewayBuilder builder = GatewayBuilder.in(dir).options("--heartbeat-interval", "1s", "--node-timeout", "8s");
@@ -154,7 +154,6 @@ class DemoClusterIT {
     }
 
     @Test
-    @Tag("long")
     void aDemoNode_leavesAndExitsWithZeroAfterSigterm() throws Exception {
         try (RunningGateway gateway = GatewayBuilder.in(dir).start();
                 GatewayClient observer = newObserver(gateway);
@@ -167,7 +166,6 @@ class DemoClusterIT {
     }
 
     @Test
-    @Tag("long")
     void theFleet_stopsItsNodesAndExitsWithZeroAfterSigterm() throws Exception {
         try (RunningGateway gateway = GatewayBuilder.in(dir).start();
                 ChildProcess fleet = ChildProcess.java(

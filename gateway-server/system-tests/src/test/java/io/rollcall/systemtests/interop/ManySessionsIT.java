@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that the Java client shares threads among many node sessions in one JVM, even though each session has its own
  * certificate and connection.
  */
+@Tag("long")
 class ManySessionsIT {
     /**
      * The maximum number of additional threads that the JVM may start while the sessions are created. This margin
@@ -58,7 +59,6 @@ class ManySessionsIT {
      * in a separate process so that the gateway's memory is not counted.
      */
     @Test
-    @Tag("long")
     @Tag("alone")
     void aThousandSessions_loseNoHeartbeat() throws Exception {
         ClientResources resources = new ClientResources();

@@ -198,6 +198,7 @@ class CheckConfigIT {
 
     @ParameterizedTest(name = "{0}: {1}")
     @MethodSource("faults")
+    @Tag("long")
     void aFault_isReportedAsAStartReportsIt(Effect effect, String text, Fault fault) throws IOException {
         fault.apply(this);
         Result result = check();

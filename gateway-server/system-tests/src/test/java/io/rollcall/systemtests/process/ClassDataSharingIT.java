@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the JVM's class data sharing (CDS) archive, which speeds up startup. If the archive is valid, the gateway must
  * use it. If the archive is invalid, the gateway must start normally without printing a warning.
  */
+@Tag("long")
 class ClassDataSharingIT {
     private static final Path TARGET = Checkout.path("gateway-server/core/target");
     private static final String FROM_THE_ARCHIVE = "source: shared objects file";
@@ -133,7 +134,6 @@ class ClassDataSharingIT {
                 .anyMatch(line -> line.contains(" picocli.CommandLine "));
     }
 
-    @Tag("long")
     @Test
     void testGateways_loadTheirClassesFromTheArchive(@TempDir Path dir) throws Exception {
         try (GatewayProcess gateway = GatewayBuilder.in(dir).startProcess(loggingClassLoads())) {

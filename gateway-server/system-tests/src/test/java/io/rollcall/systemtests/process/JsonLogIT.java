@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a gateway process with {@code log-format: json} writes only JSON to standard error. */
+@Tag("long")
 class JsonLogIT {
     private static final ObjectReader ENTRY = new ObjectMapper()
             .readerFor(new TypeReference<Map<String, String>>() {})
@@ -101,7 +102,6 @@ class JsonLogIT {
     }
 
     @Test
-    @Tag("long")
     void aFailedStart_isLoggedAsJson() throws Exception {
         TenantFiles files = new TenantFiles(dir);
         TenantFiles.write(files.key, "not a key");
@@ -118,7 +118,6 @@ class JsonLogIT {
 
     @ParameterizedTest(name = "in the file: {0}")
     @ValueSource(booleans = {false, true})
-    @Tag("long")
     void anInvalidConfiguration_isLoggedAsJson(boolean isInFile) throws Exception {
         Path file = Files.writeString(dir.resolve("gateway.yaml"), isInFile ? "log-format: json\n" : "{");
         try (ChildProcess gateway =
@@ -130,7 +129,6 @@ class JsonLogIT {
     }
 
     @Test
-    @Tag("long")
     void theTextFormat_doesNotLoadTheJsonEncoder() throws Exception {
         Path classes = dir.resolve("classes.log");
         List<String> options = GatewayJvm.shippedOptions();

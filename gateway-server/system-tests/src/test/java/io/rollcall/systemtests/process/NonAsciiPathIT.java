@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * paths in that locale. The gateway must report the problem and suggest a fix, whether the path comes from an option,
  * the configuration file or the working directory.
  */
+@Tag("long")
 class NonAsciiPathIT {
     private static final String REMEDY =
             "cannot be represented in the file name encoding ANSI_X3.4-1968 of the current locale; set LC_ALL=C.UTF-8";
@@ -106,7 +107,6 @@ class NonAsciiPathIT {
         assertRefused(inLocale("C").command("audit", "verify", data), 2, "(the path has characters");
     }
 
-    @Tag("long")
     @Test
     void withAUtf8Locale_theGatewayStarts() throws Exception {
         try (ChildProcess gateway =

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Opens connections until the gateway runs out of file descriptors. The gateway must raise a single alarm, log no stack
  * traces or misleading errors, and recover when the connections close.
  */
+@Tag("long")
 class OpenFilesIT {
     private static final String ALARM = "Alarms gateway: too many files are open in this process";
     private static final int LIMIT = 260;
@@ -70,9 +72,7 @@ class OpenFilesIT {
                 assertThat(StatsCalls.refusal(existingChannel.channel()))
                         .as("existing connections keep working")
                         .isEmpty();
-                if (Boolean.getBoolean("rollcall.all")) {
-                    Thread.sleep(ACCEPT_RETRY_WAIT.toMillis());
-                }
+                Thread.sleep(ACCEPT_RETRY_WAIT.toMillis());
             } finally {
                 for (Socket socket : sockets) {
                     socket.close();

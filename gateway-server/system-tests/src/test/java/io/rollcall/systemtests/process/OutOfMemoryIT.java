@@ -47,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests a real gateway that runs out of memory. The gateway must either exit with code 3 or refuse the call that needed
  * the memory, and acknowledged changes must survive (D1).
  */
+@Tag("long")
 class OutOfMemoryIT {
     /**
      * The timeout of the gateway's watchdog, which terminates the process when a thread hangs. The timeout is longer
@@ -87,7 +88,6 @@ class OutOfMemoryIT {
         assertExitsWithCode3(thread, FailureMode.HEAP);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -110,7 +110,6 @@ class OutOfMemoryIT {
      * The background threads listed below do not work on behalf of a particular call. When one of them runs out of
      * direct memory, there is no call to refuse, so the process must exit.
      */
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -167,7 +166,6 @@ class OutOfMemoryIT {
      * that fills the heap swallows the {@code OutOfMemoryError}, and the JVM runs without
      * {@code -XX:+ExitOnOutOfMemoryError}.
      */
-    @Tag("long")
     @Test
     void d1_aFullHeap_exitsTheProcess_regardlessOfJvmOptions() throws Exception {
         try (GatewayProcess gateway = startFailingGateway("nobody", FailureMode.FULL_HEAP);
@@ -200,7 +198,6 @@ class OutOfMemoryIT {
      * Exhausts direct memory without fault injection. A node sends requests but never reads the replies, so unread
      * replies accumulate in the gateway until no memory is left for the next one.
      */
-    @Tag("long")
     @Test
     void aNodeThatReadsNoReplies_isRefusedWhenDirectMemoryRunsOut_andTheProcessSurvives() throws Exception {
         List<String> options = new ArrayList<>(SharedClasses.options());
@@ -268,7 +265,6 @@ class OutOfMemoryIT {
         return connection.flush();
     }
 
-    @Tag("long")
     @Test
     void otherErrorsDuringACall_areInternalErrors_andTheProcessSurvives() throws Exception {
         try (GatewayProcess gateway = startFailingGateway("gateway-net", FailureMode.BUG);

@@ -152,6 +152,7 @@ class StartFailureIT {
     }
 
     @Test
+    @Tag("long")
     void anErrorDuringStartup_exitsTheProcess() throws Exception {
         assertRefused(
                 startFailingGateway(FailingStartGateway.FailureMode.LINKAGE),
@@ -191,6 +192,7 @@ class StartFailureIT {
     }
 
     @Test
+    @Tag("long")
     void anInvalidTemporaryDirectory_isReported_andNothingIsOpened() throws Exception {
         assertNativeLibraryFailure(Files.createFile(dir.resolve("file")), "java.io.tmpdir", "SQLite");
     }
@@ -228,6 +230,7 @@ class StartFailureIT {
     }
 
     @Test
+    @Tag("long")
     void aBackupWithoutItsNativeLibrary_fails_withoutBlamingTheStore() throws Exception {
         Files.createDirectories(dir.resolve("data"));
         Files.write(data("registry.db"), new byte[0]);
@@ -253,6 +256,7 @@ class StartFailureIT {
      * that the audit log was tampered with.
      */
     @Test
+    @Tag("long")
     void auditVerifyWithAMissingJar_reportsAnInternalErrorInsteadOfTampering() throws Exception {
         List<String> classPath = new ArrayList<>();
         Path target = Checkout.path("gateway-server/core/target");

@@ -16,6 +16,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ class StartPreconditionsIT {
     }
 
     @Test
+    @Tag("long")
     void aDirectoryLockedByAnotherGateway_isRefused_withThatGatewaysPid() throws Exception {
         try (GatewayProcess gateway = GatewayProcess.start(dir)) {
             assertThat(startupError())

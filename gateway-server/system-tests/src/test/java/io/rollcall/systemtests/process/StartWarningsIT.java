@@ -16,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that the gateway warns at startup about problems in its environment, such as an ignored SIGHUP signal, a low
  * open file limit, or a private key that other users can read.
  */
+@Tag("long")
 class StartWarningsIT {
 
     @TempDir

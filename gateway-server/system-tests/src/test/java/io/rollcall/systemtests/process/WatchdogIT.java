@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * full disk must not trigger the watchdog.
  */
 @Timeout(300)
+@Tag("long")
 class WatchdogIT {
     private static final String PRODUCTION_TIMEOUT_SECONDS = "30";
 
@@ -82,7 +83,6 @@ class WatchdogIT {
      * This test is timing-sensitive. The process exits three seconds after the watchdog raises its alarm, and the test
      * must run the health probes within that time.
      */
-    @Tag("long")
     @Tag("alone")
     @ParameterizedTest
     @ValueSource(strings = {"gateway-reload", "lease-sweeper", "gateway-credentials", "gateway-timers"})
@@ -121,14 +121,12 @@ class WatchdogIT {
      * Simulates a process pause, a full disk and a slow commit. Each lasts at least 4 s, which is longer than the
      * watchdog timeout of 3 s.
      */
-    @Tag("long")
     @Tag("alone")
     @Test
     void d3_aPauseASlowStoreAndAFullDisk_doNotTriggerTheWatchdog() throws Exception {
         assertSurvivesDisturbances("3", 4);
     }
 
-    @Tag("long")
     @Test
     void d3_minuteLongDisturbances_doNotTriggerTheWatchdog() throws Exception {
         assertSurvivesDisturbances(PRODUCTION_TIMEOUT_SECONDS, 60);

@@ -192,6 +192,7 @@ class HostileHttp2IT {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("noOpFrames")
+    @Tag("long")
     void aFloodOfNoOpFrames_doesNotAffectOtherClients(String label, int type, int stream, byte[] payload)
             throws Exception {
         byte[] call = RawHttp2.call(STATS, token());
@@ -326,6 +327,7 @@ class HostileHttp2IT {
      * rather than queue acknowledgments without limit.
      */
     @Test
+    @Tag("long")
     void aSettingsFlood_closesTheConnection() throws Exception {
         ByteBuffer settingsFrames = ByteBuffer.allocate(9_000);
         while (settingsFrames.hasRemaining()) {

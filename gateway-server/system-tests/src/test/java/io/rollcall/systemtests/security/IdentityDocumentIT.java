@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * commands, and verifies that the gateway accepts the resulting credentials.
  */
 @Timeout(300)
+@Tag("long")
 class IdentityDocumentIT {
     private static final Path DOCUMENT = Checkout.path("docs/guides/identity.md");
 

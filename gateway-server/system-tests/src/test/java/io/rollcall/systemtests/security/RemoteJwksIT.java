@@ -283,6 +283,7 @@ class RemoteJwksIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void i3_afterTheOutageTolerance_allTokensAreRefused_untilTheEndpointRecovers(Outage outage) throws Exception {
         exceedTolerance(outage);
     }
@@ -326,6 +327,7 @@ class RemoteJwksIT {
 
     /** Verifies that reordering the keys in the JWKS does not cause an audit event or close any stream. */
     @Test
+    @Tag("long")
     void reorderedKeys_areNotTreatedAsAChange() throws Exception {
         AuditLines audit = new AuditLines(gateway.dataDir());
         int earlier = audit.all().size();
@@ -347,6 +349,7 @@ class RemoteJwksIT {
     }
 
     @Test
+    @Tag("long")
     void aJwksServerWithAPrivateCa_isTrustedOnlyIfJwksCaContainsThatCa() throws Exception {
         ConsoleHttp console = signIn();
         CertificateIssuer privateCa = TenantFiles.newAuthority("private");
