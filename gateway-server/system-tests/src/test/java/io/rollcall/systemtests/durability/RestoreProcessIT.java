@@ -88,8 +88,9 @@ class RestoreProcessIT {
         Breakpoint.killAt(step, arguments, dir);
     }
 
+    /** The steps depend only on the target, because both stores write the same format. */
     @ParameterizedTest
-    @CsvSource({"sqlite,sqlite", "sqlite,etcd", "etcd,etcd", "etcd,sqlite"})
+    @CsvSource({"sqlite,etcd", "etcd,sqlite"})
     void d3_aRestoreThatIsKilledAtEachStep_keepsGatewaysOut_untilItIsRepeated(String from, String to) throws Exception {
         GatewayBuilder source = gateway("source", from);
         // A large namespace gives a restore into etcd a second batch.
