@@ -115,6 +115,10 @@ class AdviceIT {
             NodeCalls.listed(genuine);
             assertThat(admin.page(api)).contains("done").doesNotContain("failed");
             NodeCalls.register(genuine, 1, 1);
+            refuse(new MemberChannel(gateway, alpha.node(1).credential(), null), 1);
+            awaitAdvice(admin, "alpha", 1, "TOKEN_MISSING");
+            gateway.elapse(Duration.ofMinutes(1));
+            NodeCalls.heartbeat(genuine, 1, 1);
             gateway.elapse(Duration.ofMinutes(3));
             awaitAdvice(admin, "alpha", 1, "stopped sending heartbeats", "check that the node is running");
         }
