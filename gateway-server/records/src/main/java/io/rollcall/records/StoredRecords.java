@@ -131,8 +131,7 @@ public final class StoredRecords<T> {
                 try {
                     latest = store.get(kind, key);
                 } catch (IOException e) {
-                    log.warn(
-                            "Cannot read a console {} record; using the last reported value: {}", kind, e.getMessage());
+                    log.warn("Cannot read a stored {} record; using the last reported value: {}", kind, e.getMessage());
                 }
             }
             try {
@@ -220,7 +219,7 @@ public final class StoredRecords<T> {
                 return false;
             } catch (IOException e) {
                 log.warn(
-                        "Cannot store a change to a console {} record, so it will be lost when the gateway restarts: {}",
+                        "Cannot store a change to a {} record, so it will be lost when the gateway restarts: {}",
                         kind,
                         e.getMessage());
                 cache(key, value, cachedJson(key));

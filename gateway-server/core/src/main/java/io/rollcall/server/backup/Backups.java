@@ -156,6 +156,7 @@ public final class Backups implements Closeable {
                 Everything after %1$s is undone, including revocations, certificate blocks, uses of join tokens,
                 password changes and deletions. To find what you must repeat, read the audit log of each old gateway:
                   rollcall-gateway audit export OLD_DATA_DIR --since %1$s
+                If that directory has moved from SQLite to etcd, specify OLD_DATA_DIR/registry.db instead.
                 The new registry id is %4$s. Start gateways on this store after all old gateways have stopped.""".formatted(backup.time(), store.name(), backup.summary(), registryId);
         return backup.hasManagedNamespaces()
                 ? report + "\nThe gateways need the master key that was in use when the backup was made."

@@ -159,7 +159,8 @@ final class EtcdMaintenance {
                     "the gateways do not compact etcd's history, because other applications also store keys in etcd",
                     "etcd will run out of space unless its history is compacted in some other way",
                     "either set etcd-compact to 'on', or enable auto-compaction in etcd"
-                            + " (--auto-compaction-retention=10m) and set etcd-compact to 'off'");
+                            + " (--auto-compaction-retention=10m) and set etcd-compact to 'off'. If the keys"
+                            + " are left from before a restore, you can delete the old etcd-prefix instead");
         } catch (IOException e) {
             log.warn("failed to compact the etcd history; retrying in five minutes: {}", e.getMessage());
         }

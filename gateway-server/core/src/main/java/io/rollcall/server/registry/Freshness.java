@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Reports whether this gateway's copy of the shared state is up to date (R2). That state consists of the registry and
- * the console's records, such as accounts and blocked certificates. A copy is in one of three conditions:
+ * the other records, such as accounts and blocked certificates. A copy is in one of three conditions:
  *
  * <ul>
  * <li><b>Current:</b> the store has confirmed the copy within the last few seconds.

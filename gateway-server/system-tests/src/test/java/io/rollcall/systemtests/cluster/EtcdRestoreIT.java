@@ -109,7 +109,7 @@ class EtcdRestoreIT {
 
             snapshot.restoreWithBump(true);
 
-            gateway.awaitLogged("etcd has lost a change to the console's");
+            gateway.awaitLogged("etcd has lost a change to a record");
             await().untilAsserted(
                             () -> assertThat(ConsoleHttp.scrape(gateway)).contains("type=\"etcd_rolled_back\"} 1.0"));
             assertThat(listed(node2)).isEmpty();

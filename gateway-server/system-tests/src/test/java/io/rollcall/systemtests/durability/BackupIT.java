@@ -64,6 +64,32 @@ class BackupIT {
         backUpAndRestore(from, to);
     }
 
+    @Test
+    @Tag("long")
+    void aDirectoryThatMovesToEtcd_keepsItsOldAuditLog_andAChangeOfThePrefixIsLogged() throws Exception {
+        String backup = dir.resolve("backup.zip").toString();
+        try (InProcessGateway gateway = gateway("a", "sqlite").start()) {
+            ConsoleHttp admin = new ConsoleHttp(gateway);
+            configure(gateway, admin);
+            run(0, gateway("a", "sqlite"), "backup", backup);
+            block(gateway, admin, 5);
+        }
+
+        assertThat(run(0, gateway("a", "etcd"), "restore", backup)).contains("OLD_DATA_DIR/registry.db");
+        try (InProcessGateway gateway = gateway("a", "etcd").start()) {
+            assertThat(gateway.log()).noneMatch(line -> line.contains("check etcd-prefix"));
+            ByteArrayOutputStream old = new ByteArrayOutputStream();
+            AuditExport.write(new AuditSource(dir.resolve("a/data/registry.db")), "", Instant.EPOCH, old);
+            assertThat(old.toString(StandardCharsets.UTF_8)).contains("alpha/node/5");
+        }
+
+        GatewayBuilder moved = gateway("a", "etcd").options(newPrefix);
+        run(0, moved, "restore", backup);
+        try (InProcessGateway gateway = moved.start()) {
+            assertThat(gateway.log()).anyMatch(line -> line.contains("check etcd-prefix"));
+        }
+    }
+
     private GatewayBuilder emptyTarget(String store) {
         GatewayBuilder target = gateway("b", store).certs(DevCerts.in(dir.resolve("a/certs")));
         return store.equals("etcd") ? target.options(newPrefix) : target;

@@ -71,8 +71,13 @@ public final class RollbackDetector {
                             + " in the data directory");
         } else if (!saved.registry().isEmpty() && isAdopted()) {
             replacedIds.add(saved.registry());
-        } else {
-            replacedIds.clear(); // an unrelated registry
+        } else if (!saved.registry().isEmpty()) {
+            log.warn(
+                    "this gateway used the registry {} before, and now uses {}; unless you have just restored a backup,"
+                            + " check etcd-prefix and etcd-endpoints, because revocations may have been undone",
+                    saved.registry(),
+                    registryId);
+            replacedIds.clear();
         }
         check();
         isSaveUrgent.set(true);
@@ -151,8 +156,7 @@ public final class RollbackDetector {
         return "etcd has lost "
                 + keys.commitNamespace(key)
                         .map(namespace -> "revision " + expected.revision() + " of namespace " + namespace)
-                        .orElse(
-                                "a change to the console's accounts, sessions, API tokens, certificate blocks or quotas");
+                        .orElse("a change to a record, such as a CA, a revocation or an account");
     }
 
     private void remember(KeyValue value) throws IOException {

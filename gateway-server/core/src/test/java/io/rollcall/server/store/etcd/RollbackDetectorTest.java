@@ -174,7 +174,7 @@ class RollbackDetectorTest {
         restore(snapshot);
         writeConsole("new", Kind.SESSION, null, "anna");
 
-        assertRefused("b", "a change to the console's accounts");
+        assertRefused("b", "a change to a record");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.StoreContent;
 import io.rollcall.server.store.testing.ScriptedNamespace;
 import java.io.IOException;
@@ -50,7 +51,7 @@ class StoreCopyTest {
         List<StoreContent> copies = new ArrayList<>();
         AtomicBoolean stop = new AtomicBoolean();
         CountDownLatch written = new CountDownLatch(1);
-        try (RegistryStore store = open(dir)) {
+        try (SqliteStore store = SqliteStore.open(dir, new SecureRandom())) {
             store.commit(List.of(alpha.register(1, 1).take()));
             CompletableFuture<Void> writing = CompletableFuture.runAsync(() -> {
                 Random random = new Random(5);
@@ -74,14 +75,20 @@ class StoreCopyTest {
             // Loading verifies that no row is missing and that the history ends at the current revision.
             long revision = copies.get(i).namespaces().get(alpha.name()).state().revision();
             assertThat(revision).isGreaterThanOrEqualTo(last);
+            assertThat(Long.parseLong(copies.get(i).records().get(0).json()))
+                    .as("the revision at which the record was written")
+                    .isLessThanOrEqualTo(revision);
             last = revision;
         }
         assertThat(last).isGreaterThan(1);
     }
 
-    private void commit(RegistryStore store, Random random) {
+    private void commit(SqliteStore store, Random random) {
         try {
             store.commit(List.of(alpha.changeAtRandom(random, 5).take()));
+            RawRecord record = new RawRecord(
+                    "TEST", "revision", Long.toString(alpha.state().revision()));
+            store.database().commit(connection -> SqliteRecordStore.put(connection, record));
         } catch (IOException e) {
             throw new AssertionError(e);
         }
