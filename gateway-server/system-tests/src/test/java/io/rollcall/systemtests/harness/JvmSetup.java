@@ -14,9 +14,9 @@ import org.slf4j.LoggerFactory;
 public final class JvmSetup implements LauncherSessionListener {
     /**
      * How long a test waits for an expected event. This timeout is meant only to detect hangs, not to check
-     * performance.
+     * performance. Some long tests wait for a whole rolling upgrade or build, so their limit is higher.
      */
-    public static final Duration TIMEOUT = Duration.ofSeconds(90);
+    public static final Duration TIMEOUT = Duration.ofSeconds(Boolean.getBoolean("rollcall.all") ? 180 : 90);
 
     @Override
     public void launcherSessionOpened(LauncherSession session) {
