@@ -8,10 +8,12 @@ import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.util.List;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Tests that malformed requests cause neither an internal error nor a stack trace in the log. */
+@Tag("long")
 class MalformedRequestsTest extends ConsoleTest {
     private static final String FORM = "Content-Type: application/x-www-form-urlencoded";
     private static final String HUGE = "99999999999999999999";

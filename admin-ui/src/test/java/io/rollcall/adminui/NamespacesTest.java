@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the server filters, sorts and paginates the namespace list, and which page a search redirects to. */
@@ -57,6 +58,7 @@ class NamespacesTest extends ConsoleTest {
     }
 
     @Test
+    @Tag("long")
     void refresh_isCachedPerQuery() {
         assertThat(browser.get("/namespaces?q=alpha", "HX-Request", "true").body())
                 .contains("ns-alpha");

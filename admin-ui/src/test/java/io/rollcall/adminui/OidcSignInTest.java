@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -465,6 +466,7 @@ class OidcSignInTest {
     }
 
     @Test
+    @Tag("long")
     void metadataThatIsTooLarge_orOfAnotherIssuer_isRefused() {
         Browser browser = fixture.newBrowser();
         provider.editMetadata = metadata -> metadata + " ".repeat(300 << 10);

@@ -24,6 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the content and the response headers of the console's pages and JSON API. */
@@ -275,6 +276,7 @@ class PagesTest extends ConsoleTest {
     }
 
     @Test
+    @Tag("long")
     void rsaKeys_areSupported_andAWrongKeyGivesAClearError() throws Exception {
         Certificates rsa = Certificates.writeTo(directory, "RSA");
         try (AdminConsole console =

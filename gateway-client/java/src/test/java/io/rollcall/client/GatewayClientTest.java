@@ -313,6 +313,7 @@ class GatewayClientTest {
     }
 
     @Test
+    @Tag("long")
     void sessionThreads_areSharedDaemons_andTerminateAfterTheLastSession() {
         try (FakeGateway gateway = FakeGateway.start()) {
             gateway.heartbeatInterval(Duration.ofMillis(500));

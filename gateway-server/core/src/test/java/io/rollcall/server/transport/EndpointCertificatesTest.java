@@ -14,6 +14,7 @@ import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HealthCheckRequest;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -39,6 +40,7 @@ class EndpointCertificatesTest extends EndpointTestBase {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("invalidCertificates")
+    @Tag("long")
     void withoutAnAcceptedCertificate_theHandshakeFails(HostileCertificates.Case testCase) {
         // HostileCredentialsIT tests the same invalid certificates with each TLS version.
         assertHandshakeFails(endpoint.channel(testCase.chain()));

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -66,6 +67,7 @@ class WatchServiceTest {
     }
 
     @Test
+    @Tag("long")
     void w1_aWatcherDisconnectedAHundredTimes_appliesExactlyTheHistory() throws Exception {
         try (WatchTestServer server = new WatchTestServer(1 << 20)) {
             Replay replay = new Replay();

@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs {@link ClusterSimulation} with many seeds: 100 by default, and 5,000 under {@code scripts/test --all}. Set
+ * Runs {@link ClusterSimulation} with many seeds: 50 by default, and 5,000 under {@code scripts/test --all}. Set
  * {@code -Drollcall.seeds=…} to use another number.
  */
 class ClusterSimulationTest {
     private static final int SEEDS =
-            Integer.getInteger("rollcall.seeds", Boolean.getBoolean("rollcall.all") ? 5_000 : 100);
+            Integer.getInteger("rollcall.seeds", Boolean.getBoolean("rollcall.all") ? 5_000 : 50);
     private static final int STEPS = 150;
 
     @Test
