@@ -7,6 +7,7 @@ import static io.rollcall.systemtests.harness.NodeCalls.register;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.server.console.events.ReplicatedEvents;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
@@ -38,6 +39,9 @@ class ClusterEventsIT {
                     .containsOnlyOnce("Node 1 registered")
                     .doesNotContain("not recorded here");
 
+            // Gateways poll the owners, so an owner that stops within a second of its start is never named.
+            await().during(ReplicatedEvents.OWNER_CHECK_INTERVAL.multipliedBy(3))
+                    .until(() -> console.page("/gateways").contains(":" + first.port()));
             first.shutDown();
             register(node2, 2, 22);
             await().untilAsserted(() -> assertThat(console.page("/events"))

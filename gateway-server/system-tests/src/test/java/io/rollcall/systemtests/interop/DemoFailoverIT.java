@@ -40,8 +40,11 @@ class DemoFailoverIT {
             }
             int first = awaitLeaderOtherThan(observer, 0);
             nodes.get(first - 1).kill();
-            int second = awaitLeaderOtherThan(observer, first);
-            nodes.get(second - 1).awaitLine("alpha/node-" + second + ": " + report);
+            // The leader can change again. A JGroups member that missed the last view leads alone until the merge.
+            await("the new leader to report its work").until(() -> {
+                int second = awaitLeaderOtherThan(observer, first);
+                return nodes.get(second - 1).lines().stream().anyMatch(line -> line.contains(report));
+            });
         } finally {
             nodes.forEach(ChildProcess::close);
         }
