@@ -29,7 +29,7 @@ class BootstrapRaceIT {
     private static final int NODES = 200;
     private static final int NAMESPACES = Boolean.getBoolean("rollcall.all") ? 5 : 1;
     private static final int ROUNDS_PER_NAMESPACE = 10;
-    private static final int ROUNDS_WITH_LOST_REPLIES = Boolean.getBoolean("rollcall.all") ? 10 : 3;
+    private static final int ROUNDS_WITH_LOST_REPLIES = 10;
 
     @TempDir
     private static Path dir;
@@ -70,6 +70,7 @@ class BootstrapRaceIT {
     }
 
     @Test
+    @Tag("long")
     void b1_whenRepliesAreLost_retriesReturnTheGrantToTheSameNode() throws Exception {
         try (RacingNodes racers = racers("lost")) {
             for (int round = 1; round <= ROUNDS_WITH_LOST_REPLIES; round++) {

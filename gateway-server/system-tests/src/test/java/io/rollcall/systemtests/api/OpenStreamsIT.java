@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(900)
+@Tag("long")
 class OpenStreamsIT {
     private static final String SERVICE = "rollcall.v1.GatewayService/";
     private static final String SLOWEST = "UNFINISHED_REGISTRATION";
@@ -199,7 +200,6 @@ class OpenStreamsIT {
         assertBounded(kind);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @EnumSource(names = SLOWEST)
     void streamsOfTheSlowestKind_areAlsoBounded(Kind kind) throws Exception {
@@ -268,7 +268,6 @@ class OpenStreamsIT {
     /** Unlike the tests above, this test starts a gateway with the default memory quotas. */
     @ParameterizedTest
     @EnumSource
-    @Tag("long")
     void theMaximumNumberOfStreams_leaksNoMemory(Kind kind) throws Exception {
         int maxStreams = 26_000;
         try (GatewayProcess gateway = start(dir.resolve(kind.name()));

@@ -174,6 +174,7 @@ class EtcdMaintenanceIT {
      * {@code adopt-restore} (D3).
      */
     @Test
+    @Tag("long")
     void aRestoredEtcd_isRefused_untilItIsAdopted() throws Exception {
         Path files = Files.createDirectory(dir.resolve("etcd"));
         Path copy = dir.resolve("copy");

@@ -38,6 +38,7 @@ class AuditOutputIT {
     }
 
     @Test
+    @Tag("long")
     void theExportOfARunningGateway_hasEveryRecord_andVerifies() throws Exception {
         try (InProcessGateway gateway = InProcessGateway.start(dir)) {
             registerNode(gateway, 1);

@@ -51,6 +51,7 @@ class RestartIT {
      */
     @ParameterizedTest
     @EnumSource(Point.class)
+    @Tag("long")
     void b1_b2_d1_aRegistrationWhoseReplyWasLostInACrash_getsTheSameResultOnRetry(Point point) throws Exception {
         Replay replay = new Replay();
         try (GatewayProcess gateway = Crashes.startCrashing(GatewayBuilder.in(dir), point, 2);

@@ -109,6 +109,7 @@ class NamespaceDeletionIT {
     }
 
     @Test
+    @Tag("long")
     void d3_aDamagedNamespace_isNotServed_andAnInterruptedDeletionOfIt_resumes() throws Exception {
         TenantFiles files = new TenantFiles(dir);
         Supplier<GatewayBuilder> builder = () -> files.gateway(dir).enrollment().options("--store", "sqlite");

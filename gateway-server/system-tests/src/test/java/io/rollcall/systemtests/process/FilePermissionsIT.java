@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that the gateway makes all its files and directories accessible only to the user who owns them, even with a
  * umask of 000.
  */
+@Tag("long")
 class FilePermissionsIT {
     private static final List<String> WITHOUT_UMASK = List.of("bash", "-c", "umask 000; exec \"$0\" \"$@\"");
 

@@ -11,6 +11,7 @@ import io.rollcall.systemtests.harness.GatewayProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class GatewayProcessIT {
     }
 
     @Test
+    @Tag("long")
     void allConfigurationErrors_areListedTogether_withSuggestions(@TempDir Path dir) throws Exception {
         Path file = dir.resolve("gateway.yaml");
         Files.writeString(file, """
@@ -56,6 +58,7 @@ class GatewayProcessIT {
     }
 
     @Test
+    @Tag("long")
     void anUnknownOption_isAnError_withASuggestion() throws Exception {
         try (ChildProcess process = new GatewayJvm().run(List.of("--nod-timeout", "5s"))) {
             assertThat(process.exitCode()).isEqualTo(2);

@@ -92,6 +92,7 @@ class StartPreconditionsIT {
     }
 
     @Test
+    @Tag("long")
     void d3_aDirectoryThatCannotBeWritten_isRefused() throws Exception {
         Tool.requireRoot("starting a gateway as another user");
         List<String> asNobody = List.of(Tool.SETPRIV.path(), "--reuid=65534", "--regid=65534", "--clear-groups");

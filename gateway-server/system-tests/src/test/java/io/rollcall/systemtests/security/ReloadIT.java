@@ -40,6 +40,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -300,6 +301,7 @@ class ReloadIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void i3_anInvalidFile_keepsThePreviousOneActive_andRaisesAnAlarmUntilFixed(InvalidChange change) throws Exception {
         change.applyTo(files);
         awaitAlarm(change.alarm);
