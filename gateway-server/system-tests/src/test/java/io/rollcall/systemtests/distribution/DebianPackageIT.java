@@ -38,12 +38,13 @@ class DebianPackageIT {
         Tool.SYSTEMD_ANALYZE.path();
         Path deb = Distribution.released("rollcall_VERSION_all.deb");
         // The empty /run hides the machine's own systemd. Container images have a policy-rc.d that forbids restarts.
+        // With auto-update, each installation would also index all of the machine's man pages.
         host = new MountNamespace(dir.resolve("host"), """
                 mkdir upper work
                 mount -t overlay -o lowerdir=/,upperdir=upper,workdir=work overlay root
                 mount -t tmpfs tmpfs root/run
                 mount -t tmpfs tmpfs root/tmp
-                rm -f root/usr/sbin/policy-rc.d
+                rm -f root/usr/sbin/policy-rc.d root/var/lib/man-db/auto-update
                 """);
         Files.copy(deb, host.path("/tmp/rollcall.deb"));
     }

@@ -233,7 +233,7 @@ class HazelcastIT extends FrameworkScenarios {
         await().until(() -> !replaced.isRunning());
         assertThat(logged("Rollcall is shutting down"))
                 .satisfiesExactly(first -> assertThat(first).contains("removed"), next -> assertThat(next)
-                        .contains("its node ID"));
+                        .contains("the same node ID"));
     }
 
     @Test
