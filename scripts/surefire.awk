@@ -5,7 +5,7 @@ function attribute(name,    value) {
   if (!match($0, " " name "=\"[^\"]*\"")) return ""
   value = substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 4)
   gsub(/&#10;/, "\\n", value)
-  gsub(/&#(9|13);/, " ", value)
+  gsub(/&#(9|13);|\t/, " ", value)
   gsub(/&quot;/, "\"", value)
   gsub(/&apos;/, "'", value)
   gsub(/&lt;/, "<", value)
