@@ -242,7 +242,9 @@ class SharedCasesTest(unittest.TestCase):
             gateway.refuse(code, requested)
             wait = mock.Mock()
             with mock.patch.object(ClusterWatch, "_sleep", lambda watch, *delay: (wait(*delay), watch.close())):
-                self.assertEqual([], list(client.watch()))
+                # Iterating would raise a permanent refusal, unless the watch happened to close first.
+                self.resources.enter_context(client.watch())
+                eventually(lambda: wait.call_args, "the watch to delay its retry")
         self.assertTrue(float(minimum) <= wait.call_args.args[0] <= float(maximum), wait.call_args)
 
     @cases("combined-delays")
