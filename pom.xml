@@ -141,17 +141,12 @@
       </dependency>
       <dependency>
         <groupId>io.rollcall</groupId>
-        <artifactId>rollcall-https</artifactId>
+        <artifactId>rollcall-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.rollcall</groupId>
         <artifactId>rollcall-issuer</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.rollcall</groupId>
-        <artifactId>rollcall-records</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

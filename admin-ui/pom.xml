@@ -17,11 +17,7 @@
     </dependency>
     <dependency>
       <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-https</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-records</artifactId>
+      <artifactId>rollcall-core</artifactId>
     </dependency>
     <dependency>
       <groupId>io.javalin</groupId>
@@ -69,11 +65,6 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -85,7 +76,7 @@
           <contentType>Html</contentType>
           <targetResourceDirectory>${project.build.outputDirectory}</targetResourceDirectory>
           <binaryStaticContent>true</binaryStaticContent>
-          <packageName>io.rollcall.adminui.jte</packageName>
+          <packageName>io.rollcall.server.admin.jte</packageName>
         </configuration>
         <executions>
           <execution>
@@ -128,9 +119,14 @@
       <dependencies>
         <dependency>
           <groupId>io.rollcall</groupId>
-          <artifactId>rollcall-https</artifactId>
+          <artifactId>rollcall-core</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.rollcall</groupId>
+          <artifactId>rollcall-certs-dev</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

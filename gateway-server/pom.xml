@@ -14,10 +14,9 @@
 
   <modules>
     <module>internal-proto</module>
-    <module>https</module>
-    <module>records</module>
     <module>issuer</module>
     <module>core</module>
+    <module>app</module>
     <module>xds</module>
   </modules>
 

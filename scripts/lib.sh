@@ -15,7 +15,7 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 cd "$ROOT" || exit 1
 export CALLER_DIR ROOT
 
-GATEWAY=gateway-server/core
+GATEWAY=gateway-server/app
 # The Maven modules that contain the programs that the scripts run.
 PROGRAMS=$GATEWAY,gateway-server/xds,certs-dev,gateway-client/cli,gateway-client/examples/demo
 # Debian packages of servers such as etcd are unpacked here, because installing them would start system services.
@@ -292,7 +292,7 @@ list_gateway_classes() {
   say "creating a JVM class-data archive, so that the gateway starts faster"
   ROLLCALL_SKIP_BUILD=true "$ROOT/scripts/dev-certs" "$scratch/certs" --namespace training:1-1 >/dev/null || return
   java "-XX:DumpLoadedClassList=$scratch/list" "${SHORT_JVM[@]}" -cp "$(class_path "$GATEWAY")" \
-    io.rollcall.server.command.Main serve --config "$scratch/certs/gateway.yaml" --data-dir "$scratch/data" \
+    io.rollcall.server.app.command.Main serve --config "$scratch/certs/gateway.yaml" --data-dir "$scratch/data" \
     --port 0 --console-port 0 >"$scratch/output" 2>&1 &
   pid=$!
   trap 'kill "$pid"; exit 1' INT TERM # The gateway runs in the background and ignores Ctrl-C, so stop it explicitly.

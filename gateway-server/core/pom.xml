@@ -7,8 +7,8 @@
     <version>0.1.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>rollcall-gateway-server</artifactId>
-  <name>Rollcall gateway</name>
+  <artifactId>rollcall-core</artifactId>
+  <name>Rollcall gateway core</name>
 
   <properties>
     <!-- Lincheck needs access to JDK internals. -->
@@ -32,19 +32,23 @@
     </dependency>
     <dependency>
       <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-https</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-records</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.rollcall</groupId>
       <artifactId>rollcall-issuer</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-admin-ui</artifactId>
+      <groupId>io.javalin</groupId>
+      <artifactId>javalin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.jetty.http2</groupId>
+      <artifactId>jetty-http2-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.jetty</groupId>
+      <artifactId>jetty-alpn-java-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.jetty</groupId>
+      <artifactId>jetty-client</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -119,12 +123,12 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-yaml</artifactId>
+      <groupId>com.fasterxml.jackson.datatype</groupId>
+      <artifactId>jackson-datatype-jsr310</artifactId>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.commons</groupId>
@@ -183,13 +187,10 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-      </plugin>
-      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Package the test classes as a jar, so that the xds and system-tests modules can use the fixtures. -->
+            <!-- Package the test classes as a jar, so that the tests of other modules can use the fixtures. -->
             <id>fixtures</id>
             <goals>
               <goal>test-jar</goal>
@@ -244,13 +245,6 @@
       <dependencies>
         <dependency>
           <groupId>io.rollcall</groupId>
-          <artifactId>rollcall-https</artifactId>
-          <version>${project.version}</version>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.rollcall</groupId>
           <artifactId>rollcall-certs-dev</artifactId>
           <scope>test</scope>
         </dependency>
@@ -287,13 +281,8 @@
                    PIT runs every test that covers the mutated code, so slow tests would make the run much longer. -->
               <targetTests>
                 <param>io.rollcall.server.api.*Test</param>
-                <param>io.rollcall.server.auth.*Test</param>
-                <param>io.rollcall.server.limits.*Test</param>
-                <param>io.rollcall.server.liveness.*Test</param>
+                <param>io.rollcall.server.access.*Test</param>
                 <param>io.rollcall.server.registry.*Test</param>
-                <param>io.rollcall.server.watch.*Test</param>
-                <param>io.rollcall.server.transport.EndpointPermissionsTest</param>
-                <param>io.rollcall.server.transport.EndpointRevocationTest</param>
                 <param>io.rollcall.server.cluster.peer.PeerEndpointTest</param>
               </targetTests>
               <excludedTestClasses>

@@ -109,7 +109,7 @@
           <archive>
             <addMavenDescriptor>false</addMavenDescriptor>
             <manifest>
-              <mainClass>io.rollcall.server.command.Main</mainClass>
+              <mainClass>io.rollcall.server.app.command.Main</mainClass>
               <addClasspath>true</addClasspath>
             </manifest>
           </archive>

@@ -16,7 +16,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The tests run gateways inside the test JVM, so give that JVM the same options as a released gateway. -->
     <!-- The last three options restore defaults, because a test JVM runs many gateways and has no optimizing compiler. -->
-    <test.jvm.flags>@../core/jvm.options -XX:MaxNewSize=680m -XX:C1MaxInlineLevel=9 -XX:C1MaxInlineSize=35</test.jvm.flags>
+    <test.jvm.flags>@../app/jvm.options -XX:MaxNewSize=680m -XX:C1MaxInlineLevel=9 -XX:C1MaxInlineSize=35</test.jvm.flags>
     <test.jvms>2</test.jvms>
   </properties>
 
@@ -36,18 +36,14 @@
     </dependency>
     <dependency>
       <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-https</artifactId>
+      <artifactId>rollcall-core</artifactId>
     </dependency>
     <dependency>
       <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-https</artifactId>
+      <artifactId>rollcall-core</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-records</artifactId>
     </dependency>
     <dependency>
       <groupId>io.rollcall</groupId>

@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.rollcall</groupId>
-      <artifactId>rollcall-gateway-server</artifactId>
+      <artifactId>rollcall-core</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -77,14 +77,7 @@
       <dependencies>
         <dependency>
           <groupId>io.rollcall</groupId>
-          <artifactId>rollcall-gateway-server</artifactId>
-          <version>${project.version}</version>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.rollcall</groupId>
-          <artifactId>rollcall-https</artifactId>
+          <artifactId>rollcall-core</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>

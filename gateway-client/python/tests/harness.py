@@ -29,7 +29,7 @@ from unittest import mock
 from rollcall import GatewayClient, NodeSession
 
 ROOT = Path(__file__).resolve().parents[3]
-GATEWAY = ROOT / "gateway-server" / "core"
+GATEWAY = ROOT / "gateway-server" / "app"
 TIMEOUT = 90.0
 """How long a test waits for an expected event, in seconds. The value is large because it only has to detect a hang."""
 LONG = os.environ.get("ROLLCALL_ALL") == "true"
@@ -180,7 +180,7 @@ class Gateway:
                 *_class_archive(),
                 "-cp",
                 f"{GATEWAY}/target/rollcall-gateway-server.jar:{GATEWAY}/target/lib/*",
-                "io.rollcall.server.command.Main",
+                "io.rollcall.server.app.command.Main",
                 "serve",
                 *("--port", str(self.port)),
                 *self._arguments,

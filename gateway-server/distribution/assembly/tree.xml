@@ -13,7 +13,7 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>../core/jvm.options</source>
+      <source>../app/jvm.options</source>
       <outputDirectory>conf</outputDirectory>
       <fileMode>0644</fileMode>
     </file>

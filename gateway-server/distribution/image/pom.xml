@@ -57,7 +57,7 @@
               <org.opencontainers.image.licenses>Apache-2.0</org.opencontainers.image.licenses>
             </labels>
             <!-- Jib requires a main class, although the entry point does not use it. -->
-            <mainClass>io.rollcall.server.command.Main</mainClass>
+            <mainClass>io.rollcall.server.app.command.Main</mainClass>
           </container>
           <extraDirectories>
             <!-- Each directory becomes a layer. The layers that change least often come first. -->

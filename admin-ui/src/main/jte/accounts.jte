@@ -1,4 +1,4 @@
-@import io.rollcall.adminui.accounts.AccountsModel
+@import io.rollcall.server.admin.accounts.AccountsModel
 @param AccountsModel model
 <div class="page">
 <h1>Accounts</h1>

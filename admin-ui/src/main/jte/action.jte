@@ -1,4 +1,4 @@
-@import io.rollcall.adminui.actions.ActionModel
+@import io.rollcall.server.admin.actions.ActionModel
 @param ActionModel model
 !{var form = model.form();}
 <div class="page">

@@ -1,6 +1,6 @@
-@import io.rollcall.adminui.ConsoleReports.EventOrigin
-@import io.rollcall.adminui.events.EventModel
-@import io.rollcall.adminui.page.Formats
+@import io.rollcall.server.admin.ConsoleReports.EventOrigin
+@import io.rollcall.server.admin.events.EventModel
+@import io.rollcall.server.admin.page.Formats
 @param EventModel model
 !{var event = model.event();}
 <div class="page">

@@ -1,8 +1,8 @@
-@import io.rollcall.adminui.ConsoleReports.EventKind
-@import io.rollcall.adminui.ConsoleReports.EventOrigin
-@import io.rollcall.adminui.events.EventsModel
-@import io.rollcall.adminui.page.Formats
-@import io.rollcall.adminui.page.Parameters
+@import io.rollcall.server.admin.ConsoleReports.EventKind
+@import io.rollcall.server.admin.ConsoleReports.EventOrigin
+@import io.rollcall.server.admin.events.EventsModel
+@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.page.Parameters
 @param EventsModel model
 !{var query = model.query();}
 !{var events = model.page().events();}

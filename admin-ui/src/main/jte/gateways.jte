@@ -1,6 +1,6 @@
-@import io.rollcall.adminui.ConsoleReports.GatewayState
-@import io.rollcall.adminui.gateways.GatewaysModel
-@import io.rollcall.adminui.page.Formats
+@import io.rollcall.server.admin.ConsoleReports.GatewayState
+@import io.rollcall.server.admin.gateways.GatewaysModel
+@import io.rollcall.server.admin.page.Formats
 @import java.time.Duration
 @param GatewaysModel model
 <div class="page">

@@ -1,6 +1,6 @@
-@import io.rollcall.records.NamespaceSettings
-@import io.rollcall.adminui.actions.SettingsModel
-@import io.rollcall.adminui.page.EnrollmentLinks
+@import io.rollcall.server.tenant.state.NamespaceSettings
+@import io.rollcall.server.admin.actions.SettingsModel
+@import io.rollcall.server.admin.page.EnrollmentLinks
 @param SettingsModel model
 !{var fields = model.fields();}
 <div class="page">

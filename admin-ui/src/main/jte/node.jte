@@ -1,6 +1,6 @@
-@import io.rollcall.adminui.ConsoleBackend.NodeState
-@import io.rollcall.adminui.nodes.NodeModel
-@import io.rollcall.adminui.page.Formats
+@import io.rollcall.server.admin.ConsoleBackend.NodeState
+@import io.rollcall.server.admin.nodes.NodeModel
+@import io.rollcall.server.admin.page.Formats
 @import io.rollcall.net.HostPort
 @param NodeModel model
 !{var report = model.report();}

@@ -1,4 +1,4 @@
-@import io.rollcall.adminui.signin.PasswordForm
+@import io.rollcall.server.admin.signin.PasswordForm
 @param PasswordForm model
 <section class="card">
     <h1>Choose a password</h1>

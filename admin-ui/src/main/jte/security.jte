@@ -1,7 +1,7 @@
-@import io.rollcall.adminui.events.EventsModel
-@import io.rollcall.adminui.page.CertificateLinks
-@import io.rollcall.adminui.page.Formats
-@import io.rollcall.adminui.security.SecurityModel
+@import io.rollcall.server.admin.events.EventsModel
+@import io.rollcall.server.admin.page.CertificateLinks
+@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.security.SecurityModel
 @param SecurityModel model
 <div class="page">
 <h1>Security</h1>

@@ -1,5 +1,5 @@
-@import io.rollcall.adminui.accounts.TokensModel
-@import io.rollcall.adminui.page.Formats
+@import io.rollcall.server.admin.accounts.TokensModel
+@import io.rollcall.server.admin.page.Formats
 @param TokensModel model
 <div class="page">
 <h1>API tokens</h1>

@@ -1,7 +1,7 @@
-@import io.rollcall.adminui.connect.ConnectModel
-@import io.rollcall.adminui.connect.JoinStep
-@import io.rollcall.adminui.connect.Language
-@import io.rollcall.adminui.page.Parameters
+@import io.rollcall.server.admin.connect.ConnectModel
+@import io.rollcall.server.admin.connect.JoinStep
+@import io.rollcall.server.admin.connect.Language
+@import io.rollcall.server.admin.page.Parameters
 @param ConnectModel model
 <div class="page">
 @if(model.namespaces().isEmpty())

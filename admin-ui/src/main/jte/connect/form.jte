@@ -1,5 +1,5 @@
-@import io.rollcall.adminui.connect.TokenFormModel
-@import io.rollcall.adminui.page.EnrollmentLinks
+@import io.rollcall.server.admin.connect.TokenFormModel
+@import io.rollcall.server.admin.page.EnrollmentLinks
 @param TokenFormModel model
 !{var name = model.namespace().name();}
 !{var fields = model.fields();}

@@ -1,4 +1,4 @@
-@import io.rollcall.adminui.connect.PrivateSection
+@import io.rollcall.server.admin.connect.PrivateSection
 @param PrivateSection model
 <%-- The controls of this form are in connect/form.jte, because a refresh shows or hides them when the user selects another namespace. --%>
 <form id="create-token" method="post" action="/connect" data-location="${model.location()}" hidden><input type="hidden" name="csrf" value="${model.csrf()}"></form>

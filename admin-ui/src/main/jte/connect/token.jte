@@ -1,9 +1,9 @@
-@import io.rollcall.adminui.connect.Language
-@import io.rollcall.adminui.connect.JoinTokenModel
-@import io.rollcall.adminui.page.EnrollmentLinks
-@import io.rollcall.adminui.page.Formats
-@import io.rollcall.adminui.page.Parameters
-@import io.rollcall.records.JoinTokenRecord.State
+@import io.rollcall.server.admin.connect.Language
+@import io.rollcall.server.admin.connect.JoinTokenModel
+@import io.rollcall.server.admin.page.EnrollmentLinks
+@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.page.Parameters
+@import io.rollcall.server.tenant.state.JoinTokenRecord.State
 @param JoinTokenModel model
 !{var token = model.token();}
 !{var namespace = token.namespace().name();}

@@ -1,9 +1,9 @@
-@import io.rollcall.adminui.enrollment.EnrollmentModel
-@import io.rollcall.adminui.enrollment.EnrollmentQuery.Show
-@import io.rollcall.adminui.page.EnrollmentLinks
-@import io.rollcall.adminui.page.Formats
-@import io.rollcall.adminui.page.Parameters
-@import io.rollcall.records.EnrolledIdentity.State
+@import io.rollcall.server.admin.enrollment.EnrollmentModel
+@import io.rollcall.server.admin.enrollment.EnrollmentQuery.Show
+@import io.rollcall.server.admin.page.EnrollmentLinks
+@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.page.Parameters
+@import io.rollcall.server.tenant.state.EnrolledIdentity.State
 @param EnrollmentModel model
 !{var selection = model.identities();}
 !{var query = selection.query();}

@@ -1,6 +1,6 @@
-@import io.rollcall.adminui.enrollment.EnrollmentModel
-@import io.rollcall.adminui.page.Formats
-@import io.rollcall.records.KubernetesRule
+@import io.rollcall.server.admin.enrollment.EnrollmentModel
+@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.tenant.state.KubernetesRule
 @param EnrollmentModel model
 !{var name = model.name();}
 !{var namespace = model.namespace();}

@@ -1,6 +1,6 @@
-@import io.rollcall.adminui.nodes.NodeModel
-@import io.rollcall.adminui.page.EnrollmentLinks
-@import io.rollcall.records.EnrolledIdentity.State
+@import io.rollcall.server.admin.nodes.NodeModel
+@import io.rollcall.server.admin.page.EnrollmentLinks
+@import io.rollcall.server.tenant.state.EnrolledIdentity.State
 @param NodeModel model
 <section class="card" aria-labelledby="h-enrollment" data-testid="enrollment">
     <h2 id="h-enrollment"><a id="enrollment" href="${EnrollmentLinks.page(model.namespace())}">Enrollment</a></h2>

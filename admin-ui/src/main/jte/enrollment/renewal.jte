@@ -1,4 +1,4 @@
-@import io.rollcall.adminui.enrollment.IdentityRow
+@import io.rollcall.server.admin.enrollment.IdentityRow
 @import java.time.Instant
 @param IdentityRow row
 @param Instant now

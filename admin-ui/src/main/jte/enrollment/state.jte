@@ -1,5 +1,5 @@
-@import io.rollcall.adminui.page.Formats
-@import io.rollcall.records.Revocation
+@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.tenant.state.Revocation
 @param String label
 @param boolean isValid
 @param Revocation revocation

@@ -1,6 +1,6 @@
-@import io.rollcall.adminui.enrollment.EnrollmentModel
-@import io.rollcall.adminui.page.EnrollmentLinks
-@import io.rollcall.adminui.page.Formats
+@import io.rollcall.server.admin.enrollment.EnrollmentModel
+@import io.rollcall.server.admin.page.EnrollmentLinks
+@import io.rollcall.server.admin.page.Formats
 @param EnrollmentModel model
 !{var listed = model.listedTokens();}
 <section class="card" aria-labelledby="h-tokens" data-testid="tokens">

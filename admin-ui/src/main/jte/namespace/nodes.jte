@@ -1,9 +1,9 @@
-@import io.rollcall.adminui.namespaces.NamespaceModel
-@import io.rollcall.adminui.namespaces.NodeExcerpt
-@import io.rollcall.adminui.ConsoleBackend.NodeState
-@import io.rollcall.adminui.nodes.NodeOrder
-@import io.rollcall.adminui.page.Formats
-@import io.rollcall.adminui.page.Parameters
+@import io.rollcall.server.admin.namespaces.NamespaceModel
+@import io.rollcall.server.admin.namespaces.NodeExcerpt
+@import io.rollcall.server.admin.ConsoleBackend.NodeState
+@import io.rollcall.server.admin.nodes.NodeOrder
+@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.page.Parameters
 @import io.rollcall.net.HostPort
 @param NamespaceModel model
 !{var summary = model.summary();}

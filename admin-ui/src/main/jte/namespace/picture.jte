@@ -1,5 +1,5 @@
-@import io.rollcall.adminui.ConsoleBackend.NodeState
-@import io.rollcall.adminui.namespaces.NamespaceModel
+@import io.rollcall.server.admin.ConsoleBackend.NodeState
+@import io.rollcall.server.admin.namespaces.NamespaceModel
 @import java.util.List
 @import java.util.Map
 @param NamespaceModel model

@@ -1,5 +1,5 @@
-@import io.rollcall.adminui.namespaces.QuotasModel
-@import io.rollcall.adminui.page.Formats
+@import io.rollcall.server.admin.namespaces.QuotasModel
+@import io.rollcall.server.admin.page.Formats
 @param QuotasModel model
 <div class="page">
 <div>

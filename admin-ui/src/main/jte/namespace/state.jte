@@ -1,5 +1,5 @@
-@import io.rollcall.adminui.namespaces.NamespaceModel
-@import io.rollcall.adminui.page.Formats
+@import io.rollcall.server.admin.namespaces.NamespaceModel
+@import io.rollcall.server.admin.page.Formats
 @import java.time.Duration
 @param NamespaceModel model
 !{var summary = model.summary();}

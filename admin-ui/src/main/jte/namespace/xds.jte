@@ -1,5 +1,5 @@
-@import io.rollcall.adminui.ConsoleReports.XdsReport
-@import io.rollcall.adminui.page.Formats
+@import io.rollcall.server.admin.ConsoleReports.XdsReport
+@import io.rollcall.server.admin.page.Formats
 @param XdsReport xds
 !{int maxListed = 8;}
 @if(xds.streams() > 0 || xds.lastNack().isPresent())

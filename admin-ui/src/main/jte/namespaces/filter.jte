@@ -1,6 +1,6 @@
-@import io.rollcall.adminui.namespaces.NamespaceQuery
-@import io.rollcall.adminui.namespaces.NamespacesHeading
-@import io.rollcall.adminui.page.Parameters
+@import io.rollcall.server.admin.namespaces.NamespaceQuery
+@import io.rollcall.server.admin.namespaces.NamespacesHeading
+@import io.rollcall.server.admin.page.Parameters
 @param NamespacesHeading model
 !{var query = model.query();}
 <h1>Namespaces</h1>

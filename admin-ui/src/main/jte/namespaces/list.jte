@@ -1,6 +1,6 @@
-@import io.rollcall.adminui.namespaces.NamespaceOrder
-@import io.rollcall.adminui.namespaces.NamespacesModel
-@import io.rollcall.adminui.page.Formats
+@import io.rollcall.server.admin.namespaces.NamespaceOrder
+@import io.rollcall.server.admin.namespaces.NamespacesModel
+@import io.rollcall.server.admin.page.Formats
 @param NamespacesModel model
 !{var query = model.query();}
 <section class="card" aria-label="Matching namespaces">

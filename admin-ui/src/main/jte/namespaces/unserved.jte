@@ -1,6 +1,6 @@
-@import io.rollcall.adminui.ConsoleDeletion.Cause
-@import io.rollcall.adminui.namespaces.UnservedModel
-@import io.rollcall.adminui.page.Formats
+@import io.rollcall.server.admin.ConsoleDeletion.Cause
+@import io.rollcall.server.admin.namespaces.UnservedModel
+@import io.rollcall.server.admin.page.Formats
 @param UnservedModel model
 @if(!model.rows().isEmpty())
 <section class="card" aria-labelledby="h-unserved" data-testid="unserved">

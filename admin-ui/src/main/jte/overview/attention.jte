@@ -1,5 +1,5 @@
-@import io.rollcall.adminui.overview.Alerts
-@import io.rollcall.adminui.page.Formats
+@import io.rollcall.server.admin.overview.Alerts
+@import io.rollcall.server.admin.page.Formats
 @param Alerts model
 <section class="card" aria-labelledby="h-attention" data-testid="attention">
     <h2 id="h-attention">Needs attention@if(model.total() > 0) <span class="num" data-testid="alerts">${Formats.number(model.total())}</span>@endif</h2>

@@ -1,5 +1,5 @@
-@import io.rollcall.adminui.overview.GettingStarted
-@import io.rollcall.adminui.overview.GettingStarted.Step
+@import io.rollcall.server.admin.overview.GettingStarted
+@import io.rollcall.server.admin.overview.GettingStarted.Step
 @param GettingStarted model
 @if(model.step() == Step.CREATE_NAMESPACE)
 <section class="card empty" data-testid="empty">

@@ -1,5 +1,5 @@
-@import io.rollcall.adminui.overview.Totals
-@import io.rollcall.adminui.page.Formats
+@import io.rollcall.server.admin.overview.Totals
+@import io.rollcall.server.admin.page.Formats
 @param Totals model
 <h1 class="sr">Overview</h1>
 <section class="tiles" aria-label="Totals">

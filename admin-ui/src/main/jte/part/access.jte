@@ -1,4 +1,4 @@
-@import io.rollcall.adminui.accounts.AccessFields
+@import io.rollcall.server.admin.accounts.AccessFields
 @param AccessFields access
 <label for="role">Role</label>
 <select id="role" name="role">

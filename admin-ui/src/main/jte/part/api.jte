@@ -1,6 +1,6 @@
-@import io.rollcall.adminui.ConsoleBackend.GatewayView
-@import io.rollcall.adminui.page.ApiEquivalent
-@import io.rollcall.adminui.page.ShellCommand
+@import io.rollcall.server.admin.ConsoleBackend.GatewayView
+@import io.rollcall.server.admin.page.ApiEquivalent
+@import io.rollcall.server.admin.page.ShellCommand
 @param ApiEquivalent api
 @param GatewayView gateway
 <p><strong>JSON</strong> <a class="mono wrap" href="${api.path()}">${api.path()}</a></p>

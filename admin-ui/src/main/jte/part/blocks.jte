@@ -1,11 +1,11 @@
-@import io.rollcall.records.CertificateBlock
-@import io.rollcall.adminui.page.CertificateLinks
-@import io.rollcall.adminui.page.Formats
-@import io.rollcall.adminui.viewer.Access
-@import io.rollcall.adminui.viewer.Role
+@import io.rollcall.server.tenant.state.CertificateBlock
+@import io.rollcall.server.admin.page.CertificateLinks
+@import io.rollcall.server.admin.page.Formats
+@import io.rollcall.server.admin.viewer.RoleBindings
+@import io.rollcall.server.admin.viewer.Role
 @import java.util.List
 @param List<CertificateBlock> blocks
-@param Access access
+@param RoleBindings access
 <table class="table stack" data-testid="blocks">
     <thead><tr><th scope="col">Member</th><th scope="col">Serial number</th><th scope="col">Blocked at</th><th scope="col">Blocked by</th><th scope="col">Reason</th><th scope="col"><span class="sr">Unblock</span></th></tr></thead>
     <tbody>

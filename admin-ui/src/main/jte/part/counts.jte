@@ -1,4 +1,4 @@
-@import io.rollcall.adminui.page.Formats
+@import io.rollcall.server.admin.page.Formats
 @param int active
 @param int suspected
 @param int failed

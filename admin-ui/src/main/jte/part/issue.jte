@@ -1,5 +1,5 @@
-@import io.rollcall.adminui.ConsoleBackend.Issue
-@import io.rollcall.adminui.page.Formats
+@import io.rollcall.server.admin.ConsoleBackend.Issue
+@import io.rollcall.server.admin.page.Formats
 @import java.time.Instant
 @param Issue issue
 @param Instant now

@@ -1,4 +1,4 @@
-@import io.rollcall.adminui.accounts.IssuedSecret
+@import io.rollcall.server.admin.accounts.IssuedSecret
 @param IssuedSecret issued
 @param String title
 @param String note

@@ -1,5 +1,5 @@
-@import io.rollcall.adminui.ConsoleReports.QuotaReport
-@import io.rollcall.adminui.page.Formats
+@import io.rollcall.server.admin.ConsoleReports.QuotaReport
+@import io.rollcall.server.admin.page.Formats
 @import java.util.List
 @param List<QuotaReport> quotas
 <dl class="quotas">

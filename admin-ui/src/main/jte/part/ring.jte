@@ -1,6 +1,6 @@
-@import io.rollcall.adminui.ConsoleBackend.NodeState
-@import io.rollcall.adminui.namespaces.RingDiagram
-@import io.rollcall.adminui.page.Parameters
+@import io.rollcall.server.admin.ConsoleBackend.NodeState
+@import io.rollcall.server.admin.namespaces.RingDiagram
+@import io.rollcall.server.admin.page.Parameters
 @param RingDiagram ring
 @param String namespace
 !{String size = RingDiagram.number(ring.radius());}

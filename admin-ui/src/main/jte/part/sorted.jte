@@ -1,7 +1,7 @@
-@import io.rollcall.adminui.page.Parameters
-@import io.rollcall.adminui.nodes.NodeOrder
-@import io.rollcall.adminui.nodes.NodeQuery
-@param NodeQuery query
+@import io.rollcall.server.admin.page.Parameters
+@import io.rollcall.server.admin.nodes.NodeOrder
+@import io.rollcall.server.admin.nodes.NodeTableQuery
+@param NodeTableQuery query
 @param NodeOrder column
 @param String name
 @param boolean numeric = false

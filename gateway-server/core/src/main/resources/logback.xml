@@ -3,7 +3,7 @@
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder class="ch.qos.logback.core.encoder.LayoutWrappingEncoder">
-      <layout class="io.rollcall.server.ops.logging.LogLayout">
+      <layout class="io.rollcall.server.base.logging.LogLayout">
         <!-- %replace keeps each message on one line. -->
         <pattern>%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %replace(%msg){'[\r\n]+', ' | '}%n%ex</pattern>
       </layout>

@@ -21,7 +21,7 @@ final class CommandDocumentation {
         Path completions = Files.createDirectories(Path.of(arguments[0]));
         Path pages = Files.createDirectories(Path.of(arguments[1]));
         for (CommandLine program :
-                List.of(io.rollcall.server.command.Main.commandLine(), io.rollcall.cli.Main.commandLine())) {
+                List.of(io.rollcall.server.app.command.Main.commandLine(), io.rollcall.cli.Main.commandLine())) {
             String name = program.getCommandName();
             Files.writeString(completions.resolve(name), AutoComplete.bash(name, program));
             // A line break in the synopsis can separate a pair of formatting marks, so leave the wrapping to man.

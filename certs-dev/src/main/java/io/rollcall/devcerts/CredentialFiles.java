@@ -1,6 +1,6 @@
 package io.rollcall.devcerts;
 
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.issuer.Keys;
@@ -40,7 +40,7 @@ final class CredentialFiles {
         return read(output.readRequired(certificate), output.readRequired(key));
     }
 
-    Credential renew(CertificateSpec spec, CertificateIssuer issuer, Clock clock) {
+    Credential renew(CertificateSpec spec, CertificateAuthority issuer, Clock clock) {
         Credential existing = loadIfPresent();
         if (existing != null && isReusable(existing, spec, issuer, clock)) {
             return existing;
@@ -81,7 +81,7 @@ final class CredentialFiles {
     }
 
     private static boolean isReusable(
-            Credential existing, CertificateSpec spec, CertificateIssuer issuer, Clock clock) {
+            Credential existing, CertificateSpec spec, CertificateAuthority issuer, Clock clock) {
         X509Certificate certificate = existing.certificate();
         return isValidBeyondRenewalMargin(certificate.getNotAfter().toInstant(), clock)
                 && matches(existing)

@@ -1,6 +1,6 @@
 package io.rollcall.devcerts;
 
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.issuer.PemText;
@@ -152,7 +152,7 @@ public final class DevCerts {
     }
 
     /** Returns the CA that issues the gateway's server certificate. Clients must trust this CA. */
-    public CertificateIssuer serverIssuer() {
+    public CertificateAuthority serverIssuer() {
         return new IssuerFiles(new OutputDirectory(dir), clock).loadCa(NamespaceName.RESERVED);
     }
 
@@ -166,7 +166,7 @@ public final class DevCerts {
         IssuerFiles issuers = new IssuerFiles(output, clock);
         NavigableMap<NamespaceName, NavigableSet<Integer>> nodes = plan(output, issuers, ranges);
 
-        CertificateIssuer server = issuers.renewCa(NamespaceName.RESERVED);
+        CertificateAuthority server = issuers.renewCa(NamespaceName.RESERVED);
         output.writePublic("gateway/ca.pem", PemText.of(server.authority()));
         serverFiles(output).renew(CertificateSpec.server("CN=Rollcall development gateway"), server, clock);
         new CredentialFiles(output, "gateway/peer/").renew(peer("dev"), server, clock);

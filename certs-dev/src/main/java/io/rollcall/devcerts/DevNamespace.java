@@ -4,7 +4,7 @@ import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.crypto.ECDSAVerifier;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.issuer.PemText;
@@ -37,12 +37,12 @@ public final class DevNamespace {
 
     private final OutputDirectory output;
     private final NamespaceName name;
-    private final CertificateIssuer issuer;
+    private final CertificateAuthority issuer;
     private final TokenIssuer tokens;
     private final Clock clock;
 
     DevNamespace(
-            OutputDirectory output, NamespaceName name, CertificateIssuer issuer, TokenIssuer tokens, Clock clock) {
+            OutputDirectory output, NamespaceName name, CertificateAuthority issuer, TokenIssuer tokens, Clock clock) {
         this.output = output;
         this.name = name;
         this.issuer = issuer;
@@ -56,7 +56,7 @@ public final class DevNamespace {
     }
 
     /** Returns the CA of the namespace. */
-    public CertificateIssuer issuer() {
+    public CertificateAuthority issuer() {
         return issuer;
     }
 

@@ -1,6 +1,6 @@
 package io.rollcall.devcerts;
 
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.issuer.Keys;
@@ -40,8 +40,8 @@ final class IssuerFiles {
                 .toList();
     }
 
-    CertificateIssuer loadCa(String name) {
-        return CertificateIssuer.of(files(name).load(), clock);
+    CertificateAuthority loadCa(String name) {
+        return CertificateAuthority.of(files(name).load(), clock);
     }
 
     /**
@@ -49,18 +49,18 @@ final class IssuerFiles {
      * reuses the CA's key, so issued certificates verify against both the old and the new CA certificate. Issued
      * certificates therefore keep working while the new trust bundle is being distributed.
      */
-    CertificateIssuer renewCa(String name) {
+    CertificateAuthority renewCa(String name) {
         CredentialFiles files = files(name);
         Credential existing = files.loadIfPresent();
         CertificateSpec spec = DevCerts.authoritySpec(name);
         if (existing != null && CredentialFiles.matches(existing)) {
             if (CredentialFiles.isValidBeyondRenewalMargin(
                     existing.certificate().getNotAfter().toInstant(), clock)) {
-                return CertificateIssuer.of(existing, clock);
+                return CertificateAuthority.of(existing, clock);
             }
             spec = spec.keys(new KeyPair(existing.certificate().getPublicKey(), existing.key()));
         }
-        CertificateIssuer issuer = CertificateIssuer.selfSigned(spec, clock);
+        CertificateAuthority issuer = CertificateAuthority.selfSigned(spec, clock);
         files.write(issuer.credential());
         return issuer;
     }

@@ -11,7 +11,7 @@ import com.nimbusds.jose.PlainObject;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.util.Base64URL;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.Keys;
 import io.rollcall.issuer.TokenSigner;
 import java.nio.charset.StandardCharsets;
@@ -71,7 +71,7 @@ public final class TokenIssuer {
      */
     public TokenSpec specFor(X509Certificate certificate) {
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
-        Instant defaultExpiry = now.plus(CertificateIssuer.LIFETIME);
+        Instant defaultExpiry = now.plus(CertificateAuthority.LIFETIME);
         Instant certificateExpiry = certificate.getNotAfter().toInstant();
         return TokenSpec.empty()
                 .header("kid", publicKey().getKeyID())

@@ -10,7 +10,7 @@ import com.nimbusds.jose.proc.BadJOSEException;
 import com.nimbusds.jwt.JWTParser;
 import com.nimbusds.jwt.SignedJWT;
 import io.rollcall.devcerts.testing.TestClock;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.CertificateSpec.KeyUse;
 import io.rollcall.issuer.CertificateSpec.Purpose;
@@ -104,7 +104,7 @@ class MintTest {
 
     @Test
     void aDifferentCaWithTheSameName_isNotTrusted() throws Exception {
-        CertificateIssuer impostor = CertificateIssuer.selfSigned(DevCerts.authoritySpec("alpha"), clock);
+        CertificateAuthority impostor = CertificateAuthority.selfSigned(DevCerts.authoritySpec("alpha"), clock);
         X509Certificate certificate = impostor.certificate(alpha.nodeSpec(7)).certificate();
 
         assertThat(certificate.getIssuerX500Principal())
@@ -117,7 +117,7 @@ class MintTest {
     @Test
     void aClientCertificate_canBeSelfSigned() throws Exception {
         Credential impostor =
-                CertificateIssuer.selfSigned(alpha.nodeSpec(7), clock).credential();
+                CertificateAuthority.selfSigned(alpha.nodeSpec(7), clock).credential();
 
         assertThat(CredentialFiles.matches(impostor)).isTrue();
         Verifiers.path(impostor.certificate(), clock.instant(), impostor.certificate());
@@ -243,10 +243,10 @@ class MintTest {
     private Exception validateChainBelow(CertificateSpec ca) throws Exception {
         // The JDK does not enforce the path length constraint of a trust anchor, so the CA under test must not be the
         // anchor. Create a separate root CA as the anchor, and make the CA under test an intermediate below that root.
-        CertificateIssuer top =
-                CertificateIssuer.selfSigned(DevCerts.authoritySpec("top").asAuthority(5), clock);
-        CertificateIssuer upper = CertificateIssuer.of(top.certificate(ca), clock);
-        CertificateIssuer lower = CertificateIssuer.of(upper.certificate(DevCerts.authoritySpec("lower")), clock);
+        CertificateAuthority top =
+                CertificateAuthority.selfSigned(DevCerts.authoritySpec("top").asAuthority(5), clock);
+        CertificateAuthority upper = CertificateAuthority.of(top.certificate(ca), clock);
+        CertificateAuthority lower = CertificateAuthority.of(upper.certificate(DevCerts.authoritySpec("lower")), clock);
         X509Certificate leaf = lower.certificate(alpha.nodeSpec(7)).certificate();
         try {
             Verifiers.path(top.authority(), clock.instant(), leaf, lower.authority(), upper.authority());

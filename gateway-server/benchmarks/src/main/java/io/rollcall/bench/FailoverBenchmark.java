@@ -3,7 +3,7 @@ package io.rollcall.bench;
 import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.Event;
-import io.rollcall.server.audit.AuditSource;
+import io.rollcall.server.store.audit.AuditSource;
 import io.rollcall.server.store.etcd.Etcd.Listener;
 import io.rollcall.server.store.etcd.Etcd.WatchHandle;
 import io.rollcall.server.store.etcd.EtcdClient;

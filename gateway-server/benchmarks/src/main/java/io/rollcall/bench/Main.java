@@ -2,9 +2,9 @@ package io.rollcall.bench;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.rollcall.server.ops.watchdog.Program;
+import io.rollcall.server.access.transport.TlsLibrary;
+import io.rollcall.server.base.threads.Program;
 import io.rollcall.server.store.sqlite.SqliteLibrary;
-import io.rollcall.server.transport.TlsLibrary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -85,7 +85,7 @@ final class ServerProcess implements Closeable {
     static ServerProcess ceiling(Path certs, int replyBytes) throws IOException {
         List<String> command = List.of(
                 JAVA,
-                "@gateway-server/core/jvm.options",
+                "@gateway-server/app/jvm.options",
                 "-cp",
                 System.getProperty("java.class.path"),
                 CeilingServer.class.getName(),

@@ -155,7 +155,7 @@ public final class CertificateSpec {
 
     /**
      * Sets the validity period, with a precision of seconds. The period may extend beyond the expiry of the issuing CA.
-     * See {@link CertificateIssuer} for the default period.
+     * See {@link CertificateAuthority} for the default period.
      */
     public CertificateSpec validity(Instant notBefore, Instant notAfter) {
         CertificateSpec copy = copy();

@@ -1,7 +1,7 @@
 package io.rollcall.xds;
 
 import io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
-import io.rollcall.server.error.Refusal;
+import io.rollcall.server.base.error.Refusal;
 import io.rollcall.text.Printable;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +35,7 @@ record AdsRequest(Optional<ResourceType> type, List<String> names, boolean hasNo
     private static final int MAX_ERROR_DETAIL_LENGTH = 300;
 
     /**
-     * @throws io.rollcall.server.error.RefusedException if there are too many names, a name is empty or too long, or
+     * @throws io.rollcall.server.base.error.RefusedException if there are too many names, a name is empty or too long, or
      *     the resource type is missing
      */
     static AdsRequest of(DiscoveryRequest request) {

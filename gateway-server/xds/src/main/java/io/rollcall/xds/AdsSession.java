@@ -35,7 +35,7 @@ final class AdsSession {
     private static final long NONE = -1;
 
     private final int clientHash;
-    private final Map<ResourceType, Subscription> subscriptions = new EnumMap<>(ResourceType.class);
+    private final Map<ResourceType, ResourceSubscription> subscriptions = new EnumMap<>(ResourceType.class);
     /**
      * The namespace revision for which all responses have been sent to the client, or {@link #NONE}. The session stores
      * only the revision number, to avoid keeping large resources in memory.
@@ -77,7 +77,7 @@ final class AdsSession {
      * there was no unacknowledged response.
      */
     boolean acknowledge(ResourceType type) {
-        Subscription subscription = subscriptions.get(type);
+        ResourceSubscription subscription = subscriptions.get(type);
         return subscription != null && subscription.acknowledge();
     }
 
@@ -86,7 +86,8 @@ final class AdsSession {
      * names changed.
      */
     boolean subscribe(ResourceType type, List<String> names) {
-        boolean changed = subscriptions.computeIfAbsent(type, Subscription::new).subscribe(names);
+        boolean changed =
+                subscriptions.computeIfAbsent(type, ResourceSubscription::new).subscribe(names);
         if (changed) {
             sentRevision = NONE;
         }
@@ -96,13 +97,13 @@ final class AdsSession {
     /**
      * Returns the next response, or empty if the client is up to date with these resources.
      *
-     * @throws io.rollcall.server.error.RefusedException if a wildcard subscription matches too many resources
+     * @throws io.rollcall.server.base.error.RefusedException if a wildcard subscription matches too many resources
      */
     Optional<Response> next(Resources resources) {
         if (resources.revision() == sentRevision) {
             return Optional.empty();
         }
-        for (Map.Entry<ResourceType, Subscription> entry : subscriptions.entrySet()) {
+        for (Map.Entry<ResourceType, ResourceSubscription> entry : subscriptions.entrySet()) {
             Optional<List<EncodedResource>> pending = entry.getValue().next(resources, clientHash);
             if (pending.isPresent()) {
                 return Optional.of(new Response(entry.getKey(), Long.toString(++responseCount), pending.get()));
@@ -115,7 +116,7 @@ final class AdsSession {
     /** Returns the approximate memory use in bytes. */
     long retainedBytes() {
         return subscriptions.values().stream()
-                        .mapToLong(Subscription::retainedNames)
+                        .mapToLong(ResourceSubscription::retainedNames)
                         .sum()
                 * AdsRequest.BYTES_PER_NAME;
     }

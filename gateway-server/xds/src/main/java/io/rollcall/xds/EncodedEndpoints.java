@@ -1,6 +1,6 @@
 package io.rollcall.xds;
 
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.xds.Endpoints.Endpoint;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.rollcall.xds;
 
 import io.rollcall.net.Host;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeStatus;

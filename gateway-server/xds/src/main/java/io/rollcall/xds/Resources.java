@@ -1,7 +1,7 @@
 package io.rollcall.xds;
 
-import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import java.util.ArrayList;

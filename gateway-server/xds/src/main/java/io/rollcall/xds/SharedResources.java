@@ -1,7 +1,7 @@
 package io.rollcall.xds;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.NamespaceState;
 import java.time.Duration;
 import java.util.SortedMap;

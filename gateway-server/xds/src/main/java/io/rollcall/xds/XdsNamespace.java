@@ -1,9 +1,9 @@
 package io.rollcall.xds;
 
-import io.rollcall.server.api.xds.Nack;
 import io.rollcall.server.api.xds.XdsContext;
 import io.rollcall.server.api.xds.XdsStatus;
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.store.audit.Nack;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

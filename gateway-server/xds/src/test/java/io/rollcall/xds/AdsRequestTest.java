@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.rpc.Status;
 import io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.envoyproxy.envoy.service.discovery.v3.DiscoveryResponse;
-import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.xds.AdsSession.Response;

@@ -3,7 +3,7 @@ package io.rollcall.server.api;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.rollcall.server.auth.access.MethodPermissions;
+import io.rollcall.server.access.permissions.MethodPermissions;
 
 /**
  * Exposes the gateway service under its unqualified name, {@code GatewayService}. Legacy clients call this name because

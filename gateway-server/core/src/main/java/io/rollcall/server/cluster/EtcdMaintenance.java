@@ -1,11 +1,11 @@
 package io.rollcall.server.cluster;
 
 import io.rollcall.etcd.StatusResponse;
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.cluster.membership.AbsentGateways;
 import io.rollcall.server.cluster.membership.GatewayIdLock;
 import io.rollcall.server.cluster.membership.GatewayLease;
-import io.rollcall.server.ops.alarm.Alarm.AlarmType;
-import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.store.etcd.EtcdClient;
 import io.rollcall.server.store.etcd.EtcdCompactor;
 import io.rollcall.server.store.etcd.EtcdStore;

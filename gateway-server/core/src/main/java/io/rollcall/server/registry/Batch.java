@@ -1,6 +1,6 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.ops.watchdog.CatchAll;
+import io.rollcall.server.base.threads.CatchAll;
 import io.rollcall.server.registry.RegistryStore.Limits;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
 import java.util.ArrayList;

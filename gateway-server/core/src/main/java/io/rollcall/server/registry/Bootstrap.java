@@ -1,6 +1,6 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.namespace.Session;
+import io.rollcall.server.base.identity.Session;
 import org.jspecify.annotations.Nullable;
 
 /**

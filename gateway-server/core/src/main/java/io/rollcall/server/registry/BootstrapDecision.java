@@ -1,7 +1,7 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.namespace.Session;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.identity.Session;
 import java.util.Optional;
 
 /**

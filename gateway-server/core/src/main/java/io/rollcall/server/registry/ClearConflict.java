@@ -1,6 +1,6 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.leader.LeaderRegister;
+import io.rollcall.server.registry.leader.LeaderRegister;
 import java.util.Map;
 
 /**

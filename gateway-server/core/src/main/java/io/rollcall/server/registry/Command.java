@@ -15,7 +15,7 @@ public interface Command<R> {
      * reply. This method must be a pure function of the draft's state, with no I/O or clock access, so that it can
      * safely be run more than once.
      *
-     * @throws io.rollcall.server.error.RefusedException if the command is refused, in which case the draft is discarded
+     * @throws io.rollcall.server.base.error.RefusedException if the command is refused, in which case the draft is discarded
      */
     R decide(Draft draft);
 

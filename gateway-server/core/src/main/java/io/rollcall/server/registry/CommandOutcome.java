@@ -1,7 +1,7 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.auth.identity.CallIdentity;
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.server.base.identity.NamespaceName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

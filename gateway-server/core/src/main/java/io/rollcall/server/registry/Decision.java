@@ -1,7 +1,7 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.auth.identity.CallIdentity;
-import io.rollcall.server.ops.watchdog.CatchAll;
+import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.server.base.threads.CatchAll;
 import io.rollcall.server.registry.NamespaceRegistry.Pending;
 import io.rollcall.server.registry.RegistryStore.Limits;
 import java.util.ArrayList;

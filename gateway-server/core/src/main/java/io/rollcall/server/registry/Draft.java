@@ -1,7 +1,7 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.leader.LeaderRegister;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.leader.LeaderRegister;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

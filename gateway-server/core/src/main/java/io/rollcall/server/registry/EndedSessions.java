@@ -1,6 +1,6 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.NodeId;
 import java.util.List;
 import java.util.Optional;
 import org.pcollections.ConsPStack;

@@ -1,10 +1,10 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.leader.LeaderConflict;
-import io.rollcall.server.leader.LeaderRegister;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.namespace.Session;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
+import io.rollcall.server.registry.leader.LeaderConflict;
+import io.rollcall.server.registry.leader.LeaderRegister;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.namespace.Session;
+import io.rollcall.server.base.identity.Session;
 
 /** The action that the periodic lease check (the sweep) has chosen for one session. */
 public record LeaseVerdict(Session session, Kind kind) {

@@ -1,10 +1,10 @@
 package io.rollcall.server.registry;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.server.auth.identity.Caller;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.ops.alarm.Alarm;
-import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.base.alarm.Alarm;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.base.identity.NamespaceName;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,9 +1,9 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.auth.identity.CallIdentity;
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.server.base.identity.NamespaceName;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -133,7 +133,7 @@ public final class NamespaceRegistry {
      *
      * @param identity the caller, for the audit log. The caller's permissions must already have been checked
      * @return a future that completes on the writer thread once the change is durable and visible, or fails with a
-     *     {@link io.rollcall.server.error.RefusedException}. The future may already be complete if the command changes
+     *     {@link io.rollcall.server.base.error.RefusedException}. The future may already be complete if the command changes
      *     nothing
      */
     public <R> CompletableFuture<R> submit(CallIdentity identity, Command<R> command) {

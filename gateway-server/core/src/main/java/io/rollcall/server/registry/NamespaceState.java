@@ -1,8 +1,8 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.leader.LeaderRegister;
-import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.namespace.Session;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
+import io.rollcall.server.registry.leader.LeaderRegister;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.namespace.Session;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
 import java.time.Instant;
 
 /**

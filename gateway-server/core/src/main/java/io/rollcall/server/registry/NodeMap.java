@@ -3,7 +3,7 @@ package io.rollcall.server.registry;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.NodeId;
 import java.util.AbstractCollection;
 import java.util.Arrays;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.NodeId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

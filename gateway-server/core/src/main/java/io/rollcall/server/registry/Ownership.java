@@ -66,7 +66,7 @@ public interface Ownership {
      * because a new owner may have newer state.
      *
      * @return a future that completes if this gateway is the owner, and otherwise fails with a
-     *     {@link io.rollcall.server.error.RefusedException}
+     *     {@link io.rollcall.server.base.error.RefusedException}
      */
     CompletableFuture<Void> confirm();
 

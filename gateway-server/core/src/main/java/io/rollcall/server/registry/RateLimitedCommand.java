@@ -1,6 +1,6 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.base.error.RefusedException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;

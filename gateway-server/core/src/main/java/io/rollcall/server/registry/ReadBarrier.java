@@ -1,7 +1,7 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;

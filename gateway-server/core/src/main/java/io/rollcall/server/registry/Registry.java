@@ -1,11 +1,11 @@
 package io.rollcall.server.registry;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.server.auth.identity.CallIdentity;
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
 import java.io.IOException;
 import java.time.Clock;
@@ -442,7 +442,7 @@ public final class Registry implements AutoCloseable {
     /**
      * Returns the registry of the given namespace, for use in a call that has already been authenticated.
      *
-     * @throws io.rollcall.server.error.RefusedException if the namespace is no longer served
+     * @throws io.rollcall.server.base.error.RefusedException if the namespace is no longer served
      */
     public NamespaceRegistry of(NamespaceName name) {
         NamespaceRegistry namespace = served.get(name);

@@ -1,6 +1,6 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.identity.NamespaceName;
 import java.util.List;
 
 /** Receives the initial state of each namespace and then every committed change, in revision order. */

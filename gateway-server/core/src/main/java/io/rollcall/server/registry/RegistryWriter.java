@@ -1,10 +1,10 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.auth.identity.CallIdentity;
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.ops.watchdog.CatchAll;
-import io.rollcall.server.ops.watchdog.ThreadHeartbeat;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.server.base.threads.CatchAll;
+import io.rollcall.server.base.threads.ThreadHeartbeat;
 import io.rollcall.server.registry.NamespaceRegistry.Pending;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.namespace.Incarnation;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.Incarnation;
+import io.rollcall.server.base.identity.NodeId;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.leader.LeaderClaim;
-import io.rollcall.server.leader.LeaderVerdict;
-import io.rollcall.server.namespace.Incarnation;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.Incarnation;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.leader.LeaderClaim;
+import io.rollcall.server.registry.leader.LeaderVerdict;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

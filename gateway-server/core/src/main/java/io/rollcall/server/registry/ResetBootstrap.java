@@ -1,6 +1,6 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.error.Refusal;
+import io.rollcall.server.base.error.Refusal;
 import java.time.Instant;
 import java.util.Map;
 

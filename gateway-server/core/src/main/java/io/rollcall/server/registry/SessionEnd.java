@@ -1,6 +1,6 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.namespace.Incarnation;
+import io.rollcall.server.base.identity.Incarnation;
 
 /** Records how a session ended, so that the session cannot be revived (T2). */
 public record SessionEnd(Incarnation incarnation, Reason reason) {

@@ -1,11 +1,11 @@
 package io.rollcall.server.registry;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.server.leader.LeaderConflict;
-import io.rollcall.server.leader.LeaderRegister;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.namespace.Session;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
+import io.rollcall.server.registry.leader.LeaderConflict;
+import io.rollcall.server.registry.leader.LeaderRegister;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.rollcall.server.store;
 
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.rollcall.server.store;
 
-import io.rollcall.records.RecordStore;
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.text.Printable;
 import java.io.IOException;
 import java.util.EnumSet;

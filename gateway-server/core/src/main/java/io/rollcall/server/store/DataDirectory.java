@@ -1,7 +1,7 @@
 package io.rollcall.server.store;
 
-import io.rollcall.server.ops.system.FileFailure;
-import io.rollcall.server.ops.system.OwnerOnly;
+import io.rollcall.server.base.system.FileFailure;
+import io.rollcall.server.base.system.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package io.rollcall.server.store;
 
-import io.rollcall.server.ops.system.OwnerOnly;
+import io.rollcall.server.base.system.OwnerOnly;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

@@ -1,9 +1,9 @@
 package io.rollcall.server.store;
 
-import io.rollcall.records.RecordStore;
+import io.rollcall.server.store.records.RecordStore;
 
 /**
- * A record of the {@link io.rollcall.records.RecordStore}. The kind is a string, so that a backup also preserves the
+ * A record of the {@link io.rollcall.server.store.records.RecordStore}. The kind is a string, so that a backup also preserves the
  * kinds that this version does not use.
  */
 public record RawRecord(String kind, String key, String json) {

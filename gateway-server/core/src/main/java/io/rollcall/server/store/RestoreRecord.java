@@ -1,7 +1,7 @@
 package io.rollcall.server.store;
 
-import io.rollcall.records.RecordStore;
-import io.rollcall.records.StoredRecords;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.StoredRecords;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.rollcall.server.store;
 
-import io.rollcall.server.ops.watchdog.Program;
+import io.rollcall.server.base.threads.Program;
 import java.io.IOException;
 
 /** Thrown when an operation has failed after it may have changed the store. The operation can safely be repeated. */

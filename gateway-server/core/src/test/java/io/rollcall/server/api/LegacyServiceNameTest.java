@@ -6,10 +6,10 @@ import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
-import io.rollcall.server.auth.access.MethodPermissions;
-import io.rollcall.server.error.Refusal;
+import io.rollcall.server.access.permissions.MethodPermissions;
+import io.rollcall.server.access.transport.EndpointTestBase;
+import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.testing.TestNodePort;
-import io.rollcall.server.transport.EndpointTestBase;
 import io.rollcall.v1.GatewayServiceGrpc;
 import org.junit.jupiter.api.Test;
 

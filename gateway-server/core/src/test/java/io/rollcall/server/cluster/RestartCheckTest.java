@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.server.config.ConfigReader;
-import io.rollcall.server.config.GatewayConfig;
-import io.rollcall.server.ops.reload.RestartCheck;
+import io.rollcall.server.base.config.ConfigReader;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.reload.RestartCheck;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.rollcall.server.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.testing.DiscardingAuditSink;
 import java.time.Clock;
 import java.time.Duration;

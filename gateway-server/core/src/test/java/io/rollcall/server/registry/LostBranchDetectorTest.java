@@ -2,10 +2,10 @@ package io.rollcall.server.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.auth.identity.Caller;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.namespace.Incarnation;
-import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.namespace.Session;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.Incarnation;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.rollcall.server.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.NodeId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.rollcall.server.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.error.RefusalStatus;
-import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusalStatus;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.NodeId;
 import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;

@@ -1,6 +1,6 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.namespace.Incarnation;
+import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.registry.ModelCommand.EndConflict;
 import io.rollcall.server.registry.ModelCommand.OpenIfEmpty;
 import io.rollcall.server.registry.ModelCommand.Ready;

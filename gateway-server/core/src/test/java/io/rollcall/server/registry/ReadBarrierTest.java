@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Context;
 import io.rollcall.server.api.registry.ReadService;
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.leader.LeaderRegister;
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.leader.LeaderRegister;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.auth.identity.CallIdentity;
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.server.base.identity.NodeId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

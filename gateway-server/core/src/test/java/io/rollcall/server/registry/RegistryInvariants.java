@@ -1,9 +1,9 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.leader.LeaderConflict;
-import io.rollcall.server.namespace.Incarnation;
-import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.namespace.Session;
+import io.rollcall.server.base.identity.Incarnation;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
+import io.rollcall.server.registry.leader.LeaderConflict;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.store.memory.InMemoryStore;
 import io.rollcall.server.testing.DiscardingAuditSink;
 import java.security.SecureRandom;

@@ -3,8 +3,8 @@ package io.rollcall.server.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.api.registry.EncodedLists;
-import io.rollcall.server.namespace.Incarnation;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.Incarnation;
+import io.rollcall.server.base.identity.NodeId;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;

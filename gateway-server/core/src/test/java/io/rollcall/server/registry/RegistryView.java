@@ -1,8 +1,8 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.leader.LeaderConflict;
-import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.namespace.Session;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
+import io.rollcall.server.registry.leader.LeaderConflict;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 

@@ -4,10 +4,10 @@ import static io.rollcall.server.registry.ReportAssertions.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.namespace.Incarnation;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.Incarnation;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.rollcall.server.registry;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.identity.NamespaceName;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.rollcall.server.registry;
 
-import io.rollcall.server.namespace.Incarnation;
-import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.namespace.Session;
+import io.rollcall.server.base.identity.Incarnation;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
 import java.time.Instant;
 import java.util.ArrayList;

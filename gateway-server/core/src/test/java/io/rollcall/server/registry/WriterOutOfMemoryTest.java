@@ -4,8 +4,8 @@ import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.ops.watchdog.FakeProcessExit;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.threads.FakeProcessExit;
 import io.rollcall.server.testing.FakeRegistryStore;
 import io.rollcall.server.testing.ForwardingStore;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.rollcall.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.records.RecordStore;
-import io.rollcall.records.RecordStore.Change;
-import io.rollcall.records.RecordStore.Kind;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.store.records.RecordStore.Kind;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

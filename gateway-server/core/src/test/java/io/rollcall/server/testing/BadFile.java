@@ -1,7 +1,7 @@
 package io.rollcall.server.testing;
 
 import io.rollcall.devcerts.DevCerts;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,8 +84,8 @@ public enum BadFile {
     FOREIGN_REVOCATION_LIST("is not signed by a CA in the trust bundle") {
         @Override
         public void applyTo(Path bundle, Path crl, Path jwks) throws IOException {
-            CertificateIssuer foreign =
-                    CertificateIssuer.selfSigned(DevCerts.authoritySpec("foreign"), Clock.systemUTC());
+            CertificateAuthority foreign =
+                    CertificateAuthority.selfSigned(DevCerts.authoritySpec("foreign"), Clock.systemUTC());
             Files.writeString(crl, foreign.revocationList());
         }
     };
@@ -124,7 +124,7 @@ public enum BadFile {
     public static String expiredCaPem() {
         CertificateSpec expired = DevCerts.authoritySpec("outdated")
                 .validity(Instant.parse("2000-01-01T00:00:00Z"), Instant.parse("2001-01-01T00:00:00Z"));
-        return CertificateIssuer.selfSigned(expired, Clock.systemUTC())
+        return CertificateAuthority.selfSigned(expired, Clock.systemUTC())
                 .credential()
                 .certificatePem();
     }

@@ -1,7 +1,7 @@
 package io.rollcall.server.testing;
 
 import io.grpc.stub.StreamObserver;
-import io.rollcall.server.auth.grpc.CurrentCall;
+import io.rollcall.server.access.grpc.CurrentCall;
 import io.rollcall.v1.*;
 import java.util.concurrent.atomic.AtomicInteger;
 

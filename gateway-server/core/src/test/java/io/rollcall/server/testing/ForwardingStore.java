@@ -1,6 +1,6 @@
 package io.rollcall.server.testing;
 
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.registry.RegistryStore;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.rollcall.server.testing;
 
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.CertificateSpec.KeyUse;
 import io.rollcall.issuer.CertificateSpec.Purpose;
@@ -180,23 +180,23 @@ public final class HostileCertificates {
 
     private Stream<Case> chains() {
         CertificateSpec authority = DevCerts.authoritySpec("alpha");
-        CertificateIssuer sameNameCa = CertificateIssuer.selfSigned(authority, clock);
-        CertificateIssuer betaIntermediate =
-                CertificateIssuer.of(beta.issuer().certificate(DevCerts.authoritySpec("middle")), clock);
+        CertificateAuthority sameNameCa = CertificateAuthority.selfSigned(authority, clock);
+        CertificateAuthority betaIntermediate =
+                CertificateAuthority.of(beta.issuer().certificate(DevCerts.authoritySpec("middle")), clock);
         Credential nodeCredential = alpha.issuer().certificate(validSpec);
-        CertificateIssuer nodeAsIssuer = CertificateIssuer.of(nodeCredential, clock);
+        CertificateAuthority nodeAsIssuer = CertificateAuthority.of(nodeCredential, clock);
         X509Certificate alphaCa = alpha.issuer().authority();
         X509Certificate betaCa = beta.issuer().authority();
         X509Certificate unrelated = sameNameCa.authority();
-        CertificateIssuer tooDeep =
-                CertificateIssuer.of(alpha.issuer().certificate(DevCerts.authoritySpec("deep")), clock);
+        CertificateAuthority tooDeep =
+                CertificateAuthority.of(alpha.issuer().certificate(DevCerts.authoritySpec("deep")), clock);
         X509Certificate oversized =
                 sameNameCa.certificate(withManyNames(validSpec)).certificate();
         return Stream.of(
                 new Case(
                         "self-signed",
-                        FixedChainKeyManager.of(
-                                CertificateIssuer.selfSigned(validSpec, clock).credential())),
+                        FixedChainKeyManager.of(CertificateAuthority.selfSigned(validSpec, clock)
+                                .credential())),
                 new Case(
                         "issued by an untrusted CA with the same name",
                         FixedChainKeyManager.of(sameNameCa.certificate(validSpec), unrelated)),

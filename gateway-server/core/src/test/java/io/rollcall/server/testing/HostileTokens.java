@@ -15,7 +15,7 @@ import com.nimbusds.jose.util.Base64URL;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.TokenSpec;
-import io.rollcall.server.error.Refusal;
+import io.rollcall.server.base.error.Refusal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;

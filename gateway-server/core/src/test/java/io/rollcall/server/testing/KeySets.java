@@ -13,7 +13,7 @@ import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.TokenSpec;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import java.security.KeyPair;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
@@ -223,7 +223,7 @@ public final class KeySets {
     private static Map<String, Object> withCertificate(Map<String, Object> key, JWK pair) {
         try {
             KeyPair keys = pair instanceof RSAKey rsa ? rsa.toKeyPair() : ((ECKey) pair).toKeyPair();
-            X509Certificate certificate = CertificateIssuer.selfSigned(
+            X509Certificate certificate = CertificateAuthority.selfSigned(
                             DevCerts.authoritySpec("tokens").keys(keys), Clock.systemUTC())
                     .authority();
             key.put("x5c", List.of(Base64.getEncoder().encodeToString(certificate.getEncoded())));

@@ -1,14 +1,14 @@
 package io.rollcall.server.testing;
 
 import io.grpc.Attributes;
-import io.rollcall.server.auth.IdentityListener;
-import io.rollcall.server.auth.cert.HandshakeFailure;
-import io.rollcall.server.auth.cert.PresentedCertificate;
-import io.rollcall.server.auth.grpc.ConnectionIdentifier;
-import io.rollcall.server.auth.identity.CallIdentity;
-import io.rollcall.server.error.RefusalListener;
-import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.access.auth.IdentityListener;
+import io.rollcall.server.access.cert.HandshakeFailure;
+import io.rollcall.server.access.cert.PresentedCertificate;
+import io.rollcall.server.access.grpc.ConnectionIdentifier;
+import io.rollcall.server.base.error.RefusalListener;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.server.base.identity.NamespaceName;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;

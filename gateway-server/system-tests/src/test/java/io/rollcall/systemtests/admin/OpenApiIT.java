@@ -2,15 +2,15 @@ package io.rollcall.systemtests.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.adminui.ConsoleBackend.Issue;
-import io.rollcall.adminui.ConsoleBackend.Severity;
-import io.rollcall.adminui.ConsoleDeletion.Cause;
-import io.rollcall.adminui.ConsoleDeletion.UnservedNamespace;
-import io.rollcall.adminui.ConsoleFixture;
-import io.rollcall.adminui.FakeBackend;
-import io.rollcall.adminui.SampleEvents;
-import io.rollcall.records.JoinTokenRecord;
-import io.rollcall.records.NamespaceSettings;
+import io.rollcall.server.admin.ConsoleBackend.Issue;
+import io.rollcall.server.admin.ConsoleBackend.Severity;
+import io.rollcall.server.admin.ConsoleDeletion.Cause;
+import io.rollcall.server.admin.ConsoleDeletion.UnservedNamespace;
+import io.rollcall.server.admin.ConsoleFixture;
+import io.rollcall.server.admin.FakeBackend;
+import io.rollcall.server.admin.SampleEvents;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.state.NamespaceSettings;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -15,7 +15,7 @@ import io.grpc.protobuf.StatusProto;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.api.watch.TestWatchClient;
-import io.rollcall.server.watch.Replay;
+import io.rollcall.server.registry.watch.Replay;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleProbes;
 import io.rollcall.systemtests.harness.GatewayBuilder;

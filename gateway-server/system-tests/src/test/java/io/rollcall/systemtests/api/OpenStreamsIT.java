@@ -8,7 +8,7 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.api.watch.TestWatchClient;
-import io.rollcall.server.watch.Replay;
+import io.rollcall.server.registry.watch.Replay;
 import io.rollcall.systemtests.api.HeldStreams.StreamSpec;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;

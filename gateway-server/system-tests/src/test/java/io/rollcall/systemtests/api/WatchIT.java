@@ -11,7 +11,7 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.WatchListener;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.api.watch.TestWatchClient;
-import io.rollcall.server.watch.Replay;
+import io.rollcall.server.registry.watch.Replay;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;

@@ -22,10 +22,10 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.Credential;
-import io.rollcall.server.audit.AuditVerification;
-import io.rollcall.server.auth.cert.PemFile;
+import io.rollcall.server.access.cert.PemFile;
+import io.rollcall.server.store.audit.AuditVerification;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.testing.SharedEtcd;
 import io.rollcall.systemtests.admin.ApiClient;
@@ -440,7 +440,7 @@ class AnyGatewayIT {
     @Tag("long")
     void i2_aGatewayWithARevokedCertificate_stepsDown_andRejoinsWithANewCertificate() throws Exception {
         try (InProcessGateway first = first(dir).start()) {
-            CertificateIssuer issuer = first.certs().serverIssuer();
+            CertificateAuthority issuer = first.certs().serverIssuer();
             Path firstPeerDir = first.certs().dir().resolve("gateway/peer");
             Path crl = Files.writeString(dir.resolve("crl.pem"), issuer.revocationList());
             write(issuer.certificate(DevCerts.peer("other")), dir);

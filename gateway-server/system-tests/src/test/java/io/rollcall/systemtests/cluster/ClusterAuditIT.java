@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.rollcall.server.CrashingGateway;
-import io.rollcall.server.audit.AuditVerification;
+import io.rollcall.server.app.CrashingGateway;
+import io.rollcall.server.store.audit.AuditVerification;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.GatewayJvm;
 import io.rollcall.systemtests.harness.GatewayProcess;

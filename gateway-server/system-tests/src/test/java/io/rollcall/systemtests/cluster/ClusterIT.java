@@ -16,7 +16,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.server.command.CommandResult;
+import io.rollcall.server.app.command.CommandResult;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.ConsoleProbes;

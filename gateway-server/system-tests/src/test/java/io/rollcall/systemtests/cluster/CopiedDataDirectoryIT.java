@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.StatusRuntimeException;
-import io.rollcall.server.audit.AuditVerification;
+import io.rollcall.server.store.audit.AuditVerification;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;

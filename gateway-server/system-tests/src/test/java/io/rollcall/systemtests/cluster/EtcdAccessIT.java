@@ -8,10 +8,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
-import io.rollcall.server.auth.cert.PemFile;
+import io.rollcall.server.access.cert.PemFile;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayJvm;
@@ -135,7 +135,8 @@ class EtcdAccessIT {
     @Test
     void hostNamesWithUnderscores_reachEtcdAndOtherGateways_andAreCheckedAgainstEtcdsCertificate(@TempDir Path dir)
             throws Exception {
-        CertificateIssuer issuer = CertificateIssuer.selfSigned(DevCerts.authoritySpec("etcd"), Clock.systemUTC());
+        CertificateAuthority issuer =
+                CertificateAuthority.selfSigned(DevCerts.authoritySpec("etcd"), Clock.systemUTC());
         Credential server = issuer.certificate(
                 CertificateSpec.server("CN=etcd").host("etcd_1").host("etcd.example"));
         Credential client = issuer.certificate(CertificateSpec.client("CN=gateway", "spiffe://example.org/gateway"));

@@ -14,7 +14,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.StatusRuntimeException;
 import io.rollcall.server.api.watch.TestWatchClient;
-import io.rollcall.server.watch.Replay;
+import io.rollcall.server.registry.watch.Replay;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.v1.GetStatsRequest;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.issuer.Credential;
-import io.rollcall.records.NamespaceSettings;
+import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;

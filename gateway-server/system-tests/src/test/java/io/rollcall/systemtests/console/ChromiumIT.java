@@ -2,7 +2,7 @@ package io.rollcall.systemtests.console;
 
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
-import io.rollcall.adminui.ConsoleFixture;
+import io.rollcall.server.admin.ConsoleFixture;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;

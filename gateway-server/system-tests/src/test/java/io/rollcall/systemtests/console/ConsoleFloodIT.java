@@ -3,7 +3,7 @@ package io.rollcall.systemtests.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.adminui.StalledClient;
+import io.rollcall.server.admin.StalledClient;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.ConsoleProbes;
 import io.rollcall.systemtests.harness.GatewayBuilder;

@@ -2,7 +2,7 @@ package io.rollcall.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.command.CommandResult;
+import io.rollcall.server.app.command.CommandResult;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayProcess;

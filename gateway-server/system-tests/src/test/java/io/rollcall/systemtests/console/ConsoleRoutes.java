@@ -1,13 +1,13 @@
 package io.rollcall.systemtests.console;
 
-import io.rollcall.adminui.AdminConsole;
-import io.rollcall.adminui.AdminConsole.Settings;
-import io.rollcall.adminui.ConsoleBackend;
-import io.rollcall.adminui.ConsoleBackend.Subscription;
-import io.rollcall.adminui.TestConsoles;
-import io.rollcall.server.ops.health.HealthProbes;
-import io.rollcall.server.ops.metrics.MetricsEndpoint;
-import io.rollcall.server.ops.metrics.ScrapeToken;
+import io.rollcall.server.admin.AdminConsole;
+import io.rollcall.server.admin.AdminConsole.Settings;
+import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.ConsoleBackend.Subscription;
+import io.rollcall.server.admin.TestConsoles;
+import io.rollcall.server.api.health.HealthProbes;
+import io.rollcall.server.api.metrics.MetricsEndpoint;
+import io.rollcall.server.api.metrics.ScrapeToken;
 import io.rollcall.server.store.sqlite.SqliteRecordStore;
 import io.rollcall.systemtests.harness.RunningGateway;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.rollcall.systemtests.console;
 
-import io.rollcall.adminui.FakeRecordStore;
+import io.rollcall.server.admin.FakeRecordStore;
 import io.rollcall.server.store.RecordStoreContract;
 import org.junit.jupiter.api.Test;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.server.testing.Checkout;
@@ -62,7 +62,7 @@ class KeycloakIT {
     void aUser_getsARoleFromGroupsRealmRolesOrUserInfo_andSignsOutOfKeycloak() throws Exception {
         int port = freePort();
         String issuer = "https://localhost:" + port + "/realms/office";
-        CertificateIssuer office = TenantFiles.newAuthority("office");
+        CertificateAuthority office = TenantFiles.newAuthority("office");
         Path ca = Files.writeString(
                 dir.resolve("office-ca.pem"), office.credential().certificatePem());
         try (InProcessGateway groups = startGateway(issuer, ca, "groups", "groups");

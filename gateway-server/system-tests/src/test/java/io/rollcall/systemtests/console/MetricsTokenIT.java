@@ -2,15 +2,15 @@ package io.rollcall.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.adminui.AdminConsole.Monitoring;
-import io.rollcall.adminui.Browser;
-import io.rollcall.adminui.ConsoleTest;
-import io.rollcall.adminui.FakeRecordStore;
-import io.rollcall.adminui.RawHttpClient;
-import io.rollcall.adminui.RawHttpClient.Response;
-import io.rollcall.https.limits.Caller;
-import io.rollcall.server.ops.metrics.MetricsEndpoint;
-import io.rollcall.server.ops.metrics.ScrapeToken;
+import io.rollcall.server.admin.AdminConsole.Monitoring;
+import io.rollcall.server.admin.Browser;
+import io.rollcall.server.admin.ConsoleTest;
+import io.rollcall.server.admin.FakeRecordStore;
+import io.rollcall.server.admin.RawHttpClient;
+import io.rollcall.server.admin.RawHttpClient.Response;
+import io.rollcall.server.api.metrics.MetricsEndpoint;
+import io.rollcall.server.api.metrics.ScrapeToken;
+import io.rollcall.server.base.limits.Requester;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -161,7 +161,7 @@ class MetricsTokenIT extends ConsoleTest {
 
     @Test
     void i4_onlyARequestWithTheToken_usesReservedCapacity() throws IOException {
-        assertThat(endpoint.caller("Bearer " + token())).hasValue(Caller.METRICS);
+        assertThat(endpoint.caller("Bearer " + token())).hasValue(Requester.METRICS);
         assertThat(endpoint.caller("Bearer guess")).isEmpty();
         assertThat(endpoint.caller(null)).isEmpty();
     }

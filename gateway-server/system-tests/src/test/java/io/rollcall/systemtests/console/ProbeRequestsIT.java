@@ -2,13 +2,13 @@ package io.rollcall.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.adminui.AdminConsole.Monitoring;
-import io.rollcall.adminui.Browser;
-import io.rollcall.adminui.ConsoleTest;
-import io.rollcall.adminui.RawHttpClient;
-import io.rollcall.adminui.RawHttpClient.Response;
-import io.rollcall.https.limits.Caller;
-import io.rollcall.server.ops.health.HealthProbes;
+import io.rollcall.server.admin.AdminConsole.Monitoring;
+import io.rollcall.server.admin.Browser;
+import io.rollcall.server.admin.ConsoleTest;
+import io.rollcall.server.admin.RawHttpClient;
+import io.rollcall.server.admin.RawHttpClient.Response;
+import io.rollcall.server.api.health.HealthProbes;
+import io.rollcall.server.base.limits.Requester;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -145,7 +145,7 @@ class ProbeRequestsIT extends ConsoleTest {
 
     @Test
     void i4_probes_useReservedCapacity_butStayUnauthenticated() {
-        assertThat(probes.caller("Bearer anything")).hasValue(Caller.PROBE);
-        assertThat(Caller.PROBE.isAuthenticated()).isFalse();
+        assertThat(probes.caller("Bearer anything")).hasValue(Requester.PROBE);
+        assertThat(Requester.PROBE.isAuthenticated()).isFalse();
     }
 }

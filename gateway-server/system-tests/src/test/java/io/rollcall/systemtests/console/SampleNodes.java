@@ -1,8 +1,8 @@
 package io.rollcall.systemtests.console;
 
-import io.rollcall.adminui.ConsoleBackend.NodeState;
-import io.rollcall.adminui.ConsoleBackend.NodeView;
-import io.rollcall.adminui.FakeBackend;
+import io.rollcall.server.admin.ConsoleBackend.NodeState;
+import io.rollcall.server.admin.ConsoleBackend.NodeView;
+import io.rollcall.server.admin.FakeBackend;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

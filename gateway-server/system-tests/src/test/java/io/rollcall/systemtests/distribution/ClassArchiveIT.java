@@ -67,7 +67,7 @@ class ClassArchiveIT {
                 Distribution.tree());
 
         assertThat(ShellCommand.lines(dir, "JAVA_OPTS=-Xlog:class+load home/bin/rollcall-gateway serve --help"))
-                .filteredOn(line -> line.contains(" io.rollcall.server.command.Main "))
+                .filteredOn(line -> line.contains(" io.rollcall.server.app.command.Main "))
                 .singleElement()
                 .asString()
                 .endsWith("source: shared objects file");

@@ -34,7 +34,7 @@ class CommandDocumentationIT {
     }
 
     private static Stream<CommandSpec> commands() {
-        return Stream.of(io.rollcall.server.command.Main.commandLine(), io.rollcall.cli.Main.commandLine())
+        return Stream.of(io.rollcall.server.app.command.Main.commandLine(), io.rollcall.cli.Main.commandLine())
                 .flatMap(CommandDocumentationIT::withSubcommands);
     }
 

@@ -3,7 +3,7 @@ package io.rollcall.systemtests.docs;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NamespaceName;
 import io.rollcall.devcerts.TokenIssuer;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.systemtests.harness.TenantFiles;
@@ -26,7 +26,7 @@ final class ProductionPki {
 
     private final Path directory;
     private final Clock clock = Clock.systemUTC();
-    private final Map<String, CertificateIssuer> authorities = new HashMap<>();
+    private final Map<String, CertificateAuthority> authorities = new HashMap<>();
     private final Map<String, TokenIssuer> tokenIssuers = new HashMap<>();
     private final Map<Path, X509Certificate> issued = new HashMap<>();
 
@@ -36,7 +36,7 @@ final class ProductionPki {
 
     /** Creates a CA and a certificate for the gateway. The CA is added to the CAs that clients trust. */
     void issueGatewayCertificate(String hostName) throws IOException {
-        CertificateIssuer authority = newAuthority("gateway");
+        CertificateAuthority authority = newAuthority("gateway");
         Path trusted = directory.resolve("gateway/ca.pem");
         String previous = Files.exists(trusted) ? Files.readString(trusted) : "";
         write(trusted, previous + authority.credential().certificatePem());
@@ -55,7 +55,7 @@ final class ProductionPki {
 
     /** Creates the CA that issues the tenant's certificates from now on, and writes it to the subdirectory. */
     void replaceAuthority(String tenant, String subdirectory) throws IOException {
-        CertificateIssuer authority = newAuthority(tenant);
+        CertificateAuthority authority = newAuthority(tenant);
         authorities.put(tenant, authority);
         write(
                 directory.resolve(subdirectory + "/ca.pem"),
@@ -95,9 +95,9 @@ final class ProductionPki {
         return files;
     }
 
-    private CertificateIssuer newAuthority(String name) {
+    private CertificateAuthority newAuthority(String name) {
         CertificateSpec spec = DevCerts.authoritySpec(name).subject("O=Example,CN=" + name + " " + System.nanoTime());
-        return CertificateIssuer.selfSigned(spec.validity(yesterday(), inAYear()), clock);
+        return CertificateAuthority.selfSigned(spec.validity(yesterday(), inAYear()), clock);
     }
 
     private Instant yesterday() {

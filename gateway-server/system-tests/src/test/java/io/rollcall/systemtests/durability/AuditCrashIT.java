@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCredentials;
-import io.rollcall.server.audit.AuditVerification;
+import io.rollcall.server.store.audit.AuditVerification;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayProcess;

@@ -3,7 +3,7 @@ package io.rollcall.systemtests.durability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.DevCredentials;
-import io.rollcall.server.audit.AuditVerification;
+import io.rollcall.server.store.audit.AuditVerification;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;

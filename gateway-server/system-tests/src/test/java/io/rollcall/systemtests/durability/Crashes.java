@@ -1,6 +1,6 @@
 package io.rollcall.systemtests.durability;
 
-import io.rollcall.server.CrashingGateway;
+import io.rollcall.server.app.CrashingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;
 import io.rollcall.systemtests.harness.GatewayProcess;

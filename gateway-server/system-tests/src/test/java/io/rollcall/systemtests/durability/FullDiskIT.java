@@ -15,7 +15,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.rollcall.client.SessionState;
 import io.rollcall.server.api.watch.TestWatchClient;
-import io.rollcall.server.watch.Replay;
+import io.rollcall.server.registry.watch.Replay;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.server.api.watch.TestWatchClient;
-import io.rollcall.server.watch.Replay;
+import io.rollcall.server.registry.watch.Replay;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rollcall.server.audit.AuditVerification;
+import io.rollcall.server.store.audit.AuditVerification;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.testing.SharedEtcd;
 import io.rollcall.systemtests.admin.ApiClient;

@@ -4,10 +4,10 @@ import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
-import io.rollcall.records.IdentityName;
-import io.rollcall.records.ManagedNamespace.Ref;
-import io.rollcall.records.NamespaceSettings;
-import io.rollcall.records.RecordStore.Kind;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
+import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.testing.SharedEtcd;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.EnrollingGateway;

@@ -8,16 +8,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.cli.Main;
 import io.rollcall.client.xds.GatewayXdsCredentials;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.issuer.PemText;
 import io.rollcall.join.JoinToken;
 import io.rollcall.net.HostPort;
-import io.rollcall.records.IdentityName;
-import io.rollcall.records.JoinTokenOptions;
-import io.rollcall.records.NamespaceSettings;
-import io.rollcall.records.NodeIdRange;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.JoinTokenOptions;
+import io.rollcall.server.tenant.state.NamespaceSettings;
+import io.rollcall.server.tenant.state.NodeIdRange;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -337,8 +337,8 @@ class EnrollCommandIT {
 
     @Test
     void e3_aServerWithAnotherCa_neverReceivesTheSecret_evenIfItServesTheRealCa() throws Exception {
-        CertificateIssuer otherCa =
-                CertificateIssuer.selfSigned(CertificateSpec.authority("CN=other"), Clock.systemUTC());
+        CertificateAuthority otherCa =
+                CertificateAuthority.selfSigned(CertificateSpec.authority("CN=other"), Clock.systemUTC());
         Credential impostor = otherCa.certificate(CertificateSpec.server("CN=gateway"));
         Credential otherName = gateway.certs()
                 .serverIssuer()

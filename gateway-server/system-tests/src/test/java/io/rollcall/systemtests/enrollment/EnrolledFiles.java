@@ -1,6 +1,6 @@
 package io.rollcall.systemtests.enrollment;
 
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.PemText;
 import java.io.IOException;
@@ -42,7 +42,7 @@ final class EnrolledFiles {
     static void reissueWithUnknownCa(Path directory, Instant expiresAt) throws IOException, GeneralSecurityException {
         X509Certificate real = PemText.certificate(Files.readString(directory.resolve("cert.pem")));
         String uri = real.getSubjectAlternativeNames().iterator().next().get(1).toString();
-        X509Certificate other = CertificateIssuer.selfSigned(CertificateSpec.authority("CN=old"), Clock.systemUTC())
+        X509Certificate other = CertificateAuthority.selfSigned(CertificateSpec.authority("CN=old"), Clock.systemUTC())
                 .certify(
                         CertificateSpec.client("CN=node", uri)
                                 .validity(expiresAt.minus(Duration.ofHours(2)), expiresAt),

@@ -10,7 +10,7 @@ import com.google.common.collect.Multiset;
 import com.google.common.util.concurrent.Futures;
 import io.rollcall.join.JoinToken;
 import io.rollcall.net.HostPort;
-import io.rollcall.records.JoinTokenOptions;
+import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;

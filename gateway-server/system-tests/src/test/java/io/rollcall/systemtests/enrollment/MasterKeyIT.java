@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.join.JoinToken;
-import io.rollcall.records.IdentityName;
-import io.rollcall.server.backup.Backups;
+import io.rollcall.server.store.backup.Backups;
+import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.EnrollmentClient.Reply;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.server.backup.Backups;
+import io.rollcall.server.store.backup.Backups;
 import io.rollcall.systemtests.admin.ApiClient;
 import io.rollcall.systemtests.api.AdsClient;
 import io.rollcall.systemtests.harness.AuditLines;

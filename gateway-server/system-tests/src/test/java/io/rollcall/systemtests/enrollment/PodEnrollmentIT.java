@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
-import io.rollcall.records.IdentityName;
-import io.rollcall.records.KubernetesRule;
-import io.rollcall.records.NamespaceSettings;
-import io.rollcall.records.NodeIdRange;
+import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.KubernetesRule;
+import io.rollcall.server.tenant.state.NamespaceSettings;
+import io.rollcall.server.tenant.state.NodeIdRange;
 import io.rollcall.server.testing.FakeJwksServer;
 import io.rollcall.server.testing.ServiceAccountTokens;
 import io.rollcall.server.testing.SharedEtcd;
@@ -48,7 +48,7 @@ class PodEnrollmentIT {
     private static final String PROOF = "kubernetes_token";
     private static final String REFUSED = "kubernetes_token_refused";
     private static final ServiceAccountTokens CLUSTER = new ServiceAccountTokens("cluster");
-    private static final CertificateIssuer CA = TenantFiles.newAuthority("keys");
+    private static final CertificateAuthority CA = TenantFiles.newAuthority("keys");
     private static final String CA_PEM = CA.credential().certificatePem();
     private static FakeJwksServer keyServer;
 

@@ -12,7 +12,7 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.issuer.PemText;
 import io.rollcall.net.HostPort;
-import io.rollcall.records.NamespaceSettings;
+import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;

@@ -4,7 +4,7 @@ import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.join.JoinToken;
-import io.rollcall.records.NamespaceSettings;
+import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;

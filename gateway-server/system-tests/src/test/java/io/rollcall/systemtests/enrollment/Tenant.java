@@ -11,7 +11,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.ConnectivityState;
 import io.grpc.StatusRuntimeException;
-import io.rollcall.records.NamespaceSettings;
+import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;

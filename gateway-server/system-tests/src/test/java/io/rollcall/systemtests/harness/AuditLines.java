@@ -2,7 +2,7 @@ package io.rollcall.systemtests.harness;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rollcall.server.audit.AuditSource;
+import io.rollcall.server.store.audit.AuditSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.rollcall.systemtests.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.command.Main;
+import io.rollcall.server.app.command.Main;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.stream.Stream;

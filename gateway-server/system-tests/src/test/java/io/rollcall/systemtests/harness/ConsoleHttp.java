@@ -1,6 +1,6 @@
 package io.rollcall.systemtests.harness;
 
-import io.rollcall.server.auth.cert.PemFile;
+import io.rollcall.server.access.cert.PemFile;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URL;

@@ -1,14 +1,14 @@
 package io.rollcall.systemtests.harness;
 
-import io.rollcall.adminui.ConsoleActions.ActionRefusedException;
-import io.rollcall.adminui.ConsoleActions.Actor;
-import io.rollcall.adminui.ConsoleEnrollment;
 import io.rollcall.join.JoinToken;
-import io.rollcall.records.IdentityName;
-import io.rollcall.records.JoinTokenOptions;
-import io.rollcall.records.NamespaceSettings;
-import io.rollcall.records.NodeIdRange;
-import io.rollcall.server.enroll.keys.MasterKey;
+import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
+import io.rollcall.server.admin.ConsoleActions.Actor;
+import io.rollcall.server.admin.ConsoleEnrollment;
+import io.rollcall.server.tenant.keys.MasterKey;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.JoinTokenOptions;
+import io.rollcall.server.tenant.state.NamespaceSettings;
+import io.rollcall.server.tenant.state.NodeIdRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

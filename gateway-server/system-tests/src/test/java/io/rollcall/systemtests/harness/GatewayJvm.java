@@ -1,6 +1,6 @@
 package io.rollcall.systemtests.harness;
 
-import io.rollcall.server.command.Main;
+import io.rollcall.server.app.command.Main;
 import io.rollcall.server.testing.Checkout;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GatewayJvm {
     /** The class path of the packaged gateway, without the optional xDS server. */
-    public static final String CLASS_PATH = Checkout.classPath("gateway-server/core", "rollcall-gateway-server");
+    public static final String CLASS_PATH = Checkout.classPath("gateway-server/app", "rollcall-gateway-server");
 
     private final Map<String, String> environment = new HashMap<>();
     private List<String> wrapper = List.of();
@@ -27,7 +27,7 @@ public final class GatewayJvm {
     /** Returns the JVM options with which {@code scripts/run} starts a gateway. */
     public static List<String> shippedOptions() {
         List<String> shipped = new ArrayList<>(SharedClasses.options());
-        shipped.add("@" + Checkout.path("gateway-server/core/jvm.options"));
+        shipped.add("@" + Checkout.path("gateway-server/app/jvm.options"));
         return shipped;
     }
 

@@ -1,8 +1,8 @@
 package io.rollcall.systemtests.harness;
 
-import io.rollcall.adminui.ConsoleEnrollment;
 import io.rollcall.devcerts.DevCerts;
-import io.rollcall.server.EmbeddedGateway;
+import io.rollcall.server.admin.ConsoleEnrollment;
+import io.rollcall.server.app.EmbeddedGateway;
 import io.rollcall.server.registry.RegistryStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;

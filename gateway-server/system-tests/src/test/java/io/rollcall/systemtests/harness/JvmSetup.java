@@ -1,6 +1,6 @@
 package io.rollcall.systemtests.harness;
 
-import io.rollcall.server.EmbeddedGateway;
+import io.rollcall.server.app.EmbeddedGateway;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.platform.launcher.LauncherSession;

@@ -15,7 +15,7 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.StreamObserver;
-import io.rollcall.server.auth.access.MethodPermissions;
+import io.rollcall.server.access.permissions.MethodPermissions;
 import io.rollcall.v1.GatewayProto;
 import java.util.ArrayList;
 import java.util.Comparator;

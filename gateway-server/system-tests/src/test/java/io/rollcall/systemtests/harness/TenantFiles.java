@@ -3,7 +3,7 @@ package io.rollcall.systemtests.harness;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.Credential;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -118,12 +118,12 @@ public final class TenantFiles {
     }
 
     /** Returns a new CA for the namespace "alpha". The CA has not issued any certificates yet. */
-    public static CertificateIssuer newAuthority() {
+    public static CertificateAuthority newAuthority() {
         return newAuthority("alpha");
     }
 
     /** Returns a new self-signed CA with the given name, for another tenant or an unrelated party. */
-    public static CertificateIssuer newAuthority(String name) {
-        return CertificateIssuer.selfSigned(DevCerts.authoritySpec(name), Clock.systemUTC());
+    public static CertificateAuthority newAuthority(String name) {
+        return CertificateAuthority.selfSigned(DevCerts.authoritySpec(name), Clock.systemUTC());
     }
 }

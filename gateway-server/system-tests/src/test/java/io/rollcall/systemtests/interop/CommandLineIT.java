@@ -13,7 +13,7 @@ import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.systemtests.harness.ChildProcess;
@@ -444,7 +444,7 @@ class CommandLineIT {
         try (ChildProcess backup = ChildProcess.java(
                 WITHOUT_STDOUT,
                 System.getProperty("java.class.path"),
-                "io.rollcall.server.command.Main",
+                "io.rollcall.server.app.command.Main",
                 List.of(
                         "backup",
                         "--data-dir",
@@ -560,7 +560,7 @@ class CommandLineIT {
 
     @Test
     void controlCharactersFromAServer_doNotReachTheTerminal() throws Exception {
-        Credential server = CertificateIssuer.selfSigned(
+        Credential server = CertificateAuthority.selfSigned(
                         DevCerts.authoritySpec("x\u001b[1m\u009b\u202e\nok    y"), Clock.systemUTC())
                 .certificate(CertificateSpec.server("CN=gateway"));
         try (FakeGateway untrusted = serve(server)) {

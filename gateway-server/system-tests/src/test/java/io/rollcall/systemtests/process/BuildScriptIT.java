@@ -30,7 +30,7 @@ class BuildScriptIT {
      */
     private static final String MAVEN = """
             case "$1 $MAVEN_OPTS" in -B*-Djansi.noreset=true*) ;; *) printf '\\033[0m' ;; esac
-            for module in gateway-server/core gateway-server/xds certs-dev gateway-client/cli \\
+            for module in gateway-server/app gateway-server/xds certs-dev gateway-client/cli \\
                 gateway-client/examples/demo; do
               mkdir -p $module/target/lib
             done

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.rollcall.issuer.CertificateSpec;
-import io.rollcall.server.command.Main;
-import io.rollcall.server.config.ConfigException;
+import io.rollcall.server.app.command.Main;
+import io.rollcall.server.base.config.ConfigException;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.TenantFiles;

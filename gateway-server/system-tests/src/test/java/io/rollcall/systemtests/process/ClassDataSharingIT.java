@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("long")
 class ClassDataSharingIT {
-    private static final Path TARGET = Checkout.path("gateway-server/core/target");
+    private static final Path TARGET = Checkout.path("gateway-server/app/target");
     private static final String FROM_THE_ARCHIVE = "source: shared objects file";
 
     @TempDir
@@ -41,7 +41,7 @@ class ClassDataSharingIT {
     /** Creates a checkout with empty jars and a fake JDK. */
     @BeforeEach
     void createCheckout() throws IOException {
-        target = Files.createDirectories(root.resolve("gateway-server/core/target"));
+        target = Files.createDirectories(root.resolve("gateway-server/app/target"));
         Files.createDirectories(target.resolve("lib"));
         Files.createFile(target.resolve("rollcall-gateway-server.jar"));
         Files.createFile(target.resolve("lib/one.jar"));
@@ -130,7 +130,7 @@ class ClassDataSharingIT {
             assertThat(process.exitCode()).isZero();
         }
         assertThat(loadedFromTheArchive())
-                .anyMatch(line -> line.contains(" io.rollcall.server.command.Main "))
+                .anyMatch(line -> line.contains(" io.rollcall.server.app.command.Main "))
                 .anyMatch(line -> line.contains(" picocli.CommandLine "));
     }
 

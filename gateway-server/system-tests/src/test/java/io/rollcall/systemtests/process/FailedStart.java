@@ -3,7 +3,7 @@ package io.rollcall.systemtests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.rollcall.server.ops.watchdog.Program;
+import io.rollcall.server.base.threads.Program;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 
 /** Starts an in-process gateway whose startup is expected to fail. */

@@ -3,7 +3,7 @@ package io.rollcall.systemtests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.server.command.Main;
+import io.rollcall.server.app.command.Main;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -29,7 +29,7 @@ class MemorySizeIT {
     private ChildProcess run(String jvmOptions, String subcommand) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@" + Checkout.path("gateway-server/core/jvm.options"),
+                "@" + Checkout.path("gateway-server/app/jvm.options"),
                 "-XX:TieredStopAtLevel=1"));
         command.addAll(List.of(jvmOptions.split(" ")));
         command.addAll(List.of("-cp", GatewayJvm.CLASS_PATH, Main.class.getName(), subcommand));

@@ -2,7 +2,7 @@ package io.rollcall.systemtests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.FailingStartGateway;
+import io.rollcall.server.app.FailingStartGateway;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ChildProcess;
@@ -259,7 +259,7 @@ class StartFailureIT {
     @Tag("long")
     void auditVerifyWithAMissingJar_reportsAnInternalErrorInsteadOfTampering() throws Exception {
         List<String> classPath = new ArrayList<>();
-        Path target = Checkout.path("gateway-server/core/target");
+        Path target = Checkout.path("gateway-server/app/target");
         classPath.add(target.resolve("rollcall-gateway-server.jar").toString());
         try (var jars = Files.list(target.resolve("lib"))) {
             jars.map(Path::toString).filter(jar -> !jar.contains("jackson")).forEach(classPath::add);
@@ -267,7 +267,7 @@ class StartFailureIT {
         assertStarts();
         try (ChildProcess verifier = ChildProcess.java(
                 String.join(":", classPath),
-                "io.rollcall.server.command.Main",
+                "io.rollcall.server.app.command.Main",
                 List.of("audit", "verify", dir.resolve("data").toString()))) {
             assertThat(verifier.exitCode()).isEqualTo(3);
             assertThat(verifier.lines())

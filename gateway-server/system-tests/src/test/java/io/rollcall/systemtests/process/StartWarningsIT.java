@@ -3,7 +3,7 @@ package io.rollcall.systemtests.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rollcall.server.SlowStartGateway;
+import io.rollcall.server.app.SlowStartGateway;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.Tool;
 import io.rollcall.systemtests.harness.ChildProcess;

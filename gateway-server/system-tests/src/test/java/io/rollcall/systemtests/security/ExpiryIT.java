@@ -7,7 +7,7 @@ import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.TokenSpec;
 import io.rollcall.issuer.Credential;
-import io.rollcall.server.auth.cert.CertificateInfo;
+import io.rollcall.server.access.cert.CertificateInfo;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;

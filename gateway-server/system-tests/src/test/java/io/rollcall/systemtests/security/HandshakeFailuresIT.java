@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.server.testing.FixedChainKeyManager;
@@ -123,9 +123,9 @@ class HandshakeFailuresIT {
         CertificateSpec expired = node.validity(now.minus(Duration.ofDays(2)), now.minusSeconds(60));
         CertificateSpec gammaSpec =
                 CertificateSpec.client("CN=x", alpha.name().node(3).replace("alpha", "gamma"));
-        CertificateIssuer untrustedCa = TenantFiles.newAuthority();
-        CertificateIssuer intermediate =
-                CertificateIssuer.of(alpha.issuer().certificate(DevCerts.authoritySpec("deep")), Clock.systemUTC());
+        CertificateAuthority untrustedCa = TenantFiles.newAuthority();
+        CertificateAuthority intermediate =
+                CertificateAuthority.of(alpha.issuer().certificate(DevCerts.authoritySpec("deep")), Clock.systemUTC());
         return Stream.of(
                 leafOnly("expired", alpha.issuer().certificate(expired), CERTIFICATE_EXPIRED, "CERTIFICATE_EXPIRED"),
                 leafOnly(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.DevCerts;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.Credential;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.ConsoleProbes;
@@ -133,10 +133,10 @@ class LargeTrustBundleIT {
     }
 
     /** Creates a CA with a P-521 key, the curve with the slowest signature verification. */
-    private static CertificateIssuer authority() throws GeneralSecurityException {
+    private static CertificateAuthority authority() throws GeneralSecurityException {
         KeyPairGenerator keys = KeyPairGenerator.getInstance("EC");
         keys.initialize(new ECGenParameterSpec("secp521r1"));
-        return CertificateIssuer.selfSigned(
+        return CertificateAuthority.selfSigned(
                 DevCerts.authoritySpec("alpha").keys(keys.generateKeyPair()), Clock.systemUTC());
     }
 }

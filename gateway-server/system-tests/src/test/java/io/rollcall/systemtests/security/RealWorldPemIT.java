@@ -6,7 +6,7 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.server.testing.RsaKeys;
@@ -48,7 +48,8 @@ class RealWorldPemIT {
         return text.toString();
     }
 
-    private static String unorderedChain(CertificateIssuer root, Credential leaf, CertificateIssuer intermediate) {
+    private static String unorderedChain(
+            CertificateAuthority root, Credential leaf, CertificateAuthority intermediate) {
         return ("\uFEFFsubject=Ü\n" + root.credential().certificatePem() + "\n" + leaf.certificatePem() + "issuer=\n"
                         + intermediate.credential().certificatePem()
                         + root.credential().certificatePem())
@@ -59,9 +60,9 @@ class RealWorldPemIT {
     void gatewayConsoleAndClient_acceptPemFilesAsCasWriteThem() throws Exception {
         Clock clock = Clock.systemUTC();
         TenantFiles tenantFiles = new TenantFiles(dir);
-        CertificateIssuer root = CertificateIssuer.selfSigned(
+        CertificateAuthority root = CertificateAuthority.selfSigned(
                 DevCerts.authoritySpec("x").subject("CN=root").asAuthority(1), clock);
-        CertificateIssuer intermediate = CertificateIssuer.of(
+        CertificateAuthority intermediate = CertificateAuthority.of(
                 root.certificate(DevCerts.authoritySpec("x").subject("CN=middle")), clock);
         KeyPair serverKeys = RsaKeys.generate(2048);
         Credential server =

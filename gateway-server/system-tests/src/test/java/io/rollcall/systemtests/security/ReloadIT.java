@@ -11,7 +11,7 @@ import io.grpc.protobuf.StatusProto;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.systemtests.harness.AuditLines;
@@ -162,7 +162,7 @@ class ReloadIT {
      * Returns node credentials whose certificate is issued by the given CA instead of the namespace's CA. The token is
      * bound to that certificate.
      */
-    private static DevCredentials issuedBy(CertificateIssuer authority, DevNamespace namespace, int node) {
+    private static DevCredentials issuedBy(CertificateAuthority authority, DevNamespace namespace, int node) {
         Credential credential = authority.certificate(namespace.nodeSpec(node));
         return new DevCredentials(
                 credential, namespace.tokens().token(namespace.tokens().specFor(credential.certificate())));
@@ -317,8 +317,8 @@ class ReloadIT {
 
     @Test
     void i3_aNamespacesFiles_areAppliedAtomically_andIndependentlyOfOtherNamespaces() throws Exception {
-        CertificateIssuer newAlphaCa = TenantFiles.newAuthority();
-        CertificateIssuer newBetaCa = TenantFiles.newAuthority("beta");
+        CertificateAuthority newAlphaCa = TenantFiles.newAuthority();
+        CertificateAuthority newBetaCa = TenantFiles.newAuthority("beta");
         DevCredentials newAlphaNode = issuedBy(newAlphaCa, files.alpha, 4);
         DevCredentials newBetaNode = issuedBy(newBetaCa, files.beta, 4);
         assertThat(refusal(newBetaNode)).isNotEmpty();
@@ -341,7 +341,7 @@ class ReloadIT {
 
     @Test
     void onSighup_changesAreAppliedImmediately() throws Exception {
-        CertificateIssuer secondCa = TenantFiles.newAuthority();
+        CertificateAuthority secondCa = TenantFiles.newAuthority();
         DevCredentials newcomer = issuedBy(secondCa, files.alpha, 4);
         TenantFiles.write(
                 files.bundle,

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.TokenIssuer;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.server.testing.FakeJwksServer;
@@ -64,7 +64,7 @@ class RemoteJwksIT {
         files = new TenantFiles(dir);
         firstIssuer = files.alpha.tokens();
         secondIssuer = TokenIssuer.create(files.alpha.name(), Clock.systemUTC());
-        CertificateIssuer authority = TenantFiles.newAuthority("keys");
+        CertificateAuthority authority = TenantFiles.newAuthority("keys");
         keyServer = new FakeJwksServer(authority.certificate(CertificateSpec.server("CN=keys")));
         keyServer.serve(keySet(firstIssuer));
         // The jwks-ca setting is not used here, so the gateway relies on the JVM's default trust settings. Make the JVM
@@ -352,8 +352,8 @@ class RemoteJwksIT {
     @Tag("long")
     void aJwksServerWithAPrivateCa_isTrustedOnlyIfJwksCaContainsThatCa() throws Exception {
         ConsoleHttp console = signIn();
-        CertificateIssuer privateCa = TenantFiles.newAuthority("private");
-        CertificateIssuer unrelatedCa = TenantFiles.newAuthority("unrelated");
+        CertificateAuthority privateCa = TenantFiles.newAuthority("private");
+        CertificateAuthority unrelatedCa = TenantFiles.newAuthority("unrelated");
         Path ca = files.certs.dir().resolve("keys-ca.pem");
         Files.writeString(ca, unrelatedCa.credential().certificatePem());
         try (FakeJwksServer privateServer =
@@ -393,7 +393,7 @@ class RemoteJwksIT {
 
     @Test
     void i3_aJwksUrlWithAnUntrustedCertificate_isNotApplied() throws Exception {
-        CertificateIssuer unrelatedCa = TenantFiles.newAuthority("unrelated");
+        CertificateAuthority unrelatedCa = TenantFiles.newAuthority("unrelated");
         try (FakeJwksServer impostor = new FakeJwksServer(unrelatedCa.certificate(CertificateSpec.server("CN=keys")));
                 LongLivedClient node = new LongLivedClient(gateway, files.alpha.node(1), 1)) {
             impostor.serve(keySet(secondIssuer));

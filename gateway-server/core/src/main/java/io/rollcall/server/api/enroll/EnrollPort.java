@@ -3,15 +3,15 @@ package io.rollcall.server.api.enroll;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.Javalin;
 import io.javalin.http.HttpStatus;
-import io.rollcall.https.ClientLimits;
-import io.rollcall.https.HttpsConnector;
-import io.rollcall.https.HttpsServer;
-import io.rollcall.https.PemIdentity;
-import io.rollcall.https.limits.Caller;
 import io.rollcall.net.HostPort;
-import io.rollcall.server.config.GatewayConfig;
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.enroll.Enrollment;
+import io.rollcall.server.access.https.ClientLimits;
+import io.rollcall.server.access.https.HttpsConnector;
+import io.rollcall.server.access.https.HttpsServer;
+import io.rollcall.server.access.https.PemIdentity;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.tenant.enroll.Enrollment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -63,7 +63,7 @@ public final class EnrollPort implements AutoCloseable {
                     config.balancersOf("enroll"),
                     tls,
                     MAX_REQUEST_BYTES,
-                    request -> Caller.ANONYMOUS,
+                    request -> Requester.ANONYMOUS,
                     ClientLimits.defaults(),
                     Ticker.systemTicker(),
                     HttpVersion.HTTP_1_1);

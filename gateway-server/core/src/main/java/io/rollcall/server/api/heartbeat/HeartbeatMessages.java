@@ -1,13 +1,13 @@
 package io.rollcall.server.api.heartbeat;
 
 import io.rollcall.server.api.registry.ReplyEnvelope;
-import io.rollcall.server.auth.identity.Caller;
-import io.rollcall.server.liveness.DuplicateNodeDetector;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.SessionEnd.Reason;
+import io.rollcall.server.registry.liveness.DuplicateNodeDetector;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.SessionEnd;

@@ -1,7 +1,7 @@
 package io.rollcall.server.api.registry;
 
-import io.rollcall.server.limits.NamespaceQuotas;
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.access.limits.NamespaceQuotas;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.ClearConflict;
 import io.rollcall.server.registry.Command;

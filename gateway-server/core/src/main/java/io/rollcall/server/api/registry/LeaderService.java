@@ -1,13 +1,12 @@
 package io.rollcall.server.api.registry;
 
 import io.grpc.stub.StreamObserver;
-import io.rollcall.server.auth.grpc.CurrentCall;
-import io.rollcall.server.auth.identity.Caller;
-import io.rollcall.server.error.DeferredRefusal;
-import io.rollcall.server.error.Replies;
-import io.rollcall.server.liveness.Leases;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.access.grpc.CurrentCall;
+import io.rollcall.server.base.error.DeferredRefusal;
+import io.rollcall.server.base.error.Replies;
+import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.LeaderClaims;
 import io.rollcall.server.registry.NamespaceRegistry;
@@ -16,6 +15,7 @@ import io.rollcall.server.registry.RateLimitedCommand;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.ReportLeader;
 import io.rollcall.server.registry.SplitDetector;
+import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetLeaderResponse;
 import io.rollcall.v1.UpdateLeaderRequest;

@@ -2,9 +2,9 @@ package io.rollcall.server.api.registry;
 
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeRole;

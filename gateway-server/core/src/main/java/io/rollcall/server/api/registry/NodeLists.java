@@ -2,7 +2,7 @@ package io.rollcall.server.api.registry;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.protobuf.MessageLite;
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.NodeQuery;

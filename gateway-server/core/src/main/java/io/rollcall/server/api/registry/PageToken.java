@@ -1,6 +1,6 @@
 package io.rollcall.server.api.registry;
 
-import io.rollcall.server.error.Refusal;
+import io.rollcall.server.base.error.Refusal;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -20,7 +20,7 @@ record PageToken(int lastId, long firstRevision) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** @throws io.rollcall.server.error.RefusedException if the text is not a token produced by {@link #encode} */
+    /** @throws io.rollcall.server.base.error.RefusedException if the text is not a token produced by {@link #encode} */
     static PageToken decode(String text) {
         try {
             ByteBuffer bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));

@@ -2,9 +2,9 @@ package io.rollcall.server.api.registry;
 
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
-import io.rollcall.server.auth.grpc.CurrentCall;
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.error.Replies;
+import io.rollcall.server.access.grpc.CurrentCall;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.Replies;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.ReadBarrier;
@@ -24,7 +24,7 @@ public final class ReadService {
      * not needed, and would not suffice: an unknown branch may be lost, or may be that of a new owner whose changes
      * have not arrived yet. {@link ReadBarrier#verifyPositions} distinguishes these cases.
      *
-     * @throws io.rollcall.server.error.RefusedException if the revision is negative
+     * @throws io.rollcall.server.base.error.RefusedException if the revision is negative
      */
     public static long revision(Position notBefore, Registry registry) {
         long revision = notBefore.getRevision();

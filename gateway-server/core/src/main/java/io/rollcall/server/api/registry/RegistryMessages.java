@@ -1,15 +1,15 @@
 package io.rollcall.server.api.registry;
 
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.leader.LeaderRegister;
-import io.rollcall.server.liveness.Leases;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.namespace.Session;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.leader.LeaderRegister;
+import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.v1.BootstrapState;
 import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.LeaderConflict;

@@ -2,7 +2,7 @@ package io.rollcall.server.api.watch;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.api.registry.RegistryMessages;
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.v1.WatchChange;
 import io.rollcall.v1.WatchChanges;

@@ -1,7 +1,7 @@
 package io.rollcall.server.api.xds;
 
 import io.grpc.ServerServiceDefinition;
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.identity.NamespaceName;
 import java.util.List;
 import java.util.ServiceLoader;
 

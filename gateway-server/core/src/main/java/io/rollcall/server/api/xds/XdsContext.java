@@ -1,8 +1,9 @@
 package io.rollcall.server.api.xds;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.watch.Feed;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.watch.Feed;
+import io.rollcall.server.store.audit.NackListener;
 import java.time.Clock;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;

@@ -1,6 +1,7 @@
 package io.rollcall.server.api.xds;
 
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.store.audit.Nack;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;

@@ -2,7 +2,7 @@ package io.rollcall.server.cluster.forward;
 
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
-import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.base.error.RefusedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 

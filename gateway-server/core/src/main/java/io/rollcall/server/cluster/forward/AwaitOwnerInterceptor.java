@@ -10,12 +10,12 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.rollcall.server.auth.grpc.CurrentCall;
-import io.rollcall.server.auth.identity.CallIdentity;
-import io.rollcall.server.error.NoOwnerRetry;
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.ops.watchdog.CatchAll;
+import io.rollcall.server.access.grpc.CurrentCall;
+import io.rollcall.server.base.error.NoOwnerRetry;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.server.base.threads.CatchAll;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,7 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
 import io.rollcall.peer.PeerConsoleServiceGrpc.PeerConsoleServiceImplBase;
-import io.rollcall.server.error.Replies;
+import io.rollcall.server.base.error.Replies;
 
 /** Executes administrator actions that other gateways forward from their consoles. Thread-safe. */
 final class ForwardedActionService extends PeerConsoleServiceImplBase {

@@ -1,15 +1,15 @@
 package io.rollcall.server.cluster.forward;
 
 import io.rollcall.peer.HeartbeatOutcome;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.cluster.peer.HeartbeatForwarder;
 import io.rollcall.server.cluster.peer.PeerLinks;
-import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.liveness.RemoteLeases;
-import io.rollcall.server.liveness.RenewableSession;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.namespace.NodeId;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.liveness.RemoteLeases;
+import io.rollcall.server.registry.liveness.RenewableSession;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

@@ -2,8 +2,8 @@ package io.rollcall.server.cluster.membership;
 
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.TxnRequest;
-import io.rollcall.server.ops.alarm.Alarm.AlarmType;
-import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.store.etcd.Etcd;
 import io.rollcall.server.store.etcd.EtcdException;
 import io.rollcall.server.store.etcd.EtcdKeys;

@@ -1,17 +1,17 @@
 package io.rollcall.server.cluster.ownership;
 
 import com.google.common.collect.Sets;
-import io.rollcall.server.audit.Audit;
-import io.rollcall.server.auth.trust.TrustPolicies;
+import io.rollcall.server.access.trust.TrustPolicies;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.cluster.membership.Fitness;
 import io.rollcall.server.cluster.membership.Member;
 import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
 import io.rollcall.server.cluster.membership.WriteHealth;
-import io.rollcall.server.config.GatewayConfig;
-import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.store.audit.Audit;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

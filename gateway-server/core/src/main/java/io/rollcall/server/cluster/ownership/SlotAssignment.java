@@ -1,9 +1,9 @@
 package io.rollcall.server.cluster.ownership;
 
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.cluster.membership.Fitness;
 import io.rollcall.server.cluster.membership.Member;
 import io.rollcall.server.cluster.membership.Membership;
-import io.rollcall.server.namespace.NamespaceName;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.rollcall.server.cluster.ownership;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.base.alarm.Alarm.Subject;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.cluster.membership.Member;
 import io.rollcall.server.cluster.membership.Membership;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.ops.alarm.Alarm.AlarmType;
-import io.rollcall.server.ops.alarm.Alarm.Subject;
-import io.rollcall.server.ops.alarm.Alarms;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.rollcall.server.error.RefusalStatus;
+import io.rollcall.server.base.error.RefusalStatus;
 import io.rollcall.server.registry.NamespaceRegistry;
 import java.util.Map;
 import java.util.Objects;

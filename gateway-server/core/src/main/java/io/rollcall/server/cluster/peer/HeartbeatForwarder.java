@@ -10,9 +10,9 @@ import io.rollcall.peer.HeartbeatBatch;
 import io.rollcall.peer.HeartbeatOutcome;
 import io.rollcall.peer.HeartbeatOutcomes;
 import io.rollcall.peer.PeerServiceGrpc.PeerServiceStub;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.ops.watchdog.OutOfMemory;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.threads.OutOfMemory;
 import io.rollcall.server.registry.NamespaceRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -86,7 +86,7 @@ public final class HeartbeatForwarder implements StreamObserver<HeartbeatOutcome
      * Queues a node's heartbeat for the next batch.
      *
      * @return a future with the peer's outcome for the heartbeat. The future fails with a
-     *     {@link io.rollcall.server.error.RefusedException} if the connection closes before the peer replies.
+     *     {@link io.rollcall.server.base.error.RefusedException} if the connection closes before the peer replies.
      */
     public CompletableFuture<HeartbeatOutcome> forward(NamespaceName namespace, NodeId node, long incarnationNumber) {
         CompletableFuture<HeartbeatOutcome> outcome = new CompletableFuture<>();

@@ -1,14 +1,14 @@
 package io.rollcall.server.cluster.peer;
 
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.cluster.membership.AdvertisedHost;
 import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
 import io.rollcall.server.cluster.membership.PeerFailureDetector;
 import io.rollcall.server.cluster.membership.Reachability;
 import io.rollcall.server.cluster.ownership.SlotClaimer;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.ops.alarm.Alarm.AlarmType;
-import io.rollcall.server.ops.alarm.Alarms;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -19,8 +19,8 @@ import io.rollcall.peer.LatestChangesRequest;
 import io.rollcall.peer.PeerConsoleServiceGrpc;
 import io.rollcall.peer.PeerReplicaServiceGrpc;
 import io.rollcall.peer.PeerServiceGrpc;
-import io.rollcall.server.error.RefusalStatus;
-import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.base.error.RefusalStatus;
+import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.registry.NamespaceRegistry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -64,7 +64,7 @@ public final class PeerLink implements AutoCloseable {
      * Forwards an administrator's console action to the peer.
      *
      * @param interceptor receives the call's trailers before the future completes
-     * @return a future with the outcome. The future fails with a {@link io.rollcall.server.error.RefusedException} if
+     * @return a future with the outcome. The future fails with a {@link io.rollcall.server.base.error.RefusedException} if
      *     the action definitely had no effect, or with a {@link TimeoutException} if the result is unknown.
      */
     CompletableFuture<ActionOutcome> act(AdministratorAction action, ClientInterceptor interceptor) {

@@ -1,7 +1,7 @@
 package io.rollcall.server.cluster.replica;
 
-import io.rollcall.server.ops.alarm.Alarm.AlarmType;
-import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.store.etcd.EtcdException;
 import io.rollcall.server.store.etcd.ReplicaFreshness;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package io.rollcall.server.cluster.replica;
 
-import io.rollcall.server.ops.alarm.Alarms;
-import io.rollcall.server.ops.watchdog.SharedTimer;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.etcd.EtcdStore;
 import java.io.Closeable;

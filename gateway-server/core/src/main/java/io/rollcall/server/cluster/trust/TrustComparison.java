@@ -1,14 +1,14 @@
 package io.rollcall.server.cluster.trust;
 
-import io.rollcall.server.auth.cert.TrustMaterial;
-import io.rollcall.server.auth.trust.TrustDigests;
-import io.rollcall.server.auth.trust.TrustDigests.Kind;
-import io.rollcall.server.auth.trust.TrustPolicies;
-import io.rollcall.server.auth.trust.TrustPolicy;
+import io.rollcall.server.access.cert.TrustMaterial;
+import io.rollcall.server.access.trust.TrustDigests;
+import io.rollcall.server.access.trust.TrustDigests.Kind;
+import io.rollcall.server.access.trust.TrustPolicies;
+import io.rollcall.server.access.trust.TrustPolicy;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.cluster.membership.Membership;
 import io.rollcall.server.cluster.trust.TrustMismatchAlarms.Mismatch;
-import io.rollcall.server.config.GatewayConfig;
-import io.rollcall.server.namespace.NamespaceName;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumMap;

@@ -1,14 +1,14 @@
 package io.rollcall.server.cluster.trust;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.server.auth.trust.TrustDigests.Kind;
-import io.rollcall.server.config.GatewayConfig;
-import io.rollcall.server.config.NamespaceConfig;
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.ops.alarm.Alarm.AlarmType;
-import io.rollcall.server.ops.alarm.Alarm.Subject;
-import io.rollcall.server.ops.alarm.Alarms;
+import io.rollcall.server.access.trust.TrustDigests.Kind;
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.base.alarm.Alarm.Subject;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.NamespaceConfig;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.identity.NamespaceName;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,14 +1,14 @@
 package io.rollcall.server.store.etcd;
 
 import com.google.protobuf.ByteString;
-import io.rollcall.server.leader.LeaderRegister;
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Branches;
 import io.rollcall.server.registry.EndedSessions;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.NodeMap;
+import io.rollcall.server.registry.leader.LeaderRegister;
 import io.rollcall.server.store.Row;
 import io.rollcall.server.store.Row.LogEntryBody;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.rollcall.server.store.etcd;
 
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.Ownership;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,9 +1,9 @@
 package io.rollcall.server.store.etcd;
 
 import io.rollcall.net.HostPort;
-import io.rollcall.server.config.EtcdEndpoint;
-import io.rollcall.server.config.GatewayConfig;
-import io.rollcall.server.config.Setting;
+import io.rollcall.server.base.config.EtcdEndpoint;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.rollcall.server.store.etcd;
 
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.rollcall.server.transport.EtcdTransport;
+import io.rollcall.server.access.transport.EtcdTransport;
 import java.net.UnknownHostException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;

@@ -2,7 +2,7 @@ package io.rollcall.server.store.etcd;
 
 import io.grpc.Status;
 import io.rollcall.net.HostPort;
-import io.rollcall.server.transport.HostLookups;
+import io.rollcall.server.access.transport.HostLookups;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;

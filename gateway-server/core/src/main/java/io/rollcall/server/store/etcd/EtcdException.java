@@ -3,7 +3,7 @@ package io.rollcall.server.store.etcd;
 import com.google.common.base.Throwables;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.rollcall.server.transport.EtcdTransport;
+import io.rollcall.server.access.transport.EtcdTransport;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.Objects;

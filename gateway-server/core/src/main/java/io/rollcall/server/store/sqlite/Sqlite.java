@@ -1,6 +1,6 @@
 package io.rollcall.server.store.sqlite;
 
-import io.rollcall.server.ops.system.OpenFiles;
+import io.rollcall.server.base.system.OpenFiles;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package io.rollcall.server.store.sqlite;
 
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Branches;
 import io.rollcall.server.registry.EndedSessions;
 import io.rollcall.server.registry.LogEntry;

@@ -1,9 +1,9 @@
 package io.rollcall.server.store.sqlite;
 
 import com.google.common.collect.ImmutableMap;
-import io.rollcall.records.RecordStore;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.store.RawRecord;
+import io.rollcall.server.store.records.RecordStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

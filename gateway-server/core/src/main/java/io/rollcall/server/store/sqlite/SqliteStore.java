@@ -1,6 +1,6 @@
 package io.rollcall.server.store.sqlite;
 
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.RegistryIds;

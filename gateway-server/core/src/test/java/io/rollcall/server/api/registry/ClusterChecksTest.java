@@ -3,9 +3,9 @@ package io.rollcall.server.api.registry;
 import static io.rollcall.server.api.registry.ServedNamespace.ALPHA;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.config.Setting;
-import io.rollcall.server.config.TestSettings;
-import io.rollcall.server.limits.NamespaceQuotas;
+import io.rollcall.server.access.limits.NamespaceQuotas;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.v1.GetLeaderRequest;

@@ -3,13 +3,13 @@ package io.rollcall.server.api.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.testing.TestClock;
-import io.rollcall.https.TestTicker;
-import io.rollcall.server.liveness.Leases;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.liveness.Leases;
+import io.rollcall.server.testing.TestTicker;
 import io.rollcall.v1.GetNodesResponse;
 import java.io.IOException;
 import java.time.Instant;

@@ -3,9 +3,9 @@ package io.rollcall.server.api.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.ops.alarm.Alarm;
+import io.rollcall.server.base.alarm.Alarm;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
 import io.rollcall.server.registry.NodeDetails;

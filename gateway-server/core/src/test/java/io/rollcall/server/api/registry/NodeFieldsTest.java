@@ -3,8 +3,8 @@ package io.rollcall.server.api.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.registry.NodeDetails;
 import java.util.Collections;
 import java.util.HashMap;

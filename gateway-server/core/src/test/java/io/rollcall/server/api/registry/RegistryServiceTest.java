@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.rollcall.server.auth.identity.Caller;
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.error.RefusedException;
-import io.rollcall.server.limits.admission.ReadCostProbe;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.access.admission.ReadCostProbe;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
 import io.rollcall.server.registry.LogEntry;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Channel;
 import io.rollcall.server.registry.Registrations;
-import io.rollcall.server.watch.Replay;
+import io.rollcall.server.registry.watch.Replay;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.rollcall.server.cluster.ownership;
 
-import io.rollcall.server.leader.LeaderRegister;
-import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.namespace.Session;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RegisterNode;
+import io.rollcall.server.registry.leader.LeaderRegister;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;

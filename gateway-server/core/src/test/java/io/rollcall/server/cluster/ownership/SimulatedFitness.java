@@ -1,10 +1,10 @@
 package io.rollcall.server.cluster.ownership;
 
-import io.rollcall.server.audit.TimeLimitedAuditSink;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.cluster.membership.Fitness;
-import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.CommandOutcome;
+import io.rollcall.server.store.audit.TimeLimitedAuditSink;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -16,22 +16,22 @@ import io.grpc.stub.StreamObserver;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.Credential;
 import io.rollcall.net.HostPort;
-import io.rollcall.server.auth.identity.CallIdentity;
+import io.rollcall.server.access.transport.ServerCertificate;
+import io.rollcall.server.access.transport.SocketTracker;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.ConfigReader;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.error.RefusalInterceptor;
+import io.rollcall.server.base.error.RefusalListener;
+import io.rollcall.server.base.error.RefusalThrottle;
+import io.rollcall.server.base.error.ReplyBudget;
+import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.cluster.forward.ForwardedCallerInterceptor;
-import io.rollcall.server.config.ConfigReader;
-import io.rollcall.server.config.GatewayConfig;
-import io.rollcall.server.error.RefusalInterceptor;
-import io.rollcall.server.error.RefusalListener;
-import io.rollcall.server.error.RefusalThrottle;
-import io.rollcall.server.error.ReplyBudget;
-import io.rollcall.server.ops.alarm.Alarms;
 import io.rollcall.server.testing.EchoService;
 import io.rollcall.server.testing.RecordingIdentityListener;
-import io.rollcall.server.transport.ServerCertificate;
-import io.rollcall.server.transport.SocketTracker;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.HeartbeatRequest;
@@ -201,8 +201,8 @@ class PeerEndpointTest {
         assertHandshakeFails(certs.namespace("alpha").operator().credential(), "CERTIFICATE_PROFILE");
         assertHandshakeFails(certs.server(), "CERTIFICATE_PROFILE");
 
-        CertificateIssuer unrelatedCa =
-                CertificateIssuer.selfSigned(DevCerts.authoritySpec("unrelated"), Clock.systemUTC());
+        CertificateAuthority unrelatedCa =
+                CertificateAuthority.selfSigned(DevCerts.authoritySpec("unrelated"), Clock.systemUTC());
         assertHandshakeFails(unrelatedCa.certificate(DevCerts.peer("dev")), "CERTIFICATE_UNTRUSTED");
         // A tenant's CA cannot issue gateway certificates.
         assertHandshakeFails(

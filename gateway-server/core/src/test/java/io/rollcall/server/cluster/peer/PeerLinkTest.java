@@ -3,9 +3,9 @@ package io.rollcall.server.cluster.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusRuntimeException;
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.error.RefusalStatus;
-import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusalStatus;
+import io.rollcall.server.base.error.RefusedException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

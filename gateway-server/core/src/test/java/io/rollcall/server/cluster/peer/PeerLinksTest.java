@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
-import io.rollcall.https.TestTicker;
 import io.rollcall.net.HostPort;
 import io.rollcall.peer.HeartbeatOutcomes;
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.testing.TestTicker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -3,11 +3,11 @@ package io.rollcall.server.cluster.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.rollcall.server.auth.identity.CallIdentity;
-import io.rollcall.server.auth.identity.Caller;
+import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
-import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.SteppedRegistry;
 import io.rollcall.server.store.etcd.Etcd;

@@ -2,7 +2,7 @@ package io.rollcall.server.registry.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.ApplyLeaseVerdicts;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.BootstrapPolicy;

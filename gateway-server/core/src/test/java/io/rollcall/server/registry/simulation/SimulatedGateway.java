@@ -1,7 +1,7 @@
 package io.rollcall.server.registry.simulation;
 
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.error.RefusedException;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.Draft;

@@ -1,7 +1,7 @@
 package io.rollcall.server.registry.simulation;
 
-import io.rollcall.server.error.Refusal;
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.RegisterNode;

@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.rollcall.etcd.TxnRequest;
-import io.rollcall.records.RecordStore.Change;
-import io.rollcall.records.RecordStore.Kind;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
-import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.testing.ScriptedNamespace;
 import io.rollcall.server.testing.SharedEtcd;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.rollcall.etcd.RangeRequest;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.etcd.TxnResponse;
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.CommitInDoubtException;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;

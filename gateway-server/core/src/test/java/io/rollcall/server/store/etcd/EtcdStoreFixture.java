@@ -2,14 +2,14 @@ package io.rollcall.server.store.etcd;
 
 import static io.rollcall.server.testing.Eventually.await;
 
-import io.rollcall.https.TestTicker;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.SteppedGateway;
-import io.rollcall.server.namespace.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.RegistryStore.Follower;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;
+import io.rollcall.server.testing.TestTicker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -3,9 +3,9 @@ package io.rollcall.server.store.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.etcd.Event;
-import io.rollcall.https.TestTicker;
-import io.rollcall.records.RecordStore;
-import io.rollcall.records.RecordStore.Kind;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.testing.TestTicker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

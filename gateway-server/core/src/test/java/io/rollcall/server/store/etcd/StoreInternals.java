@@ -2,7 +2,7 @@ package io.rollcall.server.store.etcd;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.etcd.KeyValue;
-import io.rollcall.server.namespace.NamespaceName;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NodeMap;
 import io.rollcall.server.registry.RegistryStore.StoredNamespace;

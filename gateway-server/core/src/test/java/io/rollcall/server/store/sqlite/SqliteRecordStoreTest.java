@@ -4,10 +4,10 @@ import static io.rollcall.server.store.RecordStoreContract.overwrite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.records.RecordStore;
-import io.rollcall.records.RecordStore.Kind;
 import io.rollcall.server.store.RecordStoreContract;
 import io.rollcall.server.store.StoreContent;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.testing.ScriptedNamespace;
 import java.io.IOException;
 import java.nio.file.Files;

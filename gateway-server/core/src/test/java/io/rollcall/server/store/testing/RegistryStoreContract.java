@@ -2,7 +2,7 @@ package io.rollcall.server.store.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.namespace.NodeId;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Branches.Branch;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;

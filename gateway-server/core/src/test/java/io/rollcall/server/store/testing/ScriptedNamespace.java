@@ -1,11 +1,9 @@
 package io.rollcall.server.store.testing;
 
-import io.rollcall.server.leader.LeaderConflict;
-import io.rollcall.server.leader.LeaderRegister;
-import io.rollcall.server.namespace.Incarnation;
-import io.rollcall.server.namespace.NamespaceName;
-import io.rollcall.server.namespace.NodeId;
-import io.rollcall.server.namespace.Session;
+import io.rollcall.server.base.identity.Incarnation;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Branches;
 import io.rollcall.server.registry.Change;
@@ -20,6 +18,8 @@ import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.RegistryStore.Limits;
 import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
 import io.rollcall.server.registry.SessionEnd;
+import io.rollcall.server.registry.leader.LeaderConflict;
+import io.rollcall.server.registry.leader.LeaderRegister;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.rollcall.systemtests.distribution.helm;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NamespaceName;
 import io.rollcall.devcerts.TokenIssuer;
-import io.rollcall.issuer.CertificateIssuer;
+import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.CertificateSpec.Purpose;
 import io.rollcall.issuer.Credential;
@@ -23,13 +23,13 @@ final class Credentials {
 
     private final Path dir;
     private final Clock clock = Clock.systemUTC();
-    private final Map<String, CertificateIssuer> authorities = new HashMap<>();
+    private final Map<String, CertificateAuthority> authorities = new HashMap<>();
     private final Map<String, TokenIssuer> tokens = new HashMap<>();
 
     Credentials(Path dir) throws IOException {
         this.dir = dir;
         for (String name : List.of("gateway", "etcd", "peer", "alpha", "alpha-next", "beta", "gamma")) {
-            CertificateIssuer ca = CertificateIssuer.selfSigned(
+            CertificateAuthority ca = CertificateAuthority.selfSigned(
                     forAYear(DevCerts.authoritySpec(name).subject("CN=" + name)), clock);
             authorities.put(name, ca);
             write(name + "/ca.pem", ca.credential().certificatePem());

@@ -1,5 +1,0 @@
-/** The page that shows a managed namespace's settings, CAs, join tokens and enrolled identities. */
-@NullMarked
-package io.rollcall.adminui.enrollment;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,443 @@
+package io.rollcall.server.admin;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.javalin.Javalin;
+import io.rollcall.net.Network;
+import io.rollcall.server.access.https.ClientLimits;
+import io.rollcall.server.access.https.HttpsConnector;
+import io.rollcall.server.access.https.HttpsServer;
+import io.rollcall.server.access.https.MisdirectedGrpcHandler;
+import io.rollcall.server.access.https.MonitoringEndpoint;
+import io.rollcall.server.access.https.PemIdentity;
+import io.rollcall.server.access.https.SecurityHeaders;
+import io.rollcall.server.admin.accounts.Account;
+import io.rollcall.server.admin.accounts.Accounts;
+import io.rollcall.server.admin.accounts.AccountsPage;
+import io.rollcall.server.admin.accounts.AdministratorReset;
+import io.rollcall.server.admin.accounts.ApiTokens;
+import io.rollcall.server.admin.accounts.ConfiguredToken;
+import io.rollcall.server.admin.accounts.InitialPassword;
+import io.rollcall.server.admin.accounts.ResetRequest;
+import io.rollcall.server.admin.accounts.TokensPage;
+import io.rollcall.server.admin.actions.ActionPage;
+import io.rollcall.server.admin.actions.ActionPages;
+import io.rollcall.server.admin.actions.BlockPages;
+import io.rollcall.server.admin.actions.DeleteNamespacePage;
+import io.rollcall.server.admin.actions.DismissGatewayPage;
+import io.rollcall.server.admin.actions.EnrollmentPages;
+import io.rollcall.server.admin.actions.NamespaceSettingsPage;
+import io.rollcall.server.admin.actions.QuotaPages;
+import io.rollcall.server.admin.api.AccountApi;
+import io.rollcall.server.admin.api.ConsoleJson;
+import io.rollcall.server.admin.api.DeletionApi;
+import io.rollcall.server.admin.api.EventApi;
+import io.rollcall.server.admin.api.GatewaysApi;
+import io.rollcall.server.admin.api.IdentityApi;
+import io.rollcall.server.admin.api.JoinApi;
+import io.rollcall.server.admin.api.JoinTokenApi;
+import io.rollcall.server.admin.api.ManagedNamespaceApi;
+import io.rollcall.server.admin.api.NamespaceApi;
+import io.rollcall.server.admin.api.NodeApi;
+import io.rollcall.server.admin.api.OpenApiDocument;
+import io.rollcall.server.admin.api.OperationApi;
+import io.rollcall.server.admin.api.QuotaApi;
+import io.rollcall.server.admin.api.SecurityApi;
+import io.rollcall.server.admin.connect.ConnectPage;
+import io.rollcall.server.admin.enrollment.EnrollmentPage;
+import io.rollcall.server.admin.events.EventsPage;
+import io.rollcall.server.admin.gateways.GatewaysPage;
+import io.rollcall.server.admin.live.ChangeBroadcaster;
+import io.rollcall.server.admin.live.EventStreams;
+import io.rollcall.server.admin.live.LiveTimings;
+import io.rollcall.server.admin.namespaces.NamespacePage;
+import io.rollcall.server.admin.namespaces.NamespacesPage;
+import io.rollcall.server.admin.namespaces.QuotasPage;
+import io.rollcall.server.admin.namespaces.SearchPage;
+import io.rollcall.server.admin.nodes.NodePage;
+import io.rollcall.server.admin.oidc.OidcSettings;
+import io.rollcall.server.admin.overview.OverviewPage;
+import io.rollcall.server.admin.page.Assets;
+import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.page.ErrorPages;
+import io.rollcall.server.admin.page.MalformedRequests;
+import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.StaleStateFilter;
+import io.rollcall.server.admin.security.SecurityPage;
+import io.rollcall.server.admin.signin.AccountPage;
+import io.rollcall.server.admin.signin.ApiTokenAuthenticator;
+import io.rollcall.server.admin.signin.AttemptCookies;
+import io.rollcall.server.admin.signin.AuthFilter;
+import io.rollcall.server.admin.signin.ConsoleCallers;
+import io.rollcall.server.admin.signin.ConsoleOrigin;
+import io.rollcall.server.admin.signin.FailFastStore;
+import io.rollcall.server.admin.signin.OidcSignInPage;
+import io.rollcall.server.admin.signin.PasswordPage;
+import io.rollcall.server.admin.signin.Sessions;
+import io.rollcall.server.admin.signin.SignInPage;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.store.records.RecordStore;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The gateway's web console, served only over HTTPS.
+ *
+ * <pre>
+ *  requests:  browser ──TLS, HTTP/2──► security headers ─► authentication ─► page or API ─reads─► ConsoleBackend
+ *  updates:   ConsoleBackend ──"namespace changed"──► ChangeBroadcaster ──server-sent event──► browser, which refreshes
+ * </pre>
+ *
+ * <p>The console holds no gateway state: every page is rendered from what {@link ConsoleBackend} currently returns.
+ * Thread-safe.
+ */
+public final class AdminConsole implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(AdminConsole.class);
+    private static final int MAX_BODY_BYTES = 16 * 1024;
+
+    private final Accounts accounts;
+    private final ApiTokens tokens;
+    private final Sessions sessions;
+    private final AdministratorReset reset;
+    private final ChangeBroadcaster broadcaster;
+    private final Javalin server;
+    private final SslContextFactory.Server tls;
+
+    private AdminConsole(
+            Accounts accounts,
+            ApiTokens tokens,
+            Sessions sessions,
+            AdministratorReset reset,
+            ChangeBroadcaster broadcaster,
+            Javalin server,
+            SslContextFactory.Server tls) {
+        this.accounts = accounts;
+        this.tokens = tokens;
+        this.sessions = sessions;
+        this.reset = reset;
+        this.broadcaster = broadcaster;
+        this.server = server;
+        this.tls = tls;
+    }
+
+    /**
+     * The console's settings.
+     *
+     * @param host the address to listen on, such as {@code localhost} or {@code 0.0.0.0}
+     * @param port the port to listen on, 0 to 65535; 0 selects a free port
+     * @param balancers the addresses from which a PROXY protocol header is accepted
+     * @param certificateChain the PEM certificate chain, starting with the console's own certificate
+     * @param privateKey the unencrypted EC or RSA private key, in PEM format
+     * @param dataDir the directory for the file that holds the initial administrator password
+     * @param initialPassword the first administrator's password, or empty to generate a one-time password
+     * @param adminTokenHash the SHA-256 hash of an administrator's API token to import, in lowercase hexadecimal
+     * @param externalUrl the origin at which browsers reach the console, without a trailing slash, or empty if browsers
+     *     connect directly
+     * @param oidc the OIDC provider through which users can sign in, in addition to local accounts
+     * @param isClustered whether the gateway is part of a gateway cluster, which enables the Gateways page
+     */
+    public record Settings(
+            String host,
+            int port,
+            List<Network> balancers,
+            Path certificateChain,
+            Path privateKey,
+            Path dataDir,
+            Optional<InitialPassword> initialPassword,
+            Optional<String> adminTokenHash,
+            Optional<URI> externalUrl,
+            Optional<OidcSettings> oidc,
+            boolean isClustered) {
+        public Settings {
+            if (port < 0 || port > 65_535) {
+                throw new IllegalArgumentException("console port: " + port + " (expected: 0 to 65535)");
+            }
+        }
+    }
+
+    /** Creates the gateway's endpoints that share the console's port, such as the probes and the metrics. */
+    @FunctionalInterface
+    public interface Monitoring {
+        /** @param apiTokens verifies the console's API tokens, for an endpoint that accepts them */
+        List<MonitoringEndpoint> endpoints(ApiTokenAuthenticator apiTokens) throws IOException;
+    }
+
+    /**
+     * Starts the console's HTTPS server, and creates the first administrator account if there are no accounts.
+     *
+     * @param store stores accounts, API tokens and sessions; the backend keeps certificate blocks and quota overrides
+     *     in the same store
+     * @param audit records every sign-in and action
+     * @param threadMonitor receives progress and failure reports from the console's threads
+     * @return the running console, which the caller must close
+     * @throws IOException if the certificate, the key or the files in the data directory cannot be used, or the port
+     *     cannot be opened
+     */
+    public static AdminConsole start(
+            Settings settings,
+            RecordStore store,
+            ConsoleBackend backend,
+            ConsoleAudit audit,
+            ThreadMonitor threadMonitor,
+            Monitoring monitoring)
+            throws IOException {
+        return start(
+                settings,
+                store,
+                backend,
+                audit,
+                threadMonitor,
+                monitoring,
+                LiveTimings.defaults(),
+                Ticker.systemTicker(),
+                Clock.systemUTC());
+    }
+
+    /**
+     * Starts the console with custom timings and time sources, for tests. The ticker is the time source for sign-in
+     * rate limits, and the clock determines when sessions and API tokens expire.
+     */
+    static AdminConsole start(
+            Settings settings,
+            RecordStore store,
+            ConsoleBackend backend,
+            ConsoleAudit audit,
+            ThreadMonitor threadMonitor,
+            Monitoring monitoring,
+            LiveTimings timings,
+            Ticker ticker,
+            Clock clock)
+            throws IOException {
+        SecureRandom random = new SecureRandom();
+        SslContextFactory.Server tls =
+                HttpsConnector.tls(PemIdentity.read(settings.certificateChain(), settings.privateKey()));
+        Assets assets = new Assets();
+        OpenApiDocument openApi = new OpenApiDocument();
+        Accounts accounts =
+                Accounts.open(store, settings.dataDir(), settings.host(), settings.initialPassword(), random, clock);
+        AdministratorReset reset = new AdministratorReset(new ResetRequest(settings.dataDir()), accounts, audit);
+        reset.poll();
+        ApiTokens tokens = new ApiTokens(store, random, clock);
+        if (settings.adminTokenHash().isPresent()) {
+            ConfiguredToken.importOnce(settings.adminTokenHash().get(), tokens, audit, clock.instant());
+        }
+        ApiTokenAuthenticator tokenAuthenticator = new ApiTokenAuthenticator(tokens, backend, audit, ticker);
+        List<MonitoringEndpoint> endpoints = monitoring.endpoints(tokenAuthenticator);
+        Sessions sessions = new Sessions(
+                new FailFastStore(store, backend),
+                accounts,
+                settings.oidc().map(OidcSettings::version).orElse(""),
+                random,
+                clock);
+        ConsoleOrigin origin = new ConsoleOrigin(settings.externalUrl());
+        Optional<AttemptCookies> attempts =
+                settings.oidc().isPresent() ? Optional.of(new AttemptCookies(store, random, clock)) : Optional.empty();
+        ChangeBroadcaster broadcaster = new ChangeBroadcaster(backend, timings, threadMonitor);
+        Pages pages = new Pages(assets, backend, settings.isClustered(), broadcaster::tick);
+        AuditedActions actions = new AuditedActions(audit, ticker);
+        ActionPage action = new ActionPage(pages, actions);
+
+        Javalin server = Javalin.create(config -> {
+            config.startup.showJavalinBanner = false;
+            config.startup.showOldJavalinVersionWarning = false;
+            config.jsonMapper(ConsoleJson.mapper());
+            config.router.javaLangErrorHandler((response, error) -> handleError(threadMonitor, response, error));
+            HttpsServer.configure(
+                    config,
+                    settings.host(),
+                    settings.port(),
+                    settings.balancers(),
+                    tls,
+                    MAX_BODY_BYTES,
+                    new ConsoleCallers(sessions, tokens, endpoints),
+                    ClientLimits.defaults(),
+                    Ticker.systemTicker(),
+                    HttpVersion.HTTP_2);
+            config.jetty.modifyServer(jetty -> jetty.insertHandler(
+                    new MisdirectedGrpcHandler(() -> backend.gateway().address())));
+
+            SecurityHeaders.register(config.routes);
+            MalformedRequests.register(config.routes);
+            new StaleStateFilter(backend, pages, endpoints).register(config.routes);
+            new AuthFilter(sessions, tokenAuthenticator, backend, audit, origin, pathsWithoutSession(endpoints))
+                    .register(config.routes);
+            assets.register(config.routes);
+            new SignInPage(
+                            accounts,
+                            sessions,
+                            ticker,
+                            pages,
+                            audit,
+                            settings.oidc().isPresent())
+                    .register(config.routes);
+            settings.oidc()
+                    .map(oidc ->
+                            new OidcSignInPage(oidc, origin, attempts.orElseThrow(), sessions, pages, audit, ticker))
+                    .ifPresent(page -> page.register(config.routes));
+            new PasswordPage(accounts, sessions, pages, actions).register(config.routes);
+            new AccountPage(accounts, sessions, ticker, pages, audit, actions).register(config.routes);
+            new AccountsPage(accounts, tokens, pages, actions, clock).register(config.routes);
+            new TokensPage(tokens, pages, actions, clock).register(config.routes);
+            new OverviewPage(pages, clock).register(config.routes);
+            new NamespacesPage(pages).register(config.routes);
+            new SearchPage().register(config.routes);
+            new NamespacePage(pages, clock).register(config.routes);
+            new NodePage(pages, settings.isClustered(), clock).register(config.routes);
+            new EnrollmentPage(pages, settings.isClustered(), clock).register(config.routes);
+            new EnrollmentPages(action, clock).register(config.routes);
+            new NamespaceSettingsPage(pages, actions).register(config.routes);
+            new QuotasPage(pages).register(config.routes);
+            new ActionPages(action).register(config.routes);
+            new DeleteNamespacePage(action).register(config.routes);
+            new BlockPages(action).register(config.routes);
+            new QuotaPages(action).register(config.routes);
+            new EventsPage(pages, clock).register(config.routes);
+            new SecurityPage(pages, clock).register(config.routes);
+            new ConnectPage(pages, actions, clock).register(config.routes);
+            if (settings.isClustered()) {
+                new GatewaysPage(pages, clock).register(config.routes);
+                new DismissGatewayPage(action).register(config.routes);
+                new GatewaysApi().register(config.routes);
+            }
+            new NamespaceApi(clock).register(config.routes);
+            new ManagedNamespaceApi(actions, clock).register(config.routes);
+            new JoinTokenApi(actions, clock).register(config.routes);
+            new IdentityApi(actions, clock).register(config.routes);
+            new DeletionApi(actions).register(config.routes);
+            new NodeApi().register(config.routes);
+            new JoinApi().register(config.routes);
+            new QuotaApi().register(config.routes);
+            new EventApi().register(config.routes);
+            new SecurityApi().register(config.routes);
+            new AccountApi(accounts, tokens, actions).register(config.routes);
+            new OperationApi(actions, settings.isClustered()).register(config.routes);
+            openApi.register(config.routes);
+            endpoints.forEach(endpoint -> endpoint.register(config.routes));
+            new EventStreams(broadcaster).register(config.routes);
+            new ErrorPages(pages).register(config.routes);
+        });
+        AdminConsole console = new AdminConsole(accounts, tokens, sessions, reset, broadcaster, server, tls);
+        try {
+            server.start();
+            return console;
+        } catch (RuntimeException e) {
+            console.closeAfterFailure(e);
+            throw HttpsServer.cannotListen("the console", settings.host(), settings.port(), "--console-port", e);
+        } catch (Error e) {
+            console.closeAfterFailure(e);
+            throw e;
+        }
+    }
+
+    private void closeAfterFailure(Throwable failure) {
+        try {
+            close();
+        } catch (RuntimeException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    private static Set<String> pathsWithoutSession(List<MonitoringEndpoint> endpoints) {
+        return Stream.concat(
+                        OidcSignInPage.PATHS.stream(),
+                        endpoints.stream().flatMap(endpoint -> endpoint.paths().stream()))
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Responds with status 500 when a request handler throws an {@link Error}. {@link ErrorPages} cannot do this,
+     * because Javalin passes only exceptions to its handlers.
+     */
+    private static void handleError(ThreadMonitor threadMonitor, HttpServletResponse response, Error error) {
+        threadMonitor.requestFailed(error);
+        log.error("A console request failed with an internal error", error);
+        response.setStatus(HttpServletResponse.SC_INTERNAL_SERVER_ERROR);
+    }
+
+    /** Returns the port on which the console listens. */
+    public int port() {
+        return server.port();
+    }
+
+    /** Returns the paths of all routes as registered, such as {@code /namespaces/{name}}. */
+    public Set<String> paths() {
+        return server.unsafe.internalRouter.allHttpHandlers().stream()
+                .map(handler -> handler.endpoint.path)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the method and path of each route that handles requests, such as {@code POST /accounts}. */
+    public Set<String> routes() {
+        return server.unsafe.internalRouter.allHttpHandlers().stream()
+                .map(handler -> handler.endpoint)
+                .filter(endpoint -> endpoint.method.isHttpMethod())
+                .map(endpoint -> endpoint.method + " " + endpoint.path)
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Replaces the console's server certificate for new connections. Open connections are not affected.
+     *
+     * @throws IOException if the certificate cannot be used; the previous certificate then stays active
+     */
+    public void reloadCertificate(Path certificateChain, Path privateKey) throws IOException {
+        HttpsConnector.reload(tls, PemIdentity.read(certificateChain, privateKey));
+    }
+
+    /**
+     * Returns the file that holds the password generated for the first administrator account, or empty once that
+     * password has been changed.
+     */
+    public Optional<Path> passwordFile() {
+        return accounts.passwordFile();
+    }
+
+    /** Applies the pending {@link ResetRequest}, if there is one. May block on the audit log and the store. */
+    public void pollPasswordReset() {
+        reset.poll();
+    }
+
+    /**
+     * Returns whether a user or API token at another gateway has the operator role in the namespace.
+     * Always true for an OIDC user, whose roles are stored only in the user's session.
+     */
+    public boolean mayOperate(String user, String namespace) {
+        return Sessions.isOidcUser(user)
+                || accounts.find(user)
+                        .map(Account::access)
+                        .or(() -> tokens.accessOf(user))
+                        .filter(access -> access.allows(Role.OPERATOR, namespace))
+                        .isPresent();
+    }
+
+    /**
+     * Removes the roles that accounts, API tokens and sessions have in a deleted namespace.
+     *
+     * @param conditions the conditions for each write
+     */
+    public void removeRoles(String namespace, List<RecordStore.Change> conditions) throws IOException {
+        accounts.removeRoles(namespace, conditions);
+        tokens.removeRoles(namespace, conditions);
+        sessions.endAllIn(namespace, conditions);
+    }
+
+    /** Closes all event streams and stops listening. Idempotent. */
+    @Override
+    public void close() {
+        broadcaster.close();
+        server.stop();
+    }
+}

@@ -1,0 +1,42 @@
+package io.rollcall.server.admin;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.OptionalInt;
+
+/**
+ * The history of a namespace over the last hour, sampled every {@link GatewayHistory#interval}.
+ *
+ * @param sampledAt the time of the latest samples, or the start of recording if there are none yet
+ * @param leaders the successive leaders, oldest first; each span lasts until the next one begins
+ * @param heartbeats the number of heartbeats accepted in each interval
+ * @param heartbeatAgeMillis the 99th percentile of the nodes' heartbeat ages (the time since the last heartbeat),
+ *     measured at the end of each interval. Failed nodes are excluded. A sample is -1 if there was no node to measure.
+ * @param active the number of active nodes at the end of each interval; {@code suspected} and {@code failed} count the
+ *     other states in the same way
+ * @param joined the number of nodes that joined in each interval
+ * @param left the number of nodes that left in each interval; a node that registers again counts as both leaving and
+ *     joining
+ */
+public record NamespaceHistory(
+        Instant sampledAt,
+        List<LeaderSpan> leaders,
+        Samples heartbeats,
+        Samples heartbeatAgeMillis,
+        Samples active,
+        Samples suspected,
+        Samples failed,
+        Samples joined,
+        Samples left) {
+    public NamespaceHistory {
+        leaders = List.copyOf(leaders);
+    }
+
+    /**
+     * A period during which the leader did not change.
+     *
+     * @param node the leader's id, or empty if there was no leader
+     * @param term the term, or 0 if none was reported
+     */
+    public record LeaderSpan(Instant since, OptionalInt node, long term) {}
+}

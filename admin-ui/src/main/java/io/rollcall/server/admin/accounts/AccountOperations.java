@@ -1,0 +1,92 @@
+package io.rollcall.server.admin.accounts;
+
+import io.javalin.http.ConflictResponse;
+import io.javalin.http.Context;
+import io.javalin.http.NotFoundResponse;
+import io.rollcall.server.admin.AccountChange;
+import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.store.records.RecordStore.Change;
+import java.util.List;
+
+/**
+ * Validates, audits and applies changes to accounts, for the pages and the API. The routes must first call
+ * {@link AuditedActions#requireAccountManager}, because even a "name already exists" error reveals another tenant's
+ * users.
+ */
+public final class AccountOperations {
+
+    private final Accounts accounts;
+    private final AuditedActions actions;
+
+    public AccountOperations(Accounts accounts, AuditedActions actions) {
+        this.accounts = accounts;
+        this.actions = actions;
+    }
+
+    /** Returns an account. Responds with 404 if it does not exist. */
+    public Account existing(String name) {
+        return accounts.find(name)
+                .orElseThrow(
+                        () -> new NotFoundResponse("There is no account with this name. It may have been removed."));
+    }
+
+    /**
+     * Creates an account with a one-time password.
+     *
+     * @throws IllegalArgumentException if the name is invalid or taken; the message is meant for the user
+     */
+    public IssuedSecret add(Context ctx, String name, RoleBindings access) {
+        if (!Accounts.isValidName(name)) {
+            throw new IllegalArgumentException(
+                    "A user name must have 1 to 64 characters (letters, digits and . _ @ + -)"
+                            + " and start with a letter or digit.");
+        }
+        if (accounts.find(name).isPresent()) {
+            throw new IllegalArgumentException("An account named " + name + " already exists.");
+        }
+        UserAction action = AccountChange.ADD_ACCOUNT.action(name + ": " + access.describe());
+        return new IssuedSecret(name, actions.execute(ctx, action, () -> accounts.add(name, access, conditions(ctx))));
+    }
+
+    public void changeAccess(Context ctx, Account account, RoleBindings access) {
+        if (!access.canManageAccounts()) {
+            requireAnotherManager(account);
+        }
+        String details = account.name() + ": " + access.describe() + " (was "
+                + account.access().describe() + ")";
+        actions.execute(ctx, AccountChange.CHANGE_ACCOUNT.action(details), () -> {
+            accounts.setAccess(account, access, conditions(ctx));
+            return access;
+        });
+    }
+
+    /** Gives the account a new one-time password. */
+    public IssuedSecret resetPassword(Context ctx, Account account) {
+        UserAction action = AccountChange.RESET_PASSWORD.action(
+                account.name() + ": " + account.access().describe());
+        return new IssuedSecret(
+                account.name(), actions.execute(ctx, action, () -> accounts.resetPassword(account, conditions(ctx))));
+    }
+
+    public void remove(Context ctx, Account account) {
+        requireAnotherManager(account);
+        actions.execute(ctx, AccountChange.REMOVE_ACCOUNT.action(account.name()), () -> {
+            accounts.remove(account, conditions(ctx));
+            return account;
+        });
+    }
+
+    private void requireAnotherManager(Account account) {
+        if (accounts.isLastManager(account)) {
+            throw new ConflictResponse("The last account that can manage accounts is " + account.name()
+                    + ". Make another account an administrator of all namespaces first.");
+        }
+    }
+
+    private static List<Change> conditions(Context ctx) {
+        return Viewer.of(ctx).conditions();
+    }
+}

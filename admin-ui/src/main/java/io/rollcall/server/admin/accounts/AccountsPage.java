@@ -1,0 +1,129 @@
+package io.rollcall.server.admin.accounts;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.page.ApiEquivalent;
+import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.page.FormVersion;
+import io.rollcall.server.admin.page.PageUser;
+import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.viewer.Viewer;
+import java.time.Clock;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves {@code /accounts}, the page for managing the console's accounts. It requires the administrator role in all
+ * namespaces.
+ *
+ * <p>A user who administers only some namespaces cannot open the page, because even a "name already exists" error would
+ * reveal another tenant's users.
+ */
+public final class AccountsPage {
+
+    private static final String PATH = "/accounts";
+    private static final String ACCOUNT_PATH = PATH + "/{user}";
+
+    private final Accounts accounts;
+    private final ApiTokens tokens;
+    private final Pages pages;
+    private final AuditedActions actions;
+    private final AccountOperations operations;
+    private final Clock clock;
+
+    public AccountsPage(Accounts accounts, ApiTokens tokens, Pages pages, AuditedActions actions, Clock clock) {
+        this.accounts = accounts;
+        this.tokens = tokens;
+        this.pages = pages;
+        this.actions = actions;
+        this.operations = new AccountOperations(accounts, actions);
+        this.clock = clock;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.before(PATH, actions::requireAccountManager);
+        routes.before(PATH + "/*", actions::requireAccountManager);
+        routes.get(PATH, ctx -> showList(ctx, null, "", AccessFields.DEFAULTS, ""));
+        routes.post(PATH, this::add);
+        routes.get(ACCOUNT_PATH, ctx -> {
+            Account account = requestedAccount(ctx);
+            showAccount(ctx, account, AccessFields.of(account.access()), "");
+        });
+        routes.post(ACCOUNT_PATH + "/access", this::changeAccess);
+        routes.post(ACCOUNT_PATH + "/password", this::resetPassword);
+        routes.post(ACCOUNT_PATH + "/remove", this::remove);
+    }
+
+    private void add(Context ctx) {
+        String name = Parameters.formValue(ctx, "user").toLowerCase(Locale.ROOT);
+        AccessFields fields = AccessFields.from(ctx);
+        try {
+            showIssued(ctx, operations.add(ctx, name, fields.toAccess()));
+        } catch (IllegalArgumentException e) {
+            ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
+            showList(ctx, null, name, fields, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void showIssued(Context ctx, IssuedSecret password) {
+        showList(ctx, password, "", AccessFields.DEFAULTS, "");
+    }
+
+    private void changeAccess(Context ctx) {
+        Account account = editedAccount(ctx);
+        AccessFields fields = AccessFields.from(ctx);
+        try {
+            operations.changeAccess(ctx, account, fields.toAccess());
+            ctx.redirect(PATH, HttpStatus.SEE_OTHER);
+        } catch (IllegalArgumentException e) {
+            ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
+            showAccount(ctx, account, fields, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void resetPassword(Context ctx) {
+        showIssued(ctx, operations.resetPassword(ctx, editedAccount(ctx)));
+    }
+
+    private void remove(Context ctx) {
+        operations.remove(ctx, editedAccount(ctx));
+        ctx.redirect(PATH, HttpStatus.SEE_OTHER);
+    }
+
+    private Account editedAccount(Context ctx) {
+        Account account = requestedAccount(ctx);
+        FormVersion.requireCurrent(ctx, account.editVersion());
+        return account;
+    }
+
+    private Account requestedAccount(Context ctx) {
+        return operations.existing(ctx.pathParam("user"));
+    }
+
+    private void showList(
+            Context ctx, @Nullable IssuedSecret issued, String name, AccessFields access, String refusal) {
+        PageUser user = PageUser.of(ctx).orElseThrow();
+        pages.renderStatic(
+                ctx,
+                "Accounts",
+                new ApiEquivalent("/api/v1/accounts"),
+                "accounts.jte",
+                new AccountsModel(
+                        user.user(), user.csrf(), accounts.all(), clock.instant(), issued, name, access, refusal));
+    }
+
+    private void showAccount(Context ctx, Account account, AccessFields access, String refusal) {
+        boolean isLastManager = accounts.isLastManager(account);
+        String csrf = PageUser.of(ctx).orElseThrow().csrf();
+        List<IssuedCredential> issued =
+                IssuedCredential.of(account.name(), tokens.all(), Viewer.of(ctx).backend(), clock.instant());
+        pages.renderStatic(
+                ctx,
+                account.name(),
+                "account-edit.jte",
+                new AccountModel(csrf, account, isLastManager, issued, access, refusal));
+    }
+}

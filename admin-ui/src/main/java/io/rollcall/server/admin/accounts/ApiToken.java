@@ -1,0 +1,30 @@
+package io.rollcall.server.admin.accounts;
+
+import io.rollcall.server.admin.viewer.RoleBindings;
+import java.time.Instant;
+
+/**
+ * An API token, which gives a program access to {@code /api/v1}. The token's secret is not stored. This record is
+ * stored as JSON, so renaming a component changes the stored format.
+ *
+ * @param name the name that identifies the token in the audit log, which is unique among unexpired tokens
+ * @param createdBy the user who created the token
+ * @param end the time at which the token expires
+ */
+public record ApiToken(String name, RoleBindings access, String createdBy, Instant createdAt, Instant end) {
+    static final String USER_PREFIX = "token/";
+
+    /** Returns a value that distinguishes this token from earlier and later tokens with the same name. */
+    public String version() {
+        return createdAt.toString();
+    }
+
+    /** Returns the name that stands for the token where a user's name is expected. */
+    public String userName() {
+        return USER_PREFIX + name;
+    }
+
+    public boolean isExpired(Instant now) {
+        return !now.isBefore(end);
+    }
+}

@@ -1,0 +1,138 @@
+package io.rollcall.server.admin.accounts;
+
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.store.records.WriteConflictException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the initial account, {@value #USER}, on a gateway that has no accounts. Unless a password is configured,
+ * the account gets a one-time password, which is written to a file in the data directory.
+ *
+ * <pre>
+ * console-admin-password           Holds the one-time password until that password is replaced at any gateway.
+ * .console-admin-password.pending  Holds a new password until the store has accepted or refused it.
+ * </pre>
+ *
+ * <p>Gateways that start together each try to store a password, and only one succeeds. The pending file lets a gateway
+ * find out whether it was that gateway, even after a crash. Thread-safe.
+ */
+final class FirstAdministrator {
+
+    private static final Logger log = LoggerFactory.getLogger(FirstAdministrator.class);
+    static final String USER = "admin";
+    static final RoleBindings FULL_ACCESS = RoleBindings.everywhere(Role.ADMINISTRATOR);
+
+    private final Path dataDir;
+    private final String host;
+    private final Optional<InitialPassword> initialPassword;
+    private final Path passwordFile;
+    private final Path pendingFile;
+
+    /** Null until {@link #prepare} has finished changing the files. */
+    private volatile @Nullable Accounts prepared;
+
+    /** @param host the host on which the console listens */
+    FirstAdministrator(Path dataDir, String host, Optional<InitialPassword> initialPassword) {
+        this.initialPassword = initialPassword;
+        this.dataDir = dataDir;
+        this.host = host;
+        this.passwordFile = dataDir.resolve("console-admin-password");
+        this.pendingFile = dataDir.resolve(".console-admin-password.pending");
+    }
+
+    /**
+     * Creates the {@value #USER} account at startup. Deletes the password file if the one-time password in it
+     * is no longer valid.
+     *
+     * @throws IOException if the files cannot be read or written
+     */
+    void prepare(Accounts accounts, SecureRandom random) throws IOException {
+        Files.createDirectories(dataDir);
+        settlePendingFile(accounts);
+        try {
+            if (accounts.all().isEmpty()) {
+                create(accounts, random);
+            }
+        } catch (WriteConflictException e) {
+            log.info("Another gateway has just set the password of console user {}", USER);
+        }
+        settlePendingFile(accounts);
+        prepared = accounts;
+        if (!accounts.isOneTimePassword(USER, PrivateFiles.read(passwordFile))) {
+            Files.deleteIfExists(passwordFile);
+            accounts.find(USER)
+                    .map(Account::passwordLocation)
+                    .ifPresent(location ->
+                            log.info("The one-time password of console user {} was written to {}", USER, location));
+        }
+    }
+
+    private void create(Accounts accounts, SecureRandom random) throws IOException {
+        if (initialPassword.isPresent()) {
+            accounts.create(USER, FULL_ACCESS, initialPassword.get());
+            log.info("Created console user {} with the configured password", USER);
+        } else {
+            issuePassword(accounts, random);
+        }
+    }
+
+    private void issuePassword(Accounts accounts, SecureRandom random) throws IOException {
+        String password = OneTimePassword.generate(random);
+        PrivateFiles.write(pendingFile, password + "\n");
+        accounts.create(USER, FULL_ACCESS, OneTimePassword.hash(password), location(), List.of());
+    }
+
+    /** Makes the pending file the password file if the store has accepted its password, and deletes it otherwise. */
+    private void settlePendingFile(Accounts accounts) throws IOException {
+        if (accounts.isOneTimePassword(USER, PrivateFiles.read(pendingFile))) {
+            PrivateFiles.rename(pendingFile, passwordFile);
+            log.info("Wrote a new one-time password for console user {} to {}", USER, passwordFile);
+        } else {
+            Files.deleteIfExists(pendingFile);
+        }
+    }
+
+    /** Describes the password file for the other gateways' logs. */
+    private String location() {
+        String machine = host;
+        try {
+            if (InetAddress.getByName(host).isAnyLocalAddress()) {
+                machine = InetAddress.getLocalHost().getHostName();
+            }
+        } catch (UnknownHostException e) {
+            log.debug("Cannot resolve this machine's host name; using the configured host", e);
+        }
+        return passwordFile.toAbsolutePath() + " on " + machine;
+    }
+
+    /** Returns the file that holds the one-time password, or empty once the password has been changed. */
+    Optional<Path> passwordFile() {
+        return Files.exists(passwordFile) ? Optional.of(passwordFile) : Optional.empty();
+    }
+
+    /** Deletes the password file if a change at any gateway has made it obsolete. */
+    void accountChanged(Account changed) {
+        Accounts accounts = prepared;
+        if (accounts == null || !changed.name().equals(USER)) {
+            return;
+        }
+        try {
+            if (!accounts.isOneTimePassword(USER, PrivateFiles.read(passwordFile))) {
+                Files.deleteIfExists(passwordFile);
+            }
+        } catch (IOException e) {
+            log.warn("Cannot delete {}, whose password may no longer be valid", passwordFile, e);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.rollcall.server.admin.accounts;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A request from another process to reset the first administrator's password. Only the gateway may write to its store
+ * and its audit log, so the request is passed through files in the data directory. Write access to that directory is
+ * the only authorization. The password itself is never written to a file.
+ *
+ * <pre>
+ * .console-admin-reset          Holds the hash of the new one-time password. The gateway deletes this file after it has
+ *                               applied or refused the request.
+ * .console-admin-reset.failed   Holds the reason for a refusal. The gateway writes this file first.
+ * </pre>
+ */
+public final class ResetRequest {
+    /** The account that is reset. */
+    public static final String USER = FirstAdministrator.USER;
+
+    /** How long the password can be used after the gateway has applied the request. */
+    public static final Duration PASSWORD_LIFETIME = OneTimePassword.LIFETIME;
+
+    private final Path requestFile;
+    private final Path failureFile;
+
+    public ResetRequest(Path dataDir) {
+        this.requestFile = dataDir.resolve(".console-admin-reset");
+        this.failureFile = dataDir.resolve(".console-admin-reset.failed");
+    }
+
+    /** Submits a request, which replaces any pending request, and returns the new one-time password. */
+    public String submit(SecureRandom random) throws IOException {
+        String password = OneTimePassword.generate(random);
+        Files.deleteIfExists(failureFile);
+        PrivateFiles.write(requestFile, OneTimePassword.hash(password) + "\n");
+        return password;
+    }
+
+    /** Returns whether the gateway has yet to apply or refuse the request. */
+    public boolean isPending() {
+        return Files.exists(requestFile);
+    }
+
+    /** Returns the reason why the gateway refused the request, or empty if the gateway has not refused it. */
+    public Optional<String> failure() throws IOException {
+        return Optional.of(PrivateFiles.read(failureFile)).filter(reason -> !reason.isEmpty());
+    }
+
+    /** Cancels the request, and returns false if the gateway has already applied or refused it. */
+    public boolean cancel() throws IOException {
+        return Files.deleteIfExists(requestFile);
+    }
+
+    /** Returns the requested password hash, or an empty string if no request is pending. */
+    String hash() throws IOException {
+        return isPending() ? PrivateFiles.read(requestFile) : "";
+    }
+
+    /** Reports the outcome of the request for the given hash, unless a newer request has replaced it. */
+    void complete(String hash, Optional<String> failure) throws IOException {
+        if (!hash().equals(hash)) {
+            return;
+        }
+        if (failure.isPresent()) {
+            PrivateFiles.write(failureFile, failure.get() + "\n");
+        }
+        PrivateFiles.delete(requestFile);
+    }
+}

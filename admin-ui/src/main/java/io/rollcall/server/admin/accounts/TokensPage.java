@@ -1,0 +1,80 @@
+package io.rollcall.server.admin.accounts;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.page.ApiEquivalent;
+import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.page.FormVersion;
+import io.rollcall.server.admin.page.PageUser;
+import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.Parameters;
+import java.time.Clock;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Serves {@code /tokens}, the page for managing API tokens. It requires the administrator role in all namespaces. */
+public final class TokensPage {
+
+    private static final String PATH = "/tokens";
+    private static final Pattern DAYS = Pattern.compile("[0-9]{1,3}");
+    private static final String DEFAULT_DAYS = Integer.toString(TokenOperations.DEFAULT_DAYS);
+
+    private final ApiTokens tokens;
+    private final Pages pages;
+    private final AuditedActions actions;
+    private final TokenOperations operations;
+    private final Clock clock;
+
+    public TokensPage(ApiTokens tokens, Pages pages, AuditedActions actions, Clock clock) {
+        this.tokens = tokens;
+        this.pages = pages;
+        this.actions = actions;
+        this.operations = new TokenOperations(tokens, actions);
+        this.clock = clock;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.before(PATH, actions::requireAccountManager);
+        routes.before(PATH + "/*", actions::requireAccountManager);
+        routes.get(PATH, ctx -> show(ctx, null, "", DEFAULT_DAYS, AccessFields.DEFAULTS, ""));
+        routes.post(PATH, this::create);
+        routes.post(PATH + "/{token}/remove", this::remove);
+    }
+
+    private void create(Context ctx) {
+        String name = Parameters.formValue(ctx, "token").toLowerCase(Locale.ROOT);
+        String days = Parameters.formValue(ctx, "days");
+        AccessFields fields = AccessFields.from(ctx);
+        try {
+            int count = DAYS.matcher(days).matches() ? Integer.parseInt(days) : 0;
+            show(
+                    ctx,
+                    operations.create(ctx, name, fields.toAccess(), count),
+                    "",
+                    DEFAULT_DAYS,
+                    AccessFields.DEFAULTS,
+                    "");
+        } catch (IllegalArgumentException e) {
+            ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
+            show(ctx, null, name, days, fields, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void remove(Context ctx) {
+        operations.remove(ctx, ctx.pathParam("token"), token -> !FormVersion.isStale(ctx, token.version()));
+        ctx.redirect(PATH, HttpStatus.SEE_OTHER);
+    }
+
+    private void show(
+            Context ctx, @Nullable IssuedSecret issued, String name, String days, AccessFields access, String refusal) {
+        String csrf = PageUser.of(ctx).orElseThrow().csrf();
+        pages.renderStatic(
+                ctx,
+                "API tokens",
+                new ApiEquivalent("/api/v1/tokens"),
+                "tokens.jte",
+                new TokensModel(csrf, tokens.all(), clock.instant(), issued, name, days, access, refusal));
+    }
+}

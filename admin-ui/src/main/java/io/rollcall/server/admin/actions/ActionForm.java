@@ -1,0 +1,69 @@
+package io.rollcall.server.admin.actions;
+
+import java.util.List;
+
+/**
+ * The content of a confirmation page.
+ *
+ * @param question the page heading, which names the action
+ * @param consequences the effects of the action
+ * @param fields the input fields other than the "Reason" field, which every form has
+ * @param confirmation the label of a required checkbox, or empty if there is none
+ * @param button the label of the submit button
+ * @param returnPath the path to which the user returns after submitting or canceling
+ * @param version identifies the state that the form describes; the form is refused if that state has changed
+ * @param reason the text to prefill in the reason field when the form is shown again after a refused submission
+ * @param refusal the error message for a refused submission, or empty if the form is shown for the first time
+ */
+public record ActionForm(
+        String question,
+        List<String> consequences,
+        List<Field> fields,
+        String confirmation,
+        String button,
+        String returnPath,
+        String version,
+        String reason,
+        String refusal) {
+
+    /**
+     * An input field.
+     *
+     * @param name the name of the form parameter
+     * @param value the previously entered or suggested value
+     * @param hint a description of the expected format
+     */
+    public record Field(String name, String label, String value, String hint) {}
+
+    /** Creates a form whose only input is the user's reason for the action. */
+    ActionForm(String question, List<String> consequences, String button, String returnPath) {
+        this(question, consequences, List.of(), "", button, returnPath, "", "", "");
+    }
+
+    ActionForm withFields(Field... extraFields) {
+        return new ActionForm(
+                question,
+                consequences,
+                List.of(extraFields),
+                confirmation,
+                button,
+                returnPath,
+                version,
+                reason,
+                refusal);
+    }
+
+    ActionForm withConfirmation(String label) {
+        return new ActionForm(question, consequences, fields, label, button, returnPath, version, reason, refusal);
+    }
+
+    ActionForm withVersion(String current) {
+        return new ActionForm(
+                question, consequences, fields, confirmation, button, returnPath, current, reason, refusal);
+    }
+
+    ActionForm withRefusal(String enteredReason, String message) {
+        return new ActionForm(
+                question, consequences, fields, confirmation, button, returnPath, version, enteredReason, message);
+    }
+}

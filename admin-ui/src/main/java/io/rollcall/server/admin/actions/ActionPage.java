@@ -1,0 +1,72 @@
+package io.rollcall.server.admin.actions;
+
+import io.javalin.http.Context;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
+import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.page.FormVersion;
+import io.rollcall.server.admin.page.Operation;
+import io.rollcall.server.admin.page.PageUser;
+import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.page.Reasons;
+import io.rollcall.server.store.records.WriteConflictException;
+import java.util.Optional;
+
+/**
+ * Shows the confirmation form for an action. When the user submits the form, this class records the action and the
+ * user's reason in the audit log, and then applies the change. Thread-safe.
+ */
+public final class ActionPage {
+
+    private final Pages pages;
+    private final AuditedActions actions;
+
+    public ActionPage(Pages pages, AuditedActions actions) {
+        this.pages = pages;
+        this.actions = actions;
+    }
+
+    void show(Context ctx, ActionForm form) {
+        String namespace = ctx.pathParamMap().get("name");
+        boolean concernsNamespace = !ctx.path().startsWith("/gateways/");
+        String section = concernsNamespace ? "security" : "gateways";
+        String active = namespace == null ? section : "ns:" + namespace;
+        String csrf = PageUser.of(ctx).orElseThrow().csrf();
+        pages.renderStatic(ctx, form.button(), active, "action.jte", new ActionModel(form, csrf, concernsNamespace));
+    }
+
+    /** Responds with 403, and records the refusal, unless the user has the operation's role. */
+    void requireRole(Context ctx, Operation<?> operation) {
+        actions.requireRole(ctx, operation);
+    }
+
+    /** Checks the user's role, the reason and the version of a submitted form, and performs the operation. */
+    void execute(Context ctx, ActionForm form, Operation<?> operation) {
+        actions.requireRole(ctx, operation);
+        String reason = Parameters.formValue(ctx, "reason");
+        Optional<String> problem = Reasons.problem(reason);
+        if (problem.isPresent()) {
+            refuse(ctx, form, problem.get());
+            return;
+        }
+        if (FormVersion.isStale(ctx, form.version())) {
+            ctx.status(HttpStatus.CONFLICT);
+            show(ctx, form.withRefusal(reason, WriteConflictException.MESSAGE));
+            return;
+        }
+        try {
+            actions.perform(ctx, operation, reason);
+            ctx.redirect(form.returnPath(), HttpStatus.SEE_OTHER);
+        } catch (ActionRefusedException e) {
+            ctx.status(HttpStatus.CONFLICT);
+            show(ctx, form.withRefusal(reason, String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** Shows the form again with a validation error. */
+    void refuse(Context ctx, ActionForm form, String message) {
+        ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
+        show(ctx, form.withRefusal(Parameters.formValue(ctx, "reason"), message));
+    }
+}

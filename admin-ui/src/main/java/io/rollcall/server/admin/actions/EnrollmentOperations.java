@@ -1,0 +1,141 @@
+package io.rollcall.server.admin.actions;
+
+import io.javalin.http.BadRequestResponse;
+import io.javalin.http.Context;
+import io.javalin.http.NotFoundResponse;
+import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.ConsoleEnrollment.CreatedToken;
+import io.rollcall.server.admin.page.Formats;
+import io.rollcall.server.admin.page.Operation;
+import io.rollcall.server.admin.page.Operation.Done;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.JoinTokenOptions;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.state.KubernetesRule;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.NamespaceSettings;
+import io.rollcall.text.Durations;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The operations of {@link ConsoleEnrollment}, which manage namespaces, join tokens and identities. */
+public final class EnrollmentOperations {
+
+    private EnrollmentOperations() {}
+
+    public static Operation<Done> createNamespace(String name, NamespaceSettings settings) {
+        return Operation.withoutResult(
+                new UserAction("create-namespace", name + ": " + describe(settings)),
+                Role.ADMINISTRATOR,
+                ConsoleBackend.GATEWAY,
+                (gateway, actor, reason) -> gateway.enrollment().createNamespace(actor, name, settings));
+    }
+
+    /** @param previous the namespace as the user saw it */
+    public static Operation<Done> configureNamespace(ManagedNamespace previous, NamespaceSettings settings) {
+        String details = previous.name() + ": " + describe(settings) + " (was " + describe(previous.settings()) + ")";
+        return Operation.withoutResult(
+                new UserAction("configure-namespace", previous.name(), details),
+                Role.ADMINISTRATOR,
+                ConsoleBackend.GATEWAY,
+                (gateway, actor, reason) -> gateway.enrollment().configureNamespace(actor, previous, settings));
+    }
+
+    /** See {@link ConsoleEnrollment#rotateCa}. */
+    public static Operation<ManagedNamespace> rotateCa(String namespace, boolean immediately) {
+        return new Operation<>(
+                new UserAction("rotate-ca", namespace, namespace + (immediately ? ", immediately" : "")),
+                Role.ADMINISTRATOR,
+                immediately ? ConsoleBackend.GATEWAY : namespace,
+                (gateway, actor, reason) -> gateway.enrollment().rotateCa(actor, namespace, immediately));
+    }
+
+    public static Operation<CreatedToken> createJoinToken(String namespace, JoinTokenOptions options) {
+        String details = options.describe() + " of " + namespace + ", "
+                + Formats.count(options.maxUses(), "use", "uses") + " within " + Durations.format(options.lifetime());
+        return new Operation<>(
+                new UserAction("create-join-token", namespace, node(options.identity()), details),
+                Role.ADMINISTRATOR,
+                namespace,
+                (gateway, actor, reason) -> gateway.enrollment().createJoinToken(actor, namespace, options));
+    }
+
+    /** @param token a stored token, so that a secret that a user enters as the id cannot reach the audit log */
+    public static Operation<Done> revokeJoinToken(JoinTokenRecord token) {
+        String namespace = token.namespace().name();
+        return Operation.withoutResult(
+                new UserAction("revoke-join-token", namespace, "join token " + token.id() + " of " + namespace),
+                Role.ADMINISTRATOR,
+                namespace,
+                (gateway, actor, reason) -> gateway.enrollment().revokeJoinToken(actor, namespace, token.id(), reason));
+    }
+
+    /** See {@link ConsoleEnrollment#revoke}. */
+    public static Operation<Optional<String>> revokeIdentity(String namespace, IdentityName name) {
+        return new Operation<>(
+                new UserAction("revoke-identity", namespace, node(name), name + " of " + namespace),
+                Role.ADMINISTRATOR,
+                namespace,
+                (gateway, actor, reason) -> gateway.enrollment().revoke(actor, namespace, name, reason));
+    }
+
+    public static Operation<Done> forgetIdentity(String namespace, IdentityName name) {
+        return Operation.withoutResult(
+                new UserAction("forget-identity", namespace, node(name), name + " of " + namespace),
+                Role.ADMINISTRATOR,
+                namespace,
+                (gateway, actor, reason) -> gateway.enrollment().forget(actor, namespace, name));
+    }
+
+    /** Returns a stored join token. Responds with 404 if there is none that the viewer may see. */
+    public static JoinTokenRecord joinToken(Viewer viewer, String namespace, String id) {
+        return viewer
+                .backend()
+                .enrollment()
+                .joinTokens(viewer.managedNamespace(namespace).name())
+                .stream()
+                .filter(token -> token.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new NotFoundResponse("The namespace has no join token with this id."));
+    }
+
+    /** Returns the identity in the request's path. Responds with 404 if there is none that the viewer may see. */
+    public static EnrolledIdentity requestedIdentity(Context ctx) {
+        Viewer viewer = Viewer.of(ctx);
+        String namespace = viewer.managedNamespace(ctx.pathParam("name")).name();
+        IdentityName name;
+        try {
+            name = IdentityName.parse(ctx.pathParam("kind") + "/" + ctx.pathParam("id"));
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestResponse(String.valueOf(e.getMessage()));
+        }
+        return viewer.backend()
+                .enrollment()
+                .identity(namespace, name)
+                .orElseThrow(() -> new NotFoundResponse(name + " is not enrolled in " + namespace + "."));
+    }
+
+    private static String node(@Nullable IdentityName identity) {
+        return identity != null && identity.nodeId().isPresent() ? identity.name() : "";
+    }
+
+    private static String describe(NamespaceSettings settings) {
+        KubernetesRule rule = settings.kubernetes();
+        return "credential lifetime " + Durations.format(settings.credentialLifetime())
+                + (settings.certificateOnlyDiscovery() ? ", discovery without a token" : "")
+                + (settings.bootstrapPolicy().equals(NamespaceSettings.ONCE)
+                        ? ""
+                        : ", bootstrap policy " + settings.bootstrapPolicy())
+                + (rule == null ? "" : ", " + describe(rule));
+    }
+
+    private static String describe(KubernetesRule rule) {
+        return "nodes " + rule.nodeIds() + " for StatefulSet " + rule.namespace() + "/" + rule.statefulSet()
+                + " with service account " + rule.serviceAccount()
+                + (rule.issuer().isEmpty() ? "" : " of " + rule.issuer() + " with keys from " + rule.jwks());
+    }
+}

@@ -1,0 +1,163 @@
+package io.rollcall.server.admin.api;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.Handler;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.accounts.Account;
+import io.rollcall.server.admin.accounts.AccountOperations;
+import io.rollcall.server.admin.accounts.Accounts;
+import io.rollcall.server.admin.accounts.ApiToken;
+import io.rollcall.server.admin.accounts.ApiTokens;
+import io.rollcall.server.admin.accounts.IssuedSecret;
+import io.rollcall.server.admin.accounts.TokenOperations;
+import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves {@code /api/v1/accounts} and {@code /api/v1/tokens}, which manage accounts and API tokens. A secret appears
+ * only in the response that creates it. Like the corresponding pages, these endpoints require the administrator role in
+ * all namespaces.
+ */
+public final class AccountApi {
+
+    private static final String ACCOUNTS = "/api/v1/accounts";
+    private static final String TOKENS = "/api/v1/tokens";
+    private static final String ROLE = "role";
+    private static final String NAMESPACES = "namespaces";
+    private static final String ALL_NAMESPACES = "all_namespaces";
+
+    private final Accounts accounts;
+    private final ApiTokens tokens;
+    private final AuditedActions actions;
+    private final AccountOperations accountOperations;
+    private final TokenOperations tokenOperations;
+
+    public AccountApi(Accounts accounts, ApiTokens tokens, AuditedActions actions) {
+        this.accounts = accounts;
+        this.tokens = tokens;
+        this.actions = actions;
+        this.accountOperations = new AccountOperations(accounts, actions);
+        this.tokenOperations = new TokenOperations(tokens, actions);
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.get(
+                ACCOUNTS,
+                forManagers(ctx ->
+                        ctx.json(new Users(accounts.all().stream().map(User::of).toList()))));
+        routes.post(ACCOUNTS, forManagers(this::addAccount));
+        routes.put(ACCOUNTS + "/{user}/access", forManagers(this::changeAccess));
+        routes.post(ACCOUNTS + "/{user}/password", forManagers(this::resetPassword));
+        routes.delete(ACCOUNTS + "/{user}", forManagers(this::removeAccount));
+        routes.get(
+                TOKENS,
+                forManagers(ctx ->
+                        ctx.json(new Tokens(tokens.all().stream().map(Token::of).toList()))));
+        routes.post(TOKENS, forManagers(this::createToken));
+        routes.delete(TOKENS + "/{token}", forManagers(this::removeToken));
+    }
+
+    private Handler forManagers(Handler handler) {
+        return ctx -> {
+            actions.requireAccountManager(ctx);
+            handler.handle(ctx);
+        };
+    }
+
+    private void addAccount(Context ctx) {
+        JsonBody body = JsonBody.of(ctx, "user", ROLE, NAMESPACES, ALL_NAMESPACES);
+        String name = body.requiredText("user").toLowerCase(Locale.ROOT);
+        RoleBindings access = access(body);
+        IssuedSecret issued = body.validated("user", () -> accountOperations.add(ctx, name, access));
+        ctx.status(HttpStatus.CREATED).json(issued);
+    }
+
+    private void changeAccess(Context ctx) {
+        RoleBindings access = access(JsonBody.of(ctx, ROLE, NAMESPACES, ALL_NAMESPACES));
+        accountOperations.changeAccess(ctx, account(ctx), access);
+        ctx.status(HttpStatus.NO_CONTENT);
+    }
+
+    private void resetPassword(Context ctx) {
+        JsonBody.requireEmpty(ctx);
+        ctx.json(accountOperations.resetPassword(ctx, account(ctx)));
+    }
+
+    private void removeAccount(Context ctx) {
+        JsonBody.requireEmpty(ctx);
+        accountOperations.remove(ctx, account(ctx));
+        ctx.status(HttpStatus.NO_CONTENT);
+    }
+
+    private void createToken(Context ctx) {
+        JsonBody body = JsonBody.of(ctx, "name", ROLE, NAMESPACES, ALL_NAMESPACES, "days");
+        String name = body.requiredText("name").toLowerCase(Locale.ROOT);
+        RoleBindings access = access(body);
+        int days = body.number("days", 1, TokenOperations.MAX_DAYS)
+                .map(Long::intValue)
+                .orElse(TokenOperations.DEFAULT_DAYS);
+        IssuedSecret issued = body.validated("name", () -> tokenOperations.create(ctx, name, access, days));
+        ctx.status(HttpStatus.CREATED).json(issued);
+    }
+
+    private void removeToken(Context ctx) {
+        JsonBody.requireEmpty(ctx);
+        tokenOperations.remove(ctx, ctx.pathParam("token"), token -> true);
+        ctx.status(HttpStatus.NO_CONTENT);
+    }
+
+    private Account account(Context ctx) {
+        return accountOperations.existing(ctx.pathParam("user"));
+    }
+
+    /** RoleBindings to all namespaces has its own field, so that a list that is empty by mistake cannot grant it. */
+    private static RoleBindings access(JsonBody body) {
+        Role role = Role.withLabel(body.requiredText(ROLE))
+                .orElseThrow(() -> body.invalid(ROLE, "unknown role (expected: viewer, operator or administrator)"));
+        List<String> namespaces = body.texts(NAMESPACES);
+        if (body.flag(ALL_NAMESPACES) != namespaces.isEmpty()) {
+            throw body.invalid(NAMESPACES, "either list at least one namespace, or set " + ALL_NAMESPACES + " to true");
+        }
+        return namespaces.isEmpty()
+                ? RoleBindings.everywhere(role)
+                : body.validated(NAMESPACES, () -> RoleBindings.in(namespaces, role));
+    }
+
+    record Users(List<User> accounts) {}
+
+    record Tokens(List<Token> tokens) {}
+
+    /** @param mustChangePassword whether the user still has to replace a one-time password */
+    record User(String user, Roles access, boolean mustChangePassword) {
+        static User of(Account account) {
+            return new User(account.name(), Roles.of(account.access()), account.hasOneTimePassword());
+        }
+    }
+
+    record Token(String name, Roles access, String createdBy, Instant createdAt, Instant expiresAt) {
+        static Token of(ApiToken token) {
+            return new Token(token.name(), Roles.of(token.access()), token.createdBy(), token.createdAt(), token.end());
+        }
+    }
+
+    /**
+     * @param globalRole the role in all namespaces, or null if there is none
+     * @param namespaces the roles in individual namespaces, by namespace name
+     */
+    record Roles(@Nullable String globalRole, SortedMap<String, String> namespaces) {
+        static Roles of(RoleBindings access) {
+            Role globalRole = access.everywhere();
+            SortedMap<String, String> namespaces = new TreeMap<>();
+            access.namespaces().forEach((name, role) -> namespaces.put(name, role.label()));
+            return new Roles(globalRole == null ? null : globalRole.label(), namespaces);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.rollcall.server.admin.api;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
+import io.rollcall.server.admin.actions.EnrollmentOperations;
+import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.tenant.state.KubernetesRule;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.NamespaceSettings;
+import io.rollcall.server.tenant.state.NodeIdRange;
+import java.time.Clock;
+import java.time.Duration;
+
+/** Serves the routes that create and configure managed namespaces, and that rotate their CAs. */
+public final class ManagedNamespaceApi {
+
+    private static final String LIFETIME = "credential_lifetime";
+    private static final String DISCOVERY = "discovery_credentials";
+    private static final String KUBERNETES = "kubernetes";
+    private static final String POLICY = "bootstrap_policy";
+
+    private final AuditedActions actions;
+    private final Clock clock;
+
+    public ManagedNamespaceApi(AuditedActions actions, Clock clock) {
+        this.actions = actions;
+        this.clock = clock;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.post("/api/v1/namespaces", this::create);
+        routes.patch("/api/v1/namespaces/{name}", this::configure);
+        routes.post("/api/v1/namespaces/{name}/rotate-ca", this::rotateCa);
+    }
+
+    /** Returns the managed namespace in the request's path. Responds with 404 or, if files define it, with 409. */
+    static ManagedNamespace requested(Context ctx) {
+        return Viewer.of(ctx).managedNamespace(ctx.pathParam("name"));
+    }
+
+    private void create(Context ctx) throws ActionRefusedException {
+        JsonBody body = JsonBody.of(ctx, "name", LIFETIME, DISCOVERY, KUBERNETES, POLICY);
+        String name = body.parsed("name", RoleBindings::requireValidName).orElseThrow(() -> body.missing("name"));
+        NamespaceSettings initial = Viewer.of(ctx).backend().enrollment().initialSettings();
+        actions.perform(ctx, EnrollmentOperations.createNamespace(name, settings(body, initial)), "");
+        respond(ctx.status(HttpStatus.CREATED), Viewer.of(ctx).managedNamespace(name));
+    }
+
+    private void configure(Context ctx) throws ActionRefusedException {
+        JsonBody body = JsonBody.of(ctx, LIFETIME, DISCOVERY, KUBERNETES, POLICY);
+        ManagedNamespace previous = requested(ctx);
+        actions.perform(
+                ctx, EnrollmentOperations.configureNamespace(previous, settings(body, previous.settings())), "");
+        respond(ctx, requested(ctx));
+    }
+
+    private void rotateCa(Context ctx) throws ActionRefusedException {
+        JsonBody body = JsonBody.of(ctx, "immediately", JsonBody.REASON);
+        respond(
+                ctx,
+                actions.perform(
+                        ctx,
+                        EnrollmentOperations.rotateCa(requested(ctx).name(), body.flag("immediately")),
+                        body.optionalReason()));
+    }
+
+    private void respond(Context ctx, ManagedNamespace namespace) {
+        ctx.json(ManagedNamespaceJson.of(namespace, Viewer.of(ctx).backend().enrollment(), clock.instant()));
+    }
+
+    /** Returns {@code base} with the settings that the body contains. */
+    private static NamespaceSettings settings(JsonBody body, NamespaceSettings base) {
+        Duration lifetime = body.seconds(LIFETIME).orElse(base.credentialLifetime());
+        boolean certificateOnly =
+                body.parsed(DISCOVERY, ManagedNamespaceApi::isCertificateOnly).orElse(base.certificateOnlyDiscovery());
+        KubernetesRule rule = body.object(
+                        KUBERNETES,
+                        "namespace",
+                        "service_account",
+                        "stateful_set",
+                        "node_ids",
+                        "issuer",
+                        "jwks",
+                        "jwks_ca")
+                .map(fields -> body.validated(KUBERNETES, () -> rule(fields)))
+                .orElse(body.isNull(KUBERNETES) ? null : base.kubernetes());
+        String policy =
+                body.parsed(POLICY, base::withBootstrapPolicy).orElse(base).bootstrapPolicy();
+        return body.validated(LIFETIME, () -> new NamespaceSettings(lifetime, certificateOnly, rule, policy));
+    }
+
+    private static boolean isCertificateOnly(String credentials) {
+        return switch (credentials) {
+            case ManagedNamespaceJson.BOTH -> false;
+            case ManagedNamespaceJson.CERTIFICATE -> true;
+            default -> throw new IllegalArgumentException("invalid value (expected: both or certificate)");
+        };
+    }
+
+    private static KubernetesRule rule(JsonBody fields) {
+        return new KubernetesRule(
+                fields.requiredText("namespace"),
+                fields.requiredText("service_account"),
+                fields.requiredText("stateful_set"),
+                fields.parsed("node_ids", NodeIdRange::parse).orElseThrow(() -> fields.missing("node_ids")),
+                fields.text("issuer").orElse(""),
+                fields.text("jwks").orElse(""),
+                fields.text("jwks_ca").orElse(""));
+    }
+}

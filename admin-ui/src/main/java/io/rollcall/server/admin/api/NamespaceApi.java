@@ -1,0 +1,187 @@
+package io.rollcall.server.admin.api;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.NotFoundResponse;
+import io.javalin.http.ServiceUnavailableResponse;
+import io.rollcall.net.HostPort;
+import io.rollcall.server.access.https.StreamedBody;
+import io.rollcall.server.admin.ConsoleBackend.NamespaceDetail;
+import io.rollcall.server.admin.ConsoleBackend.NodeView;
+import io.rollcall.server.admin.ConsoleDeletion.UnservedNamespace;
+import io.rollcall.server.admin.ConsoleEnrollment;
+import io.rollcall.server.admin.OverviewBackend;
+import io.rollcall.server.admin.namespaces.NamespaceOrder;
+import io.rollcall.server.admin.namespaces.NamespaceQuery;
+import io.rollcall.server.admin.nodes.NodeCsv;
+import io.rollcall.server.admin.nodes.NodeSelection;
+import io.rollcall.server.admin.nodes.NodeTableQuery;
+import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.viewer.Viewer;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves {@code /api/v1/namespaces} and each namespace's details, nodes and history. Durations are in seconds. Lists
+ * accept the same filter and sort parameters as the corresponding pages. Only node lists are paginated, and only if the
+ * request has a {@code page} parameter.
+ */
+public final class NamespaceApi {
+    // The approximate sizes of a node and of a string in memory, without their text.
+    private static final int NODE_BYTES = 200;
+    private static final int STRING_BYTES = 32;
+
+    private final Clock clock;
+
+    public NamespaceApi(Clock clock) {
+        this.clock = clock;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.get(
+                "/api/v1/namespaces",
+                ctx -> ctx.json(new Namespaces(
+                        NamespaceQuery.of(new Parameters(ctx), NamespaceOrder.NAME)
+                                .select(Viewer.of(ctx).backend().namespaces())
+                                .stream()
+                                .map(summary -> NamespaceJson.of(summary, enrollment(ctx)))
+                                .toList(),
+                        Viewer.of(ctx).backend().deletion().unserved().stream()
+                                .map(Unserved::of)
+                                .toList())));
+        routes.get("/api/v1/namespaces/{name}", ctx -> {
+            NamespaceDetail detail = requestedNamespace(ctx);
+            ctx.json(new Namespace(
+                    NamespaceJson.of(detail.summary(), enrollment(ctx)),
+                    seconds(detail.heartbeatInterval()),
+                    seconds(detail.nodeTimeout()),
+                    XdsJson.of(Viewer.of(ctx)
+                            .backend()
+                            .reports()
+                            .xds(detail.summary().name())),
+                    enrollment(ctx)
+                            .namespace(detail.summary().name())
+                            .map(managed -> ManagedNamespaceJson.of(managed, enrollment(ctx), clock.instant()))
+                            .orElse(null)));
+        });
+        routes.get("/api/v1/namespaces/{name}/history", ctx -> {
+            OverviewBackend overview = Viewer.of(ctx).backend().overview();
+            ctx.json(overview.history(ctx.pathParam("name"))
+                    .map(history ->
+                            HistoryJson.of(history, overview.gatewayHistory().interval()))
+                    .orElseThrow(() -> new NotFoundResponse("No history found for this namespace.")));
+        });
+        routes.get("/api/v1/namespaces/{name}/nodes", ctx -> {
+            NamespaceDetail detail = requestedNamespace(ctx);
+            NodeSelection selection = selectNodes(ctx, detail);
+            Nodes envelope = new Nodes(
+                    detail.summary().name(),
+                    detail.summary().revision(),
+                    selection.found().size(),
+                    List.of());
+            List<NodeView> nodes = nodes(ctx, selection);
+            JsonLists.respond(ctx, envelope, nodes, NodeJson::of, bytes(nodes));
+        });
+        routes.get("/api/v1/namespaces/{name}/nodes.csv", ctx -> {
+            NamespaceDetail detail = requestedNamespace(ctx);
+            ctx.contentType("text/csv; charset=utf-8; header=present");
+            ctx.header(
+                    "Content-Disposition",
+                    "attachment; filename=\"" + detail.summary().name() + "-nodes.csv\"");
+            List<NodeView> nodes = nodes(ctx, selectNodes(ctx, detail));
+            StreamedBody.respond(ctx, NodeCsv.lines(nodes), bytes(nodes));
+        });
+        routes.get("/api/v1/namespaces/{name}/targets", NamespaceApi::targets);
+    }
+
+    /**
+     * Serves Prometheus HTTP service discovery (http_sd). Prometheus replaces its targets with every list that it
+     * receives, even an empty one, but keeps them after an error. A list that may be incomplete is therefore refused.
+     */
+    private static void targets(Context ctx) {
+        String name = ctx.pathParam("name");
+        // The check precedes the read, because a list that was read first could be older than the result.
+        boolean isComplete = Viewer.of(ctx).backend().hasCompleteNodeList(name);
+        NamespaceDetail detail = requestedNamespace(ctx);
+        TargetQuery query = TargetQuery.of(ctx.queryParamMap());
+        if (!isComplete) {
+            throw new ServiceUnavailableResponse(
+                    "The node list may be incomplete. Keep your current targets and retry later.");
+        }
+        List<NodeView> nodes = detail.nodes().stream()
+                .filter(node -> query.portOf(node).isPresent())
+                .toList();
+        JsonLists.respond(ctx, nodes, node -> TargetGroup.of(name, node, query), bytes(nodes));
+    }
+
+    private static NodeSelection selectNodes(Context ctx, NamespaceDetail detail) {
+        return NodeSelection.of(detail.nodes(), NodeTableQuery.of(new Parameters(ctx)));
+    }
+
+    /**
+     * Returns the requested page of the matching nodes, or all matching nodes if the request does not specify a page.
+     */
+    private static List<NodeView> nodes(Context ctx, NodeSelection selection) {
+        // The rows are copied because they are a view that would keep all matching nodes in memory.
+        return ctx.queryParam("page") == null ? selection.found() : List.copyOf(selection.rows());
+    }
+
+    /** Returns the approximate size of the nodes in memory. */
+    private static long bytes(List<NodeView> nodes) {
+        long bytes = 0;
+        for (NodeView node : nodes) {
+            bytes += NODE_BYTES;
+            for (String capability : node.capabilities()) {
+                bytes += STRING_BYTES + capability.length();
+            }
+            for (Map.Entry<String, String> entry : node.metadata().entrySet()) {
+                bytes += 2L * STRING_BYTES
+                        + entry.getKey().length()
+                        + entry.getValue().length();
+            }
+        }
+        return bytes;
+    }
+
+    private static NamespaceDetail requestedNamespace(Context ctx) {
+        return Viewer.of(ctx).namespace(ctx.pathParam("name"));
+    }
+
+    private static ConsoleEnrollment enrollment(Context ctx) {
+        return Viewer.of(ctx).backend().enrollment();
+    }
+
+    private static double seconds(Duration duration) {
+        return duration.toMillis() / 1_000.0;
+    }
+
+    record Namespaces(List<NamespaceJson> namespaces, List<Unserved> unserved) {}
+
+    record Unserved(String name, String cause, int nodes) {
+        static Unserved of(UnservedNamespace stored) {
+            return new Unserved(stored.name(), Parameters.enumValue(stored.cause()), stored.nodes());
+        }
+    }
+
+    record Namespace(
+            @JsonUnwrapped NamespaceJson namespace,
+            double heartbeatInterval,
+            double nodeTimeout,
+            XdsJson xds,
+            @Nullable ManagedNamespaceJson enrollment) {}
+
+    /** @param matched the total number of nodes that match the filter, before pagination */
+    record Nodes(String namespace, long revision, int matched, List<NodeJson> nodes) {}
+
+    /** Any further field would make Prometheus reject the whole list. */
+    record TargetGroup(List<String> targets, Map<String, String> labels) {
+        static TargetGroup of(String namespace, NodeView node, TargetQuery query) {
+            String address = HostPort.text(node.host(), query.portOf(node).orElseThrow());
+            return new TargetGroup(List.of(address), TargetLabels.of(namespace, node));
+        }
+    }
+}

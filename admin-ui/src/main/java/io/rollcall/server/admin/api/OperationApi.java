@@ -1,0 +1,117 @@
+package io.rollcall.server.admin.api;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.BadRequestResponse;
+import io.javalin.http.Context;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.ConsoleReports.QuotaReport;
+import io.rollcall.server.admin.actions.AdmissionOperations;
+import io.rollcall.server.admin.actions.RegistryOperations;
+import io.rollcall.server.admin.nodes.NodePage;
+import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.page.Operation;
+import io.rollcall.server.admin.page.Operation.Done;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.tenant.state.MemberCertificate;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/**
+ * Serves the routes that remove nodes, clear the leader, reset the bootstrap state, block certificates, override quotas
+ * and dismiss gateways. Each has the path of its confirmation page, and requires a reason as that page does.
+ */
+public final class OperationApi {
+
+    private final AuditedActions actions;
+    private final boolean isClustered;
+
+    public OperationApi(AuditedActions actions, boolean isClustered) {
+        this.actions = actions;
+        this.isClustered = isClustered;
+    }
+
+    public void register(RoutesConfig routes) {
+        post(routes, "/api/v1/namespaces/{name}/nodes/{id}/remove", OperationApi::removeNode);
+        post(routes, "/api/v1/namespaces/{name}/reset", OperationApi::resetBootstrap, "epoch", "force");
+        post(
+                routes,
+                "/api/v1/namespaces/{name}/clear-leader",
+                (ctx, body) -> RegistryOperations.clearLeader(Viewer.of(ctx).summary(ctx.pathParam("name"))));
+        post(
+                routes,
+                "/api/v1/certificates/block",
+                (ctx, body) -> AdmissionOperations.block(certificate(body)),
+                "member",
+                "serial");
+        post(routes, "/api/v1/certificates/unblock", OperationApi::unblock, "member", "serial");
+        post(
+                routes,
+                "/api/v1/namespaces/{name}/quotas/{quota}/change",
+                (ctx, body) ->
+                        AdmissionOperations.changeQuota(ctx.pathParam("name"), quota(ctx), body.requiredText("value")),
+                "value");
+        post(
+                routes,
+                "/api/v1/namespaces/{name}/quotas/{quota}/restore",
+                (ctx, body) -> AdmissionOperations.restoreQuota(ctx.pathParam("name"), quota(ctx)));
+        if (isClustered) {
+            post(
+                    routes,
+                    "/api/v1/gateways/{id}/dismiss",
+                    (ctx, body) -> RegistryOperations.dismissGateway(
+                            RegistryOperations.absentGateway(Viewer.of(ctx), ctx.pathParam("id"))));
+        }
+    }
+
+    /** @param fields the fields of the request's body, apart from the reason */
+    private void post(
+            RoutesConfig routes,
+            String path,
+            BiFunction<Context, JsonBody, Operation<Done>> operation,
+            String... fields) {
+        String[] withReason =
+                Stream.concat(Stream.of(fields), Stream.of(JsonBody.REASON)).toArray(String[]::new);
+        routes.post(path, ctx -> {
+            JsonBody body = JsonBody.of(ctx, withReason);
+            actions.perform(ctx, operation.apply(ctx, body), body.reason());
+            ctx.status(HttpStatus.NO_CONTENT);
+        });
+    }
+
+    private static Operation<Done> removeNode(Context ctx, JsonBody body) {
+        String namespace = ctx.pathParam("name");
+        int node = NodePage.id(ctx);
+        if (Viewer.of(ctx).backend().reports().node(namespace, node).isEmpty()) {
+            throw NodePage.noSuchNode();
+        }
+        return RegistryOperations.removeNode(namespace, node);
+    }
+
+    /**
+     * The epoch is required, so that a repeated request cannot reset a cluster that has bootstrapped in the meantime.
+     */
+    private static Operation<Done> resetBootstrap(Context ctx, JsonBody body) {
+        return RegistryOperations.resetBootstrap(
+                Viewer.of(ctx).summary(ctx.pathParam("name")).name(),
+                body.number("epoch", 1, Long.MAX_VALUE).orElseThrow(() -> body.missing("epoch")),
+                body.flag("force"));
+    }
+
+    private static Operation<Done> unblock(Context ctx, JsonBody body) {
+        MemberCertificate certificate = certificate(body);
+        return AdmissionOperations.unblock(
+                AdmissionOperations.existingBlock(Viewer.of(ctx), certificate.member(), certificate.serial()));
+    }
+
+    private static MemberCertificate certificate(JsonBody body) {
+        try {
+            return new MemberCertificate(body.requiredText("member"), body.requiredText("serial"));
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestResponse(String.valueOf(e.getMessage())); // The message names the field.
+        }
+    }
+
+    private static QuotaReport quota(Context ctx) {
+        return AdmissionOperations.quota(Viewer.of(ctx), ctx.pathParam("name"), ctx.pathParam("quota"));
+    }
+}

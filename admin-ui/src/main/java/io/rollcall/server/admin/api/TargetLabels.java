@@ -1,0 +1,75 @@
+package io.rollcall.server.admin.api;
+
+import io.rollcall.server.admin.ConsoleBackend.NodeView;
+import io.rollcall.server.admin.page.Parameters;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Builds the meta labels of a node, which Prometheus can use for relabeling:
+ *
+ * <pre>
+ *   __meta_rollcall_namespace        alpha
+ *   __meta_rollcall_node_id          7
+ *   __meta_rollcall_status           active
+ *   __meta_rollcall_leader           true
+ *   __meta_rollcall_capability_raft  true
+ *   __meta_rollcall_metadata_zone    eu-1a
+ * </pre>
+ *
+ * Every label name starts with {@code __meta_rollcall_}, because nodes choose their own capability names and metadata
+ * keys. Without the prefix, a node could set a label such as {@code job}, {@code __scheme__} or {@code __param_…} and
+ * override the scrape configuration.
+ */
+final class TargetLabels {
+    private static final String PREFIX = "__meta_rollcall_";
+
+    private TargetLabels() {}
+
+    static Map<String, String> of(String namespace, NodeView node) {
+        Map<String, String> labels = new LinkedHashMap<>();
+        labels.put(PREFIX + "namespace", namespace);
+        labels.put(PREFIX + "node_id", Integer.toString(node.id()));
+        labels.put(PREFIX + "status", Parameters.enumValue(node.state()));
+        labels.put(PREFIX + "leader", Boolean.toString(node.leader()));
+        for (String capability : node.capabilities()) {
+            labels.put(PREFIX + "capability_" + sanitize(capability), "true");
+        }
+        Map<String, String> metadata = node.metadata();
+        for (String key : keysByPrecedence(metadata)) {
+            labels.putIfAbsent(PREFIX + "metadata_" + sanitize(key), metadata.get(key));
+        }
+        return labels;
+    }
+
+    /**
+     * Sorts the metadata keys by precedence. Different keys, such as {@code a-b} and {@code a_b}, can produce the same
+     * label name, in which case the key that sorts first is used. Keys that are already valid label names come first,
+     * followed by the others in alphabetical order.
+     */
+    private static List<String> keysByPrecedence(Map<String, String> metadata) {
+        return metadata.keySet().stream()
+                .sorted(Comparator.comparing((String key) -> !key.equals(sanitize(key)))
+                        .thenComparing(Comparator.naturalOrder()))
+                .toList();
+    }
+
+    /**
+     * Replaces each character that is invalid in a label name with {@code _}, as Prometheus's built-in discovery
+     * mechanisms do.
+     */
+    private static String sanitize(String name) {
+        StringBuilder sanitized = new StringBuilder(name.length());
+        name.codePoints().forEach(character -> sanitized.append(isLabelCharacter(character) ? (char) character : '_'));
+        return sanitized.toString();
+    }
+
+    private static boolean isLabelCharacter(int character) {
+        return (character >= 'a' && character <= 'z')
+                || (character >= 'A' && character <= 'Z')
+                || (character >= '0' && character <= '9')
+                || character == '_';
+    }
+}

@@ -1,0 +1,26 @@
+package io.rollcall.server.admin.backend;
+
+import io.rollcall.server.admin.accounts.ApiTokens;
+import io.rollcall.server.admin.accounts.ConfiguredToken;
+import io.rollcall.server.admin.accounts.Secrets;
+import java.security.SecureRandom;
+import java.time.Duration;
+
+/** A new API token for the setting {@code admin-token-sha256}. */
+public record AdminToken(String secret) {
+    /** The time for which the token is valid after a gateway has imported it. */
+    public static final Duration LIFETIME = ConfiguredToken.LIFETIME;
+
+    public static AdminToken generate(SecureRandom random) {
+        return new AdminToken(ApiTokens.generateSecret(random));
+    }
+
+    public String sha256() {
+        return Secrets.fingerprint(secret);
+    }
+
+    @Override
+    public String toString() {
+        return "AdminToken[" + sha256() + "]";
+    }
+}

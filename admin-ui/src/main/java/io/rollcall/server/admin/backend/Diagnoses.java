@@ -1,0 +1,181 @@
+package io.rollcall.server.admin.backend;
+
+import io.rollcall.server.access.auth.ConnectionInfo;
+import io.rollcall.server.access.auth.LastRefusal;
+import io.rollcall.server.access.auth.LastRefusals;
+import io.rollcall.server.access.cert.HandshakeFailure.Reason;
+import io.rollcall.server.admin.ConsoleEnrollment;
+import io.rollcall.server.admin.Diagnosis;
+import io.rollcall.server.admin.Diagnosis.Problem;
+import io.rollcall.server.admin.Diagnosis.RefusalView;
+import io.rollcall.server.admin.Diagnosis.Stage;
+import io.rollcall.server.admin.backend.events.Remedies;
+import io.rollcall.server.base.identity.Caller.NodeCaller;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.SessionEnd;
+import io.rollcall.server.tenant.enroll.EnrollmentRefusedException;
+import io.rollcall.server.tenant.state.CertificateBlocklist;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.state.Revocation;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Determines why a node is not working. The registry alone cannot show the cause, because a node that is locked out
+ * looks like a crashed node. In a gateway cluster, every gateway knows the identities and the registry, but only its own
+ * refusals and connections. Reads only memory. Thread-safe.
+ */
+public record Diagnoses(
+        NodeViews views, LastRefusals refusals, ConsoleEnrollment enrollment, CertificateBlocklist blocklist) {
+    /** A lease starts slightly after the recorded time of the registration, which must not count as a heartbeat. */
+    private static final Duration REGISTRATION_MARGIN = Duration.ofMillis(250);
+
+    /** A heartbeat that arrives within this time after a refusal may have been sent before that refusal. */
+    private static final Duration IN_FLIGHT = Duration.ofSeconds(1);
+
+    /** Reports the most reliable finding, so an unverified refusal never hides a known cause. */
+    Diagnosis of(NamespaceName namespace, NamespaceState state, NodeId id) {
+        NodeCaller caller = new NodeCaller(namespace, id);
+        Optional<EnrolledIdentity> identity = identity(caller);
+        // After a key was replaced, the registry still lists the machine that had the previous key.
+        Optional<Node> node = state.node(id)
+                .filter(listed -> identity.isEmpty()
+                        || wasActiveAfter(
+                                namespace, listed, identity.get().enrolledAt().minusMillis(1)));
+        Optional<LastRefusal> refusal = unresolved(namespace, id, node);
+        return identity.flatMap(this::lostAccess)
+                .or(() -> refusal.filter(LastRefusal::isVerified).map(verified -> refused(caller, verified)))
+                .or(() -> node.flatMap(listed -> likelyCause(caller)))
+                .or(() -> refusal.map(unverified -> refused(caller, unverified)))
+                .or(() -> node.map(listed -> ofListed(namespace, listed)))
+                .orElseGet(() -> ofUnlisted(caller, state));
+    }
+
+    Optional<Problem> of(JoinTokenRecord token) {
+        String namespace = token.namespace().name();
+        Optional<EnrolledIdentity> enrolled =
+                Optional.ofNullable(token.lastEnrolled()).flatMap(name -> enrollment.identity(namespace, name));
+        return refusals.ofJoinToken(new NamespaceName(namespace), token.id())
+                .filter(refusal -> !hasRenewedSince(enrolled, refusal))
+                .map(refusal ->
+                        problem(refusal.message(), Remedies.of(refusal.cause().name()), refusal));
+    }
+
+    /** Returns the refusal with the strongest evidence from which the node has not recovered at any gateway. */
+    Optional<LastRefusal> unresolved(NamespaceName namespace, NodeId id, Optional<Node> node) {
+        NodeCaller caller = new NodeCaller(namespace, id);
+        boolean isActive = node.isPresent() && node.get().status() == NodeStatus.ACTIVE;
+        return refusals.of(namespace, id)
+                .filter(refusal -> refusal.isLockout() || !isActive)
+                .filter(refusal -> node.isEmpty() || !wasActiveAfter(namespace, node.get(), refusal.at()))
+                .filter(refusal -> !hasRenewedSince(identity(caller), refusal))
+                .filter(refusal ->
+                        refusal.cause() != Reason.CERTIFICATE_BLOCKED || blocklist.contains(caller, refusal.serial()))
+                .findFirst();
+    }
+
+    /** Consults the stored identity, because revoking a disconnected node causes no refusal. */
+    private Optional<Diagnosis> lostAccess(EnrolledIdentity identity) {
+        Revocation revocation = identity.revocation();
+        if (revocation != null) {
+            String summary = revocation.by() + " revoked the node"
+                    + (revocation.reason().isEmpty() ? "" : ": " + revocation.reason());
+            String remedy = Remedies.of(EnrollmentRefusedException.Reason.IDENTITY_REVOKED);
+            return Optional.of(Diagnosis.failed(Stage.CERTIFICATE, summary, remedy));
+        }
+        if (identity.state(views.clock().instant()) == EnrolledIdentity.State.EXPIRED) {
+            String summary = "the node's key has expired, because the node did not renew its credentials for 30 days";
+            String remedy = Remedies.of(EnrollmentRefusedException.Reason.KEY_EXPIRED);
+            return Optional.of(Diagnosis.failed(Stage.CERTIFICATE, summary, remedy));
+        }
+        return Optional.empty();
+    }
+
+    private Diagnosis refused(NodeCaller caller, LastRefusal refusal) {
+        String summary = refusal.message();
+        if (refusal.cause() == Reason.KEY_NOT_ENROLLED) {
+            summary = identity(caller).isPresent()
+                    ? "a client used a key that this node has replaced by enrolling again"
+                    : "the node's key is no longer enrolled, because an administrator forgot the node";
+        }
+        Problem problem = problem(summary, remedy(caller, refusal.cause()), refusal);
+        return new Diagnosis(view(refusal.stage()), Optional.of(problem));
+    }
+
+    private static Stage view(LastRefusal.Stage stage) {
+        return switch (stage) {
+            case ENROLLMENT, CERTIFICATE -> Stage.CERTIFICATE;
+            case TOKEN -> Stage.TOKEN;
+            case REGISTRATION -> Stage.REGISTRATION;
+        };
+    }
+
+    private static Problem problem(String summary, String remedy, LastRefusal refusal) {
+        RefusalView view =
+                new RefusalView(refusal.cause().name(), refusal.at(), refusal.address(), refusal.isVerified());
+        return new Problem(summary, remedy, Optional.of(view));
+    }
+
+    /** Covers the nodes without a recent refusal. For example, Rollcall's clients do not send an expired token. */
+    private Optional<Diagnosis> likelyCause(NodeCaller caller) {
+        return views.credentials()
+                .likelyCause(caller.namespace(), caller.node())
+                .filter(cause -> cause.reason() != Reason.CERTIFICATE_BLOCKED) // The block may have been lifted.
+                .map(cause -> Diagnosis.failed(
+                        view(LastRefusal.stageOf(cause.reason())),
+                        "the node has stopped sending heartbeats; likely cause: " + cause.label(),
+                        remedy(caller, cause.reason())));
+    }
+
+    private String remedy(NodeCaller caller, Enum<?> cause) {
+        return identity(caller).isPresent() ? Remedies.ofEnrolledNode(cause) : Remedies.of(cause.name());
+    }
+
+    private Diagnosis ofListed(NamespaceName namespace, Node node) {
+        if (node.status() != NodeStatus.ACTIVE) {
+            return Diagnosis.failed(
+                    Stage.HEARTBEAT,
+                    "the node has stopped sending heartbeats",
+                    "check that the node is running and can reach the gateway, and look for errors in its log");
+        }
+        boolean hasHeartbeat = lastSeen(namespace, node).isAfter(node.joinedAt().plus(REGISTRATION_MARGIN));
+        return new Diagnosis(hasHeartbeat ? Stage.WORKING : Stage.HEARTBEAT, Optional.empty());
+    }
+
+    private Diagnosis ofUnlisted(NodeCaller caller, NamespaceState state) {
+        List<ConnectionInfo> open = views.connections().of(caller);
+        if (open.stream().allMatch(connection -> connection.token().isEmpty())) {
+            return open.isEmpty() ? Diagnosis.UNSEEN : new Diagnosis(Stage.TOKEN, Optional.empty());
+        }
+        List<SessionEnd> ended = state.endedSessions().of(caller.node());
+        return !ended.isEmpty() && ended.get(0).reason() == SessionEnd.Reason.REMOVED
+                ? Diagnosis.failed(
+                        Stage.REGISTRATION, "the node has left or was removed", "to rejoin, restart the node")
+                : new Diagnosis(Stage.REGISTRATION, Optional.empty());
+    }
+
+    private Optional<EnrolledIdentity> identity(NodeCaller caller) {
+        return enrollment.identity(
+                caller.namespace().value(), IdentityName.node(caller.node().value()));
+    }
+
+    private static boolean hasRenewedSince(Optional<EnrolledIdentity> identity, LastRefusal refusal) {
+        return identity.isPresent() && identity.get().renewedAt().isAfter(refusal.at());
+    }
+
+    private boolean wasActiveAfter(NamespaceName namespace, Node node, Instant time) {
+        return node.joinedAt().isAfter(time) || lastSeen(namespace, node).isAfter(time.plus(IN_FLIGHT));
+    }
+
+    private Instant lastSeen(NamespaceName namespace, Node node) {
+        return views.leases().lastSeen(namespace, node, views.clock().instant());
+    }
+}

@@ -1,0 +1,143 @@
+package io.rollcall.server.admin.backend;
+
+import io.rollcall.net.HostPort;
+import io.rollcall.server.access.auth.ConnectionInfo;
+import io.rollcall.server.access.auth.Connections;
+import io.rollcall.server.access.cert.CertificateInfo;
+import io.rollcall.server.access.expiry.NodeCredentialMonitor;
+import io.rollcall.server.admin.ConsoleBackend.CauseView;
+import io.rollcall.server.admin.ConsoleBackend.LeaderClaim;
+import io.rollcall.server.admin.ConsoleBackend.NodeState;
+import io.rollcall.server.admin.ConsoleBackend.NodeView;
+import io.rollcall.server.admin.ConsoleReports.CertificateView;
+import io.rollcall.server.admin.ConsoleReports.ConnectionView;
+import io.rollcall.server.admin.ConsoleReports.NodeReport;
+import io.rollcall.server.admin.ConsoleReports.TokenView;
+import io.rollcall.server.admin.NodeReadiness;
+import io.rollcall.server.admin.backend.events.Remedies;
+import io.rollcall.server.base.config.LeaseSettings;
+import io.rollcall.server.base.identity.Caller.NodeCaller;
+import io.rollcall.server.base.identity.Incarnation;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.cluster.membership.LocalNetwork;
+import io.rollcall.server.registry.BootstrapPolicy;
+import io.rollcall.server.registry.LeaderClaims;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.liveness.Leases;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Describes a node for the console: its record in the registry, its heartbeats and its connections. Thread-safe. */
+public record NodeViews(
+        Leases leases,
+        LeaseSettings settings,
+        LeaderClaims claims,
+        HeartbeatRecorder heartbeats,
+        Connections connections,
+        NodeCredentialMonitor credentials,
+        Function<NamespaceName, BootstrapPolicy> policies,
+        Clock clock) {
+
+    /** Returns a function that describes the nodes of one snapshot, and scans that snapshot at most once. */
+    Function<Node, NodeView> in(NamespaceName namespace, NamespaceState state) {
+        ReadinessRules rules = new ReadinessRules(state, policies.apply(namespace));
+        return node -> of(namespace, state, node, rules.of(node));
+    }
+
+    private NodeView of(NamespaceName namespace, NamespaceState state, Node node, NodeReadiness readiness) {
+        Instant now = clock.instant();
+        Instant lastSeen = leases.lastSeen(namespace, node, now);
+        return new NodeView(
+                node.id().value(),
+                node.details().host(),
+                node.details().port(),
+                NodeState.valueOf(node.status().name()),
+                node.session().equals(state.leader().leader()),
+                node.session().equals(state.bootstrap().bootstrapNode()),
+                node.details().capabilities(),
+                node.details().metadata(),
+                node.joinedAt(),
+                lastSeen,
+                Duration.between(lastSeen, now),
+                node.revision(),
+                claims.of(namespace, node.session()).map(claim -> view(claim, state)),
+                likelyCause(namespace, node),
+                readiness);
+    }
+
+    Optional<CauseView> likelyCause(NamespaceName namespace, Node node) {
+        return node.status() == NodeStatus.ACTIVE
+                ? Optional.empty()
+                : credentials
+                        .likelyCause(namespace, node.id())
+                        .map(cause -> new CauseView(cause.code(), cause.label(), Remedies.of(cause.code())));
+    }
+
+    NodeReport report(NamespaceName namespace, NamespaceState state, Node node) {
+        Incarnation incarnation = node.session().incarnation();
+        return new NodeReport(
+                in(namespace, state).apply(node),
+                state.revision(),
+                node.statusSince(),
+                node.epoch(),
+                incarnation.implicit() ? 0 : incarnation.number(),
+                settings.heartbeatInterval(),
+                settings.nodeTimeout(),
+                connectionsOf(namespace, node.id()),
+                heartbeats.of(namespace, node.id()));
+    }
+
+    /** Returns the first of the nodes that is connected to this gateway from another machine. */
+    Optional<Node> firstRemote(NamespaceName namespace, List<Node> nodes) {
+        LocalNetwork network = new LocalNetwork();
+        Set<String> checked = new HashSet<>(); // Each check lists the network interfaces.
+        return nodes.stream()
+                .filter(node -> connections.of(new NodeCaller(namespace, node.id())).stream()
+                        .map(connection ->
+                                HostPort.parse(connection.address(), 1).host())
+                        .filter(checked::add)
+                        .flatMap(host -> network.resolve(host).stream())
+                        .anyMatch(network::isRemote))
+                .findFirst();
+    }
+
+    private List<ConnectionView> connectionsOf(NamespaceName namespace, NodeId node) {
+        return connections.of(new NodeCaller(namespace, node)).stream()
+                .map(NodeViews::view)
+                .toList();
+    }
+
+    private static ConnectionView view(ConnectionInfo connection) {
+        CertificateInfo certificate = connection.certificate();
+        return new ConnectionView(
+                connection.address(),
+                new CertificateView(
+                        connection.spiffeId(),
+                        certificate.subject(),
+                        certificate.issuer(),
+                        certificate.serial(),
+                        certificate.fingerprint(),
+                        certificate.notBefore(),
+                        certificate.notAfter()),
+                connection.token().map(token -> new TokenView(token.id(), token.validUntil())));
+    }
+
+    private static LeaderClaim view(LeaderClaims.Claim claim, NamespaceState state) {
+        return new LeaderClaim(
+                claim.leader().value(),
+                claim.term(),
+                claim.at(),
+                claim.agreesWith(state.leader()),
+                claim.refusal(),
+                claim.isSupersededIn(state));
+    }
+}

@@ -1,0 +1,86 @@
+package io.rollcall.server.admin.backend;
+
+import io.rollcall.server.access.admission.OpenCalls;
+import io.rollcall.server.access.limits.NamespaceQuotas;
+import io.rollcall.server.admin.ConsoleReports.QuotaReport;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.config.Settings;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.tenant.state.QuotaOverrides;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+
+/**
+ * Reports the quotas of each namespace and their current usage. For rate quotas, only the limit is reported.
+ *
+ * @param overrides the quota changes made by administrators
+ * @param connections returns the number of open connections of a namespace
+ * @param watchers returns the number of watchers of a namespace
+ * @param calls returns how many calls are open in a namespace and how much memory they use
+ */
+public record QuotaUsage(
+        NamespaceQuotas quotas,
+        QuotaOverrides overrides,
+        ToIntFunction<NamespaceName> connections,
+        ToIntFunction<NamespaceName> watchers,
+        Function<NamespaceName, OpenCalls.Usage> calls) {
+
+    List<QuotaReport> of(NamespaceName namespace, NamespaceState state) {
+        OpenCalls.Usage use = calls.apply(namespace);
+        Rows rows = new Rows(namespace, quotas.effective(namespace), quotas.configured(namespace));
+        return List.of(
+                rows.count("live nodes", Setting.QUOTA_NODES, state.liveCount()),
+                rows.count(
+                        "previously used node IDs",
+                        Setting.QUOTA_NODE_IDS,
+                        state.endedSessions().byNode().size()),
+                rows.bytes("metadata", Setting.QUOTA_METADATA, state.detailBytes()),
+                rows.count("connections", Setting.QUOTA_CONNECTIONS, connections.applyAsInt(namespace)),
+                rows.count("watches", Setting.QUOTA_WATCHERS, watchers.applyAsInt(namespace)),
+                rows.count("open calls", Setting.QUOTA_CALLS, use.calls()),
+                rows.bytes("call memory", Setting.QUOTA_CALL_MEMORY, use.heldBytes()),
+                rows.bytes("buffered responses", Setting.QUOTA_BUFFERED_BYTES, use.bufferedBytes()),
+                rows.rate("writes per second", Setting.QUOTA_WRITE_RATE),
+                rows.rate("writes per second per node", Setting.QUOTA_NODE_WRITE_RATE),
+                rows.rate("reads per second", Setting.QUOTA_READ_RATE));
+    }
+
+    /** Builds the table rows for one namespace. */
+    private final class Rows {
+        private final NamespaceName namespace;
+        private final Settings effective;
+        private final Settings configured;
+
+        Rows(NamespaceName namespace, Settings effective, Settings configured) {
+            this.namespace = namespace;
+            this.effective = effective;
+            this.configured = configured;
+        }
+
+        QuotaReport count(String label, Setting<Integer> setting, long used) {
+            return row(label, setting, OptionalLong.of(used), false);
+        }
+
+        QuotaReport bytes(String label, Setting<Long> setting, long used) {
+            return row(label, setting, OptionalLong.of(used), true);
+        }
+
+        QuotaReport rate(String label, Setting<Integer> setting) {
+            return row(label, setting, OptionalLong.empty(), false);
+        }
+
+        private QuotaReport row(String label, Setting<? extends Number> setting, OptionalLong used, boolean isBytes) {
+            return new QuotaReport(
+                    label,
+                    setting.name(),
+                    used,
+                    effective.get(setting).longValue(),
+                    configured.get(setting).longValue(),
+                    isBytes,
+                    overrides.find(namespace.value(), setting.name()));
+        }
+    }
+}

@@ -1,0 +1,211 @@
+package io.rollcall.server.admin.backend;
+
+import io.rollcall.peer.ActionOutcome;
+import io.rollcall.peer.AdministratorAction;
+import io.rollcall.peer.BootstrapReset;
+import io.rollcall.peer.LeaderClearing;
+import io.rollcall.peer.NodeRemoval;
+import io.rollcall.server.admin.ConsoleActions;
+import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
+import io.rollcall.server.admin.ConsoleActions.Actor;
+import io.rollcall.server.base.error.NoOwnerRetry;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.cluster.forward.ActionHandler;
+import io.rollcall.server.registry.ClearLeader;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.RemoveNode;
+import io.rollcall.server.registry.ResetBootstrap;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+
+/**
+ * Submits administrators' changes to the registry. If another gateway owns the affected namespace, the change is
+ * forwarded to that gateway instead. Also dismisses absent gateways. Thread-safe.
+ */
+public final class RegistryActions implements ConsoleActions {
+    private static final int DEADLINE_SECONDS = 10;
+    private static final String TIMEOUT_MESSAGE =
+            "The registry did not respond in time. The change may still be applied, so check again shortly.";
+
+    private final Registry registry;
+    private final ActionHandler remote;
+    private final NoOwnerRetry noOwnerRetry;
+    private final Dismissal dismissal;
+    private final Predicate<Caller> lacksEnrollment;
+    private final Clock clock;
+
+    /** See {@link io.rollcall.server.cluster.Cluster#dismiss}. */
+    public interface Dismissal {
+        boolean dismiss(String gatewayId) throws IOException;
+    }
+
+    /**
+     * @param remote forwards actions for namespaces that another gateway owns
+     * @param noOwnerRetry the retry policy for namespaces that currently have no owner
+     * @param lacksEnrollment tests whether a node is revoked or forgotten
+     */
+    public RegistryActions(
+            Registry registry,
+            ActionHandler remote,
+            NoOwnerRetry noOwnerRetry,
+            Dismissal dismissal,
+            Predicate<Caller> lacksEnrollment,
+            Clock clock) {
+        this.registry = registry;
+        this.remote = remote;
+        this.noOwnerRetry = noOwnerRetry;
+        this.dismissal = dismissal;
+        this.lacksEnrollment = lacksEnrollment;
+        this.clock = clock;
+    }
+
+    @Override
+    public void removeNode(Actor actor, String namespace, int node) throws ActionRefusedException {
+        submit(action(actor, namespace).setRemoveNode(NodeRemoval.newBuilder().setNodeId(node)));
+    }
+
+    /** Removes a node that has just been revoked or forgotten. Also succeeds if the node is not listed. */
+    void removeRevokedNode(Actor actor, String namespace, int node) throws ActionRefusedException {
+        submit(action(actor, namespace)
+                .setRemoveRevokedNode(NodeRemoval.newBuilder().setNodeId(node)));
+    }
+
+    @Override
+    public void clearLeader(Actor actor, String namespace, String reason) throws ActionRefusedException {
+        submit(action(actor, namespace)
+                .setClearLeader(LeaderClearing.newBuilder().setReason(reason)));
+    }
+
+    @Override
+    public void resetBootstrap(Actor actor, String namespace, long epoch, boolean force, String reason)
+            throws ActionRefusedException {
+        submit(action(actor, namespace)
+                .setResetBootstrap(BootstrapReset.newBuilder()
+                        .setEpoch(epoch)
+                        .setForce(force)
+                        .setReason(reason)));
+    }
+
+    @Override
+    public void dismissGateway(String id) throws IOException, ActionRefusedException {
+        if (!dismissal.dismiss(id)) {
+            throw new ActionRefusedException("Nothing was changed: the gateway has returned or was already dismissed.");
+        }
+    }
+
+    private static AdministratorAction.Builder action(Actor actor, String namespace) {
+        return AdministratorAction.newBuilder()
+                .setNamespace(namespace)
+                .setUser(actor.user())
+                .setAddress(actor.address());
+    }
+
+    private void submit(AdministratorAction.Builder builder) throws ActionRefusedException {
+        AdministratorAction action = builder.build();
+        NamespaceRegistry namespace = NamespaceName.parse(action.getNamespace())
+                .flatMap(registry::find)
+                .orElseThrow(
+                        () -> new ActionRefusedException("Nothing was changed: the namespace is no longer served."));
+        try {
+            ActionOutcome outcome = noOwnerRetry
+                    .execute(() -> namespace.isOwner() ? act(namespace, action) : remote.act(action))
+                    .get(DEADLINE_SECONDS, TimeUnit.SECONDS);
+            if (!outcome.getRefusal().isEmpty()) {
+                throw new ActionRefusedException(outcome.getRefusal());
+            }
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RefusedException refused) {
+                throw new ActionRefusedException("Nothing was changed: " + refused.getMessage() + ".");
+            }
+            if (e.getCause() instanceof TimeoutException) {
+                throw new ActionRefusedException(TIMEOUT_MESSAGE);
+            }
+            throw new IllegalStateException(e.getCause());
+        } catch (TimeoutException e) {
+            throw new ActionRefusedException(TIMEOUT_MESSAGE);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ActionRefusedException(
+                    "The gateway is shutting down. After it restarts, check whether the change was applied.");
+        }
+    }
+
+    /**
+     * Returns the handler of actions that other gateways forward from their consoles. An action fails if this gateway
+     * does not own the namespace. The user's account is checked again, because the forwarding gateway may not have
+     * received the account's latest change yet (I2).
+     *
+     * <p>This gateway first catches up with the store. It could otherwise remove a node before it has received the
+     * node's revocation or certificate block, and then accept the node's next registration (E4).
+     *
+     * @param mayOperate tests whether the given user may change the given namespace
+     */
+    public ActionHandler forwarded(BiPredicate<String, String> mayOperate) {
+        return action -> registry.freshness().catchUp().thenCompose(isCurrent -> {
+            if (!isCurrent) {
+                return refusal("the gateway that owns the namespace lags behind etcd; try again shortly");
+            }
+            if (!mayOperate.test(action.getUser(), action.getNamespace())) {
+                return refusal("your account was removed, or no longer has the role for this action");
+            }
+            NamespaceName name = new NamespaceName(action.getNamespace());
+            return act(registry.find(name).orElseThrow(NamespaceRegistry::notOwner), action);
+        });
+    }
+
+    private CompletableFuture<ActionOutcome> act(NamespaceRegistry namespace, AdministratorAction action) {
+        CallIdentity identity = new CallIdentity(null, "console/" + action.getUser(), action.getAddress(), "", "");
+        return switch (action.getActionCase()) {
+            case REMOVE_NODE -> {
+                int node = action.getRemoveNode().getNodeId();
+                yield namespace
+                        .submit(identity, new RemoveNode(NodeId.of(node), 0, true, clock.instant()))
+                        .thenApply(removal -> outcome(removal.found() ? "" : "Node " + node + " no longer exists."));
+            }
+            case REMOVE_REVOKED_NODE -> {
+                NodeId node = NodeId.of(action.getRemoveRevokedNode().getNodeId());
+                // A forgotten id is free, so a new node may already have it.
+                yield lacksEnrollment.test(new Caller.NodeCaller(namespace.name(), node))
+                        ? namespace
+                                .submit(identity, new RemoveNode(node, 0, true, clock.instant()))
+                                .thenApply(done -> outcome(""))
+                        : CompletableFuture.completedFuture(outcome(""));
+            }
+            case CLEAR_LEADER ->
+                namespace
+                        .submit(
+                                identity,
+                                new ClearLeader(action.getClearLeader().getReason(), clock.instant()))
+                        .thenApply(done -> outcome(""));
+            case RESET_BOOTSTRAP -> {
+                BootstrapReset reset = action.getResetBootstrap();
+                yield namespace
+                        .submit(
+                                identity,
+                                new ResetBootstrap(
+                                        reset.getForce(), reset.getEpoch(), reset.getReason(), clock.instant()))
+                        .thenApply(done -> outcome(""));
+            }
+            case ACTION_NOT_SET -> refusal("the gateway that owns the namespace does not support this action");
+        };
+    }
+
+    private static ActionOutcome outcome(String refusal) {
+        return ActionOutcome.newBuilder().setRefusal(refusal).build();
+    }
+
+    private static CompletableFuture<ActionOutcome> refusal(String cause) {
+        return CompletableFuture.completedFuture(outcome("Nothing was changed: " + cause + "."));
+    }
+}

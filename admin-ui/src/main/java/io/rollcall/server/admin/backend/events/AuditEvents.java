@@ -1,0 +1,172 @@
+package io.rollcall.server.admin.backend.events;
+
+import io.rollcall.server.access.cert.HandshakeFailure;
+import io.rollcall.server.admin.ConsoleReports.EventPage;
+import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
+import io.rollcall.server.admin.ConsoleReports.RefusalCount;
+import io.rollcall.server.admin.EventId;
+import io.rollcall.server.admin.EventQuery;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.store.audit.Audit;
+import io.rollcall.server.store.audit.AuditEvent.Category;
+import io.rollcall.server.store.audit.AuditReader.ListedRecord;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers the console's queries for events from the audit log, and adds the {@link ReplicatedEvents}.
+ * Thread-safe.
+ *
+ * <p>The cost of a query does not depend on the size of the log, or on the records of namespaces that the user may not
+ * see (I1). An index finds the newest records by namespace and category. The other filters are applied to a limited
+ * number of records in each category, so a flood of refusals cannot hide changes.
+ */
+public final class AuditEvents {
+    private static final Logger log = LoggerFactory.getLogger(AuditEvents.class);
+
+    /** The number of records in each category that a search by node, reason or text examines. */
+    static final int MAX_SEARCHED = 3_000;
+
+    private static final int MAX_LISTED = 10_000;
+    private static final int MAX_SCANNED_BYTES = 8 << 20;
+    private static final int BATCH_SIZE = 256;
+
+    private final Audit audit;
+    private final ReplicatedEvents replicated;
+    private final Function<NamespaceName, Optional<Instant>> deletedUntil;
+
+    /** @param deletedUntil returns the time until which a name belonged to a deleted namespace */
+    public AuditEvents(
+            Audit audit, ReplicatedEvents replicated, Function<NamespaceName, Optional<Instant>> deletedUntil) {
+        this.deletedUntil = deletedUntil;
+        this.replicated = replicated;
+        this.audit = audit;
+    }
+
+    /** Returns the latest matching events, newest first. */
+    public EventPage find(EventQuery query) {
+        EventPage logged = findLogged(query);
+        List<GatewayEvent> merged = new ArrayList<>(replicated.find(query));
+        if (merged.isEmpty()) {
+            return logged;
+        }
+        if (logged.hasOlder() && !logged.events().isEmpty()) {
+            // The next page starts after the last event of this page, so this page must not skip logged events.
+            EventId last = logged.events().get(logged.events().size() - 1).id();
+            merged.removeIf(event -> event.id().compareTo(last) < 0);
+        }
+        merged.addAll(logged.events());
+        merged.sort(Comparator.comparing(GatewayEvent::id).reversed());
+        List<GatewayEvent> page = merged.subList(0, Math.min(merged.size(), query.limit()));
+        return new EventPage(
+                page,
+                logged.hasOlder() || merged.size() > page.size(),
+                Stream.concat(logged.since().stream(), page.stream().map(GatewayEvent::time))
+                        .min(Comparator.naturalOrder()));
+    }
+
+    private EventPage findLogged(EventQuery query) {
+        try {
+            return search(query);
+        } catch (IOException e) {
+            // Most pages list some events, and the pages must still show the alarms while the disk is failing.
+            log.warn("the console cannot list events: {}", e.getMessage());
+            return new EventPage(List.of(), false, Optional.empty());
+        }
+    }
+
+    private EventPage search(EventQuery query) throws IOException {
+        Scopes scopes = Scopes.of(query, audit.reader(), deletedUntil);
+        Set<Category> categories = EnumSet.allOf(Category.class);
+        categories.removeIf(category -> !query.kind().stream().allMatch(EventDescriber.kind(category)::equals));
+        long since = scopes.oldest();
+        List<GatewayEvent> found = new ArrayList<>();
+        boolean hasOlder = false;
+        if (query.node().isEmpty() && query.reason().isEmpty() && query.text().isEmpty()) {
+            hasOlder = scan(query, scopes, categories, MAX_LISTED, found).isPresent();
+        } else {
+            for (Category category : categories) {
+                since = Math.max(
+                        since,
+                        scan(query, scopes, Set.of(category), MAX_SEARCHED, found)
+                                .orElse(0));
+            }
+            found.sort(Comparator.comparing(GatewayEvent::id).reversed());
+        }
+        return new EventPage(
+                found.subList(0, Math.min(found.size(), query.limit())),
+                hasOlder || found.size() > query.limit(),
+                since == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(since / 1_000)));
+    }
+
+    /**
+     * Adds the newest matching events to {@code found}, at most one more than the query's limit.
+     *
+     * @return the number of the last examined record if the scan was cut short, or empty otherwise
+     */
+    private OptionalLong scan(
+            EventQuery query, Scopes scopes, Set<Category> categories, int maxRecords, List<GatewayEvent> found)
+            throws IOException {
+        EventId position = query.before().orElse(new EventId("", Long.MAX_VALUE));
+        int records = 0;
+        int matches = 0;
+        long bytes = 0;
+        for (int size = Math.min(BATCH_SIZE - 1, query.limit()) + 1; ; size = BATCH_SIZE) {
+            List<ListedRecord> batch = scopes.before(position, categories, size);
+            for (ListedRecord record : batch) {
+                if (records++ == maxRecords || bytes > MAX_SCANNED_BYTES) {
+                    return OptionalLong.of(position.number());
+                }
+                position = new EventId(record.scope(), record.number());
+                bytes += record.text().length();
+                if (mayMatch(query, record.text()) && !audit.trail().isUncommitted(record)) {
+                    GatewayEvent event = EventDescriber.of(record, replicated.isInCluster());
+                    if (query.matches(event) && found.add(event) && ++matches > query.limit()) {
+                        return OptionalLong.empty();
+                    }
+                }
+            }
+            if (batch.size() < size) {
+                return OptionalLong.empty();
+            }
+        }
+    }
+
+    /** Excludes most records that do not match, which is much cheaper than parsing and describing them. */
+    private static boolean mayMatch(EventQuery query, String text) {
+        return text.contains(query.reason())
+                && query.node().stream()
+                        .allMatch(node -> text.contains("\"node\":" + node + ",")
+                                || text.contains("\"nodes\":[" + node + "]")
+                                || text.contains("/" + node + "\""));
+    }
+
+    /** Returns the number of refusals per reason since startup, most frequent first. */
+    public List<RefusalCount> refusalCounts() {
+        Stream<RefusalCount> calls =
+                Arrays.stream(Refusal.values()).map(reason -> count(reason, audit.refusals(reason)));
+        Stream<RefusalCount> handshakes = Arrays.stream(HandshakeFailure.Reason.values())
+                .map(reason -> count(reason, audit.handshakeFailures(reason)));
+        return Stream.concat(calls, handshakes)
+                .filter(refused -> refused.count() > 0)
+                .sorted(Comparator.comparing(RefusalCount::count).reversed())
+                .toList();
+    }
+
+    private static RefusalCount count(Enum<?> reason, long count) {
+        return new RefusalCount(reason.name(), count, Remedies.of(reason.name()));
+    }
+}

@@ -1,0 +1,159 @@
+package io.rollcall.server.admin.backend.events;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Produces English sentences that describe the registry changes in one audit event. The input is the {@code changes}
+ * field of its record.
+ */
+final class ChangeDescriber {
+    /** Stands for the method RegisterNode if the session already existed, as when a node changes its metadata. */
+    static final String UPDATE = "repeated RegisterNode";
+
+    /**
+     * The maximum number of node IDs that a sentence lists. If a change affects more nodes than this, the sentence
+     * gives only the number of nodes, such as "40 nodes".
+     */
+    private static final int MAX_LISTED_NODES = 5;
+
+    private final List<Clause> clauses;
+
+    /**
+     * A statement about some nodes or about the whole cluster.
+     *
+     * @param nodes the IDs of the nodes that are the subject, or empty if the subject is the cluster
+     * @param predicate the rest of the statement in the past tense, such as "became the leader"
+     */
+    private record Clause(List<String> nodes, String predicate) {
+        static Clause ofNode(Object node, String predicate) {
+            return new Clause(List.of(String.valueOf(node)), predicate);
+        }
+
+        static Clause ofCluster(String predicate) {
+            return new Clause(List.of(), predicate);
+        }
+
+        String text() {
+            if (nodes.size() <= 1) {
+                return (nodes.isEmpty() ? "the cluster" : "node " + nodes.get(0)) + " " + predicate;
+            }
+            // The subject is plural, so change "was" to "were". All other past-tense verbs are the same in the singular
+            // and plural.
+            return (nodes.size() > MAX_LISTED_NODES ? nodes.size() + " nodes" : "nodes " + enumerate(nodes)) + " "
+                    + predicate.replace("was ", "were ");
+        }
+    }
+
+    /**
+     * @param method the name of the gRPC method or other command that caused the changes, or empty if it is unknown
+     * @param changes one map of fields for each change, in order
+     */
+    ChangeDescriber(String method, List<?> changes) {
+        clauses = changes.stream()
+                .map(change -> clause(method, (Map<?, ?>) change))
+                .toList();
+    }
+
+    /** Returns one sentence for each change. */
+    List<String> descriptions() {
+        return clauses.stream().map(Clause::text).toList();
+    }
+
+    /**
+     * Returns a single sentence that summarizes all changes, such as "node 3 registered and became the leader". Nodes
+     * that had the same change are listed together.
+     */
+    String summary() {
+        Map<String, List<String>> nodesByPredicate = new LinkedHashMap<>();
+        for (Clause clause : clauses) {
+            nodesByPredicate
+                    .computeIfAbsent(clause.predicate(), key -> new ArrayList<>())
+                    .addAll(clause.nodes());
+        }
+        Map<List<String>, List<String>> predicatesByNodes = new LinkedHashMap<>();
+        nodesByPredicate.forEach((predicate, nodes) -> predicatesByNodes
+                .computeIfAbsent(nodes.stream().distinct().toList(), key -> new ArrayList<>())
+                .add(predicate));
+        return predicatesByNodes.entrySet().stream()
+                .map(entry -> new Clause(entry.getKey(), enumerate(entry.getValue())).text())
+                .collect(Collectors.joining("; "));
+    }
+
+    /** Joins items as in "a, b and c". */
+    private static String enumerate(List<String> items) {
+        int last = items.size() - 1;
+        return last == 0 ? items.get(0) : String.join(", ", items.subList(0, last)) + " and " + items.get(last);
+    }
+
+    private static Clause clause(String method, Map<?, ?> fields) {
+        if (fields.containsKey("node")) {
+            return Clause.ofNode(fields.get("node"), statusChange(method, fields));
+        }
+        return fields.containsKey("term") ? leader(method, fields) : bootstrap(method, fields);
+    }
+
+    private static String statusChange(String method, Map<?, ?> fields) {
+        if (method.equals("ReportReady")) {
+            return "became ready";
+        }
+        if ("reset".equals(fields.get("ended"))) {
+            return "was dropped and had to register again";
+        }
+        String status = String.valueOf(fields.get("status"));
+        if (method.equals(UPDATE) && status.equals("active")) {
+            return "updated its registration";
+        }
+        return switch (status) {
+            case "active" -> method.equals("RegisterNode") ? registration(fields) : "became active again";
+            case "suspected" -> "was suspected (missed heartbeats)";
+            case "failed" -> "failed (lease expired)";
+            case "removed" -> method.equals("RemoveNode") ? "was removed" : "was dropped from the node list";
+            default -> "became " + status;
+        };
+    }
+
+    private static String registration(Map<?, ?> fields) {
+        boolean isJoining = fields.containsKey("joining");
+        if (fields.containsKey("leader_ineligible")) {
+            return isJoining ? "registered as joining (not leader-eligible)" : "registered (not leader-eligible)";
+        }
+        return isJoining ? "registered as joining" : "registered";
+    }
+
+    private static Clause leader(String method, Map<?, ?> fields) {
+        if (method.equals("ClearLeader")) {
+            return Clause.ofCluster("had its leader and term cleared");
+        }
+        if (method.equals("ClearConflict") && fields.containsKey("leader")) {
+            return Clause.ofNode(fields.get("leader"), "remained the leader when the conflict ended");
+        }
+        String term = String.valueOf(fields.get("term"));
+        String inTerm = term.equals("0") ? "" : " in term " + term;
+        if (fields.containsKey("conflict_with")) {
+            return Clause.ofNode(fields.get("conflict_with"), "was reported as a second leader" + inTerm);
+        }
+        return fields.containsKey("leader")
+                ? Clause.ofNode(fields.get("leader"), "became the leader" + inTerm)
+                : Clause.ofCluster("was left without a leader" + inTerm);
+    }
+
+    private static Clause bootstrap(String method, Map<?, ?> fields) {
+        String epoch = "epoch " + fields.get("epoch");
+        boolean isConfirmed = Boolean.TRUE.equals(fields.get("confirmed"));
+        if (!fields.containsKey("bootstrap_node")) {
+            if (isConfirmed) {
+                return Clause.ofCluster(
+                        "was adopted from a returning member of " + epoch + ", which voided any bootstrap grant");
+            }
+            return Clause.ofCluster((method.equals("OpenEpochIfEmpty") ? "had no ready member left and " : "")
+                    + "began waiting for a bootstrap node in " + epoch);
+        }
+        return isConfirmed
+                ? Clause.ofCluster("was bootstrapped in " + epoch)
+                : Clause.ofNode(fields.get("bootstrap_node"), "was chosen as the bootstrap node for " + epoch);
+    }
+}

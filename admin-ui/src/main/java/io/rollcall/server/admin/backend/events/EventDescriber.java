@@ -1,0 +1,223 @@
+package io.rollcall.server.admin.backend.events;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.server.admin.ConsoleReports.EventKind;
+import io.rollcall.server.admin.ConsoleReports.EventOrigin;
+import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
+import io.rollcall.server.admin.EventId;
+import io.rollcall.server.store.audit.AuditEvent;
+import io.rollcall.server.store.audit.AuditEvent.Category;
+import io.rollcall.server.store.audit.AuditEvent.Kind;
+import io.rollcall.server.store.audit.AuditReader.ListedRecord;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Converts an audit record to the human-readable form that the console displays. */
+final class EventDescriber {
+    private static final Pattern NODE = Pattern.compile("spiffe://[^/]+/ns/[^/]+/node/(\\d{1,10})");
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final TypeReference<Map<String, Object>> FIELDS = new TypeReference<>() {};
+    private static final Map<String, Kind> KINDS =
+            Arrays.stream(Kind.values()).collect(Collectors.toMap(Kind::logName, kind -> kind));
+
+    private final Map<String, Object> fields;
+    private final Kind kind;
+    private final String namespace;
+    private final boolean isInCluster;
+
+    private EventDescriber(ListedRecord record, boolean isInCluster) {
+        this.isInCluster = isInCluster;
+        fields = parse(record);
+        kind = KINDS.getOrDefault(text("event"), Kind.CHAIN_BROKEN);
+        namespace = record.scope().equals(AuditEvent.GATEWAY_SCOPE) ? "" : record.scope();
+    }
+
+    /** A damaged record has no fields, and is described as damage to the log. */
+    static Map<String, Object> parse(ListedRecord record) {
+        try {
+            return record.isIntact() ? JSON.readValue(record.text(), FIELDS) : Map.of();
+        } catch (IOException e) {
+            return Map.of();
+        }
+    }
+
+    static GatewayEvent of(ListedRecord record, boolean isInCluster) {
+        EventDescriber describer = new EventDescriber(record, isInCluster);
+        String time = describer.text("time");
+        String reason = describer.text("reason");
+        String cause = describer.textOr("cause", "reason");
+        Optional<ChangeDescriber> changes = describer.changes();
+        return new GatewayEvent(
+                new EventId(record.scope(), record.number()),
+                OptionalLong.of(record.seq()),
+                time.isEmpty() ? Instant.ofEpochMilli(record.number() / 1_000) : Instant.parse(time),
+                kind(record.category()),
+                describer.namespace,
+                describer.capitalized(changes.map(ChangeDescriber::summary).orElseGet(describer::sentence)),
+                changes.map(ChangeDescriber::descriptions).orElseGet(() -> List.of(describer.sentence())),
+                describer.caller(),
+                describer.text("from"),
+                describer.text("serial"),
+                describer.kind == Kind.ENROLLMENT ? "Enroll" : describer.text("method"),
+                reason,
+                cause,
+                describer.kind == Kind.LIKELY_CAUSE ? "" : describer.textOr("detail", "message"),
+                Remedies.of(cause),
+                describer.node(),
+                isInCluster && changes.isEmpty() ? EventOrigin.LOCAL : EventOrigin.AUDIT_LOG);
+    }
+
+    private String caller() {
+        return kind == Kind.CERTIFICATE_REFUSED ? text("claimed") : text("caller");
+    }
+
+    private String textOr(String name, String fallbackName) {
+        return text(fields.containsKey(name) ? name : fallbackName);
+    }
+
+    private String text(String name) {
+        Object value = fields.get(name);
+        return value == null ? "" : value.toString();
+    }
+
+    static EventKind kind(Category category) {
+        return category == Category.ACCOUNT ? EventKind.CONSOLE : EventKind.valueOf(category.name());
+    }
+
+    private Optional<ChangeDescriber> changes() {
+        return fields.get("changes") instanceof List<?> changes && !changes.isEmpty()
+                ? Optional.of(new ChangeDescriber(isRepeated() ? ChangeDescriber.UPDATE : text("method"), changes))
+                : Optional.empty();
+    }
+
+    private boolean isRepeated() {
+        return fields.get("request") instanceof Map<?, ?> request && request.containsKey("repeated");
+    }
+
+    /** Capitalizes a sentence unless it starts with the caller's name, because names are case-sensitive. */
+    private String capitalized(String sentence) {
+        String caller = text("caller");
+        return sentence.isEmpty() || (!caller.isEmpty() && sentence.startsWith(caller))
+                ? sentence
+                : Character.toUpperCase(sentence.charAt(0)) + sentence.substring(1);
+    }
+
+    private String sentence() {
+        boolean isRefused = text("outcome").equals("refused");
+        return switch (kind) {
+            case GATEWAY_STARTED -> "the gateway started, version " + text("version");
+            case GATEWAY_STOPPED -> "the gateway stopped";
+            case RESTORED ->
+                "a backup from " + text("backup_time") + " was restored at " + text("restored_at")
+                        + " by the system user " + text("user");
+            case NAMESPACE_OPENED ->
+                (isInCluster
+                                ? "this gateway became the owner of the namespace"
+                                : "the gateway started serving the namespace")
+                        + " at revision " + text("revision");
+            case NAMESPACE_CLOSED ->
+                isInCluster
+                        ? "this gateway gave up the namespace, so that another gateway can take it over"
+                        : "the gateway stopped serving the namespace";
+            case NAMESPACE_ERASED -> "the nodes and history of the deleted namespace were erased";
+            case CHECKPOINT -> "a checkpoint was written to the audit log";
+            case CHAIN_BROKEN -> "the audit log was modified or corrupted";
+            case RECORDS_DELETED ->
+                "the oldest audit records of " + text("chain") + " were deleted because of the " + text("limit")
+                        + " limit";
+            case RESUMED -> "the audit log is writable again; writes had been failing since " + text("failed_since");
+            case DROPPED -> text("events") + " audit events were dropped because the queue was full";
+            case CHANGE -> "the registry changed";
+            case LIKELY_CAUSE -> text("message");
+            case NOT_COMMITTED -> "changes were written to the audit log, but were not committed";
+            case REFUSAL -> "a " + text("method") + " request from " + callerName("a caller") + " was refused";
+            case SUMMARY ->
+                text("message").isEmpty()
+                        ? text("count") + " similar '" + text("summarized_event")
+                                + "' events were counted instead of logged individually; their reason was "
+                                + text("reason")
+                        : text("message");
+            case CONNECTION -> isRefused ? "a connection was refused" : callerName("a caller") + " connected";
+            case DISCONNECTED -> callerName("a caller") + " was disconnected";
+            case CERTIFICATE_REFUSED -> "a certificate was refused";
+            case TOKEN -> "a token from " + callerName("a caller") + " was accepted";
+            case ENROLLMENT ->
+                isRefused
+                        ? "a request for credentials from " + callerName("a caller")
+                                + (text("join_token").isEmpty() ? "" : " with join token " + text("join_token"))
+                                + " was refused"
+                        : callerName("a caller") + " enrolled "
+                                + (text("replaced_key").isEmpty() ? "" : "a new key ")
+                                + (text("pod").isEmpty()
+                                        ? "with join token " + text("join_token")
+                                        : "as pod " + text("pod"));
+            case NACK -> callerName("an xDS client") + " rejected the " + text("resources") + " that it received";
+            case SIGN_IN ->
+                isRefused
+                        ? "a sign-in was refused"
+                        : text("caller") + " signed in"
+                                + (text("display_name").isEmpty() ? "" : " as " + text("display_name"));
+            case SIGN_OUT -> text("caller") + " signed out";
+            case CONSOLE_ACTION ->
+                (text("caller") + (isRefused ? " attempted an action that was refused: " : ": ") + text("method") + " "
+                                + text("details"))
+                        .strip();
+            case CONFIGURATION -> (isRefused ? "the gateway cannot use the " : "the gateway loaded the ") + subject();
+        };
+    }
+
+    private String subject() {
+        return "new " + text("type").replace('_', ' ');
+    }
+
+    /**
+     * Returns a short name for the caller, such as {@code node 7} or {@code operator admin}. Returns {@code fallback}
+     * if the caller has no SPIFFE ID.
+     */
+    private String callerName(String fallback) {
+        String caller = text("caller");
+        String[] parts = caller.split("/", -1);
+        return caller.startsWith("spiffe://") && parts.length == 7
+                ? parts[5].toLowerCase(Locale.ROOT) + " " + parts[6]
+                : fallback;
+    }
+
+    /**
+     * Returns the ID of the node that the event is about. For a registry change, this is the affected node; the result
+     * is empty if the change affects no node or several nodes. For any other event, this is the caller; the result is
+     * empty if the caller is not a node.
+     */
+    private OptionalInt node() {
+        if (fields.get("changes") instanceof List<?> changes) {
+            List<Integer> nodes = changes.stream()
+                    .map(change -> ((Map<?, ?>) change).get("node"))
+                    .filter(Integer.class::isInstance)
+                    .map(Integer.class::cast)
+                    .distinct()
+                    .toList();
+            return nodes.size() == 1 ? OptionalInt.of(nodes.get(0)) : OptionalInt.empty();
+        }
+        if (fields.get("nodes") instanceof List<?> nodes && nodes.size() == 1 && nodes.get(0) instanceof Integer only) {
+            return OptionalInt.of(only);
+        }
+        Matcher node = NODE.matcher(caller());
+        return node.matches() && !namespace.isEmpty() ? parseNodeId(node.group(1)) : OptionalInt.empty();
+    }
+
+    private static OptionalInt parseNodeId(String digits) {
+        long id = Long.parseLong(digits);
+        return id > Integer.MAX_VALUE ? OptionalInt.empty() : OptionalInt.of((int) id);
+    }
+}

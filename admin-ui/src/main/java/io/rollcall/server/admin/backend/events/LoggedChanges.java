@@ -1,0 +1,44 @@
+package io.rollcall.server.admin.backend.events;
+
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.store.audit.Audit;
+import io.rollcall.server.store.audit.AuditEvent.Category;
+import io.rollcall.server.store.audit.AuditReader.ListedRecord;
+import io.rollcall.server.store.audit.ChangeFields;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The latest changes of a namespace in this gateway's audit log. Changes are compared by all their fields, because a
+ * revision that was logged just before a crash may have been committed with other content by the next owner.
+ */
+final class LoggedChanges {
+    private final Set<String> changes = new HashSet<>();
+
+    /** Reads enough records to cover a history of the given length. */
+    LoggedChanges(Audit audit, NamespaceName namespace, int historyLength) throws IOException {
+        // Each change has at most one record. The margin is for summaries, and for changes that failed to commit.
+        int limit = 2 * historyLength + 100;
+        for (ListedRecord record : audit.reader()
+                .listedBefore(0, Long.MAX_VALUE, "", List.of(namespace.value()), Set.of(Category.CHANGE), limit)) {
+            if (!audit.trail().isUncommitted(record)
+                    && EventDescriber.parse(record).get("changes") instanceof List<?> logged) {
+                logged.forEach(fields -> changes.add(key((Map<?, ?>) fields)));
+            }
+        }
+    }
+
+    boolean contains(LogEntry entry) {
+        return changes.contains(key(ChangeFields.of(entry)));
+    }
+
+    /** Compares the fields as text, because a number that was parsed from JSON may have another type. */
+    private static String key(Map<?, ?> fields) {
+        return new TreeMap<Object, Object>(fields).toString();
+    }
+}

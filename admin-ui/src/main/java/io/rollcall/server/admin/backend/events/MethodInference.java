@@ -1,0 +1,69 @@
+package io.rollcall.server.admin.backend.events;
+
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeMap;
+import io.rollcall.server.registry.SessionEnd;
+import io.rollcall.server.registry.leader.LeaderRegister;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Infers the method that made a replicated change, as far as {@link ChangeDescriber} depends on it. The replicated
+ * history does not name the method, so some changes are recognized only by comparison with earlier ones. Not
+ * thread-safe.
+ */
+final class MethodInference {
+    private @Nullable LeaderRegister leader;
+    private NodeMap beforeCommit = NodeMap.empty();
+    private final Map<NodeId, Node> changedInCommit = new HashMap<>();
+
+    /** Continues from the state after a commit, or after a history that may be incomplete. */
+    void continueFrom(NamespaceState state) {
+        leader = state.leader();
+        beforeCommit = state.nodes();
+        changedInCommit.clear();
+    }
+
+    /** Returns the method, or an empty string if it is unknown. Must be called for every change, in order. */
+    String next(Change change) {
+        if (change instanceof Change.NodeChanged changed) {
+            return next(changed.node());
+        }
+        if (change instanceof Change.NodeRemoved removed) {
+            return removed.ended()
+                            .filter(end -> end.reason() == SessionEnd.Reason.REMOVED)
+                            .isPresent()
+                    ? "RemoveNode"
+                    : "";
+        }
+        if (change instanceof Change.LeaderChanged changed) {
+            boolean clearsConflict = leader != null
+                    && leader.conflict() != null
+                    && changed.leader().conflict() == null
+                    && leader.term() == changed.leader().term()
+                    && Objects.equals(leader.leader(), changed.leader().leader());
+            leader = changed.leader();
+            return clearsConflict ? "ClearConflict" : "";
+        }
+        return "";
+    }
+
+    private String next(Node node) {
+        Node before = changedInCommit.put(node.id(), node);
+        before = before == null ? beforeCommit.get(node.id()) : before;
+        if (before != null && before.session().equals(node.session())) {
+            if (before.epoch() != node.epoch() || !before.details().equals(node.details())) {
+                return ChangeDescriber.UPDATE;
+            }
+            if (before.role().isJoining() && !node.role().isJoining()) {
+                return "ReportReady";
+            }
+        }
+        return node.statusSince().equals(node.joinedAt()) ? "RegisterNode" : "";
+    }
+}

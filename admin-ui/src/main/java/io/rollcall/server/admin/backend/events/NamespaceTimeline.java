@@ -1,0 +1,114 @@
+package io.rollcall.server.admin.backend.events;
+
+import io.rollcall.server.admin.EventId;
+import io.rollcall.server.admin.backend.events.ReplicatedEvent.RegistryChange;
+import io.rollcall.server.admin.backend.events.ReplicatedEvent.Takeover;
+import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.store.RetainedEntries;
+import java.time.Instant;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The {@linkplain ReplicatedEvent replicated events} of one namespace. It retains a log entry only as long as the watch
+ * history does, so the entries need no extra memory. Thread-safe; readers take no lock.
+ */
+final class NamespaceTimeline {
+    private static final int MAX_TAKEOVERS = 100;
+
+    // The number in an event's ID is its time in microseconds. The audit log counts up from the start of a millisecond,
+    // so these events start later within the millisecond.
+    private static final int TAKEOVER_MICROS = 400;
+    private static final int CHANGE_MICROS = 500;
+
+    private final String namespace;
+    private final NavigableMap<EventId, RegistryChange> changes = new ConcurrentSkipListMap<>();
+    private final NavigableMap<EventId, Takeover> takeovers = new ConcurrentSkipListMap<>();
+    private final RetainedEntries retention = new RetainedEntries(); // guarded by this, as are the following fields
+    private final MethodInference methods = new MethodInference();
+    private Instant latestTime = Instant.EPOCH;
+    private long latestNumber;
+
+    NamespaceTimeline(String namespace) {
+        this.namespace = namespace;
+    }
+
+    /** Adds the history that was loaded at startup. An entry without a time gets the time of the entry before it. */
+    synchronized void load(NamespaceState state, List<LogEntry> history, Predicate<LogEntry> isLogged, Instant now) {
+        latestTime = times(history).findFirst().orElse(now);
+        history.forEach(entry -> add(List.of(entry), isLogged, latestTime));
+        methods.continueFrom(state);
+    }
+
+    /**
+     * Adds the entries of one commit.
+     *
+     * @param isLogged returns true for an entry that is in this gateway's audit log, and so is not listed again
+     * @param estimate the time to show if the entries contain none
+     */
+    synchronized void add(
+            NamespaceState after, List<LogEntry> entries, Predicate<LogEntry> isLogged, Instant estimate) {
+        add(entries, isLogged, estimate);
+        methods.continueFrom(after);
+    }
+
+    private void add(List<LogEntry> entries, Predicate<LogEntry> isLogged, Instant estimate) {
+        if (entries.isEmpty()) {
+            return;
+        }
+        // An update of a node's details repeats the time of an earlier change, so only a new time is used.
+        Instant before = latestTime;
+        Instant time = times(entries).filter(before::isBefore).findFirst().orElse(estimate);
+        for (LogEntry entry : entries) {
+            String method = methods.next(entry.change());
+            Optional<Instant> own = timeOf(entry.change());
+            time = own.filter(time::isBefore).orElse(time);
+            if (!isLogged.test(entry)) {
+                latestNumber = Math.max(latestNumber + 1, time.toEpochMilli() * 1_000 + CHANGE_MICROS);
+                EventId id = new EventId(namespace, latestNumber);
+                changes.put(id, new RegistryChange(id, entry, method, own.equals(Optional.of(time))));
+            }
+        }
+        latestTime = time;
+        long oldest = retention.add(entries, LogEntry::estimatedBytes);
+        while (!changes.isEmpty() && changes.firstEntry().getValue().entry().revision() < oldest) {
+            changes.pollFirstEntry();
+        }
+    }
+
+    synchronized void addTakeover(Instant time, String from, String to) {
+        long previous = takeovers.isEmpty() ? 0 : takeovers.lastKey().number();
+        EventId id = new EventId(namespace, Math.max(previous + 1, time.toEpochMilli() * 1_000 + TAKEOVER_MICROS));
+        takeovers.put(id, new Takeover(id, from, to));
+        if (takeovers.size() > MAX_TAKEOVERS) {
+            takeovers.pollFirstEntry();
+        }
+    }
+
+    /** Returns the events that are older than the ID, as sequences that each start with the newest event. */
+    Stream<Iterator<? extends ReplicatedEvent>> before(EventId id) {
+        return Stream.of(changes, takeovers)
+                .map(events ->
+                        events.headMap(id, false).descendingMap().values().iterator());
+    }
+
+    private static Stream<Instant> times(List<LogEntry> entries) {
+        return entries.stream().flatMap(entry -> timeOf(entry.change()).stream());
+    }
+
+    private static Optional<Instant> timeOf(Change change) {
+        if (change instanceof Change.NodeChanged changed) {
+            return Optional.of(changed.node().statusSince());
+        }
+        return change instanceof Change.LeaderChanged changed
+                ? Optional.of(changed.leader().since())
+                : Optional.empty();
+    }
+}

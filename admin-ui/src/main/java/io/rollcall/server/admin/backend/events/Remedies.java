@@ -1,0 +1,190 @@
+package io.rollcall.server.admin.backend.events;
+
+import io.rollcall.server.access.cert.HandshakeFailure;
+import io.rollcall.server.admin.ConsoleAudit;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.tenant.enroll.EnrollmentRefusedException;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The advice that the console displays for each refusal reason. */
+public final class Remedies {
+    private static final Map<String, String> BY_REASON = new HashMap<>();
+
+    static {
+        for (Refusal reason : Refusal.values()) {
+            BY_REASON.put(reason.name(), of(reason));
+        }
+        for (HandshakeFailure.Reason reason : HandshakeFailure.Reason.values()) {
+            BY_REASON.put(reason.name(), of(reason));
+        }
+        for (ConsoleAudit.RefusalReason reason : ConsoleAudit.RefusalReason.values()) {
+            BY_REASON.put(reason.name(), of(reason));
+        }
+        for (EnrollmentRefusedException.Reason reason : EnrollmentRefusedException.Reason.values()) {
+            BY_REASON.put(reason.name(), of(reason));
+        }
+        BY_REASON.put(
+                "CONFIGURATION_INVALID",
+                "fix the configuration files; until then, the gateway uses their last valid versions");
+        BY_REASON.put("REQUEST_REJECTED", "correct the request as described in this event's error message");
+    }
+
+    private Remedies() {}
+
+    /** Returns the remedy for a reason code from the audit log, or an empty string if the code is unknown. */
+    public static String of(String reason) {
+        return BY_REASON.getOrDefault(reason, "");
+    }
+
+    /** Returns the remedy for a node whose credentials the gateway issues. */
+    public static String ofEnrolledNode(Enum<?> reason) {
+        if (reason == Refusal.TOKEN_EXPIRED || reason == HandshakeFailure.Reason.CERTIFICATE_EXPIRED) {
+            return "check that the node can reach the enrollment port; unless it uses one of Rollcall's clients, run"
+                    + " 'rollcall enroll --keep' to renew its credentials";
+        }
+        return reason == HandshakeFailure.Reason.KEY_NOT_ENROLLED
+                ? "stop the client that uses the old credentials directory, and start the node with the new one"
+                : of(reason.name());
+    }
+
+    private static String of(Refusal reason) {
+        return switch (reason) {
+            case CERTIFICATE_REQUIRED -> "give the node a valid certificate";
+            case TOKEN_MISSING -> "configure the client to send its token in the header 'authorization: Bearer …'";
+            case TOKEN_MALFORMED ->
+                "check that the client sends the token exactly as it was issued, with no line breaks";
+            case TOKEN_EXPIRED ->
+                "issue a new token, and check the job that renews it; if new tokens are also refused, check the issuer's clock";
+            case TOKEN_INVALID ->
+                "get a new token from the namespace's issuer, signed with a key in the current JWKS;"
+                        + " if the token's key is missing from the JWKS by mistake, add the key";
+            case TOKEN_UNBOUND -> "issue a token that is bound to the node's current certificate (cnf.x5t#S256)";
+            case CREDENTIAL_REVOKED -> "issue a new certificate and token if the caller should regain access";
+            case KEYS_UNAVAILABLE -> "check that the gateway can reach the namespace's JWKS URL";
+            case METHOD_UNKNOWN -> "use a client that is compatible with this gateway version";
+            case NOT_PERMITTED ->
+                "a node may act only on itself, and a reader may only read; use operator credentials to manage other nodes";
+            case BAD_FIELD, BAD_MESSAGE -> "correct the request field that the error message names";
+            case SESSION_ENDED -> "register the node again with a new incarnation";
+            case NODES_RUNNING -> "stop the nodes before resetting the bootstrap state, or force the reset";
+            case EPOCH_MISMATCH -> "the namespace's bootstrap state was already reset; check the current epoch";
+            case TOO_MANY_NODES -> "remove unused nodes, or raise quota-nodes";
+            case EPOCH_ENDED ->
+                "a node that was never ready starts over automatically; restart any other node, and if it has a disk,"
+                        + " first make sure that the new epoch is intended and delete the node's storage";
+            case EPOCH_UNKNOWN -> "check whether the gateway has lost its data, or the node uses the wrong namespace";
+            case BOOTSTRAP_PENDING -> "wait until the bootstrap node has reported ready";
+            case TOO_MANY_NODE_IDS -> "reuse the ID of a former node, or raise quota-node-ids";
+            case TOO_MUCH_METADATA -> "register nodes with less metadata, or raise quota-metadata";
+            case TOO_MANY_CONNECTIONS ->
+                "use one connection per client, or raise quota-connections (per namespace)"
+                        + " or max-connections (per gateway)";
+            case TOO_MANY_CALLS -> "fix the client that leaves calls open, or raise quota-calls";
+            case TOO_MUCH_CALL_MEMORY -> "fix the client that leaves calls open, or raise quota-call-memory";
+            case TOO_MANY_WATCHERS -> "fix the client that leaves watches open, or raise quota-watchers";
+            case RESPONSE_BUFFER_FULL, REQUEST_BUFFER_FULL ->
+                "fix the client that reads or sends too slowly, or raise quota-buffered-bytes";
+            case RATE_EXCEEDED ->
+                "make the client wait for the returned retry delay, or raise quota-read-rate,"
+                        + " quota-write-rate or quota-node-write-rate";
+            case OUT_OF_MEMORY -> "raise -XX:MaxDirectMemorySize, or lower quota-buffered-bytes";
+            case STORE_UNAVAILABLE, AUDIT_UNAVAILABLE -> "check the overview page for storage alarms";
+            case NOT_READY -> "retry later; if the error persists, check the overview page for storage alarms";
+            case GATEWAY_BEHIND -> "restore this gateway's connection to etcd";
+            case NOT_OWNER ->
+                "no action needed; a client that is configured with several gateways switches to the"
+                        + " one that owns the namespace";
+            case SHUTTING_DOWN -> "no action needed; clients reconnect automatically";
+            case INTERNAL -> "search the gateway log for the incident number, and report the bug";
+        };
+    }
+
+    private static String of(HandshakeFailure.Reason reason) {
+        return switch (reason) {
+            case CERTIFICATE_MISSING -> "configure the client with its certificate and key";
+            case CERTIFICATE_UNREADABLE -> "reissue the certificate, because the gateway cannot parse it";
+            case CERTIFICATE_UNSUPPORTED -> "reissue the certificate for an ECDSA P-256, ECDSA P-384 or RSA key";
+            case CERTIFICATE_PROFILE ->
+                "issue a non-CA certificate with exactly one SPIFFE ID and the digitalSignature key usage";
+            case CERTIFICATE_ORDER ->
+                "put the node's own certificate first in the certificate file, before any CA certificate";
+            case CERTIFICATE_CHAIN_TOO_LONG ->
+                "send only the node's certificate and the intermediates that lead to its CA";
+            case NAMESPACE_UNKNOWN -> "configure the namespace, or correct the namespace name in the certificate";
+            case CERTIFICATE_UNTRUSTED ->
+                "issue a certificate from a CA in the namespace's trust bundle;"
+                        + " if the certificate's CA is missing from the bundle by mistake, add the CA";
+            case CERTIFICATE_EXPIRED -> "renew the expired certificate";
+            case CERTIFICATE_NOT_YET_VALID -> "check the clocks of the issuer and of the gateway";
+            case CERTIFICATE_REVOKED ->
+                "if the caller should regain access, issue a new certificate from a CA that is not revoked";
+            case CERTIFICATE_BLOCKED ->
+                "if the caller should regain access, unblock the certificate on the Security page,"
+                        + " or issue a new certificate";
+            case KEY_NOT_ENROLLED ->
+                "if the caller should regain access, forget its identity if it is revoked, and enroll it again with a"
+                        + " new join token and an empty credentials directory";
+            case CERTIFICATE_CONSTRAINT -> "issue a certificate that satisfies the constraints in the CA's certificate";
+            case CERTIFICATE_WEAK -> "reissue the certificate with a longer key, and sign it using SHA-256 or stronger";
+            case GATEWAY_UNTRUSTED -> "configure the client to trust the CA that issued the gateway's certificate";
+            case PEER_ALERT -> "check the client's log to find out why the client aborted the handshake";
+            case PLAINTEXT -> "configure the client to use TLS, and configure any proxies for TLS passthrough";
+            case PROXY_HEADER ->
+                "configure the load balancer to send the PROXY protocol header, or correct the"
+                        + " addresses in the proxy-protocol-from setting";
+            case MESSAGE_TOO_LARGE -> "shorten the client's certificate chain, or raise max-certificate-chain-size";
+            case PROTOCOL_VERSION, NO_SHARED_CIPHER -> "use a client library that supports TLS 1.2 or later";
+            case NO_HTTP2 -> "use a gRPC client; point browsers and probes at the console port";
+            case TIMEOUT, CLOSED ->
+                "check the network between the client and the gateway; no action is needed if the"
+                        + " client is a port scanner or a health check";
+            case OTHER -> "see the gateway log for details";
+        };
+    }
+
+    public static String of(EnrollmentRefusedException.Reason reason) {
+        return switch (reason) {
+            case MALFORMED_REQUEST -> "enroll with 'rollcall enroll' or one of Rollcall's client libraries";
+            case CLOCK_SKEW -> "synchronize the clocks of the node and the gateway, for example with NTP";
+            case JOIN_TOKEN_UNKNOWN -> "check that the whole join token was copied, or create a new one";
+            case JOIN_TOKEN_EXPIRED -> "create a new join token, with a longer lifetime if necessary";
+            case JOIN_TOKEN_USED ->
+                "create a new join token for each node, or one with several uses; if you do not recognize the node"
+                        + " that used the token, revoke that node";
+            case JOIN_TOKEN_REVOKED -> "create a new join token if the caller should have access";
+            case KUBERNETES_TOKEN_REFUSED ->
+                "compare the pod's service account, StatefulSet and token audience with the Kubernetes rule on the"
+                        + " namespace's Enrollment page";
+            case NOT_ENROLLED, KEY_EXPIRED, KEY_IN_USE ->
+                "if the caller should have access, enroll it with a new join token and an empty credentials directory";
+            case IDENTITY_REVOKED ->
+                "if the caller should regain access, forget its identity on the namespace's Enrollment page, and enroll"
+                        + " it again with a new join token and an empty credentials directory";
+            case NO_FREE_NODE_ID ->
+                "forget unused nodes on the namespace's Enrollment page, or create a join token for other node IDs";
+            case TOO_MANY_REQUESTS ->
+                "no action needed, because clients retry; if the refusals continue, look for a client that renews in a"
+                        + " loop";
+            case WRONG_MASTER_KEY -> "restart this gateway with the master key with which the namespace was created";
+            case UNAVAILABLE -> "retry later; if the error persists, check the overview page for alarms";
+        };
+    }
+
+    private static String of(ConsoleAudit.RefusalReason reason) {
+        return switch (reason) {
+            case WRONG_PASSWORD -> "ask the user whether they tried to sign in; if not, investigate the source address";
+            case PASSWORD_EXPIRED -> "reset the user's password if the user should have access";
+            case TOO_MANY_ATTEMPTS, TOO_BUSY -> "wait for the time shown on the sign-in page";
+            case OIDC_REFUSED -> "check the OIDC provider's log and the gateway's oidc-* settings";
+            case NO_ROLE -> "assign a role to one of the user's groups (oidc-roles) if the user should have access";
+            case UNKNOWN_TOKEN -> "create a new API token if the client should have access";
+            case CROSS_ORIGIN, CSRF_TOKEN_MISMATCH ->
+                "reload the console page; if the user did not make this request, find out which website sent it";
+            case FORBIDDEN -> "give the user a higher role if the user should have access";
+            case TOO_MANY_ACTIONS ->
+                "wait ten minutes; if the user did not make these requests, reset the user's password";
+            case FAILED -> "see the gateway log for details";
+        };
+    }
+}

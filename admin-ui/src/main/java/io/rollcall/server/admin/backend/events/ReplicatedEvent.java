@@ -1,0 +1,65 @@
+package io.rollcall.server.admin.backend.events;
+
+import io.rollcall.server.admin.ConsoleReports.EventKind;
+import io.rollcall.server.admin.ConsoleReports.EventOrigin;
+import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
+import io.rollcall.server.admin.EventId;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.store.audit.ChangeFields;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/** An event that this gateway received through the shared store, and that is not in its audit log. */
+sealed interface ReplicatedEvent {
+    EventId id();
+
+    GatewayEvent describe();
+
+    /** @param isTimeKnown false if the entry has no time, so that the time in the ID is an estimate */
+    record RegistryChange(EventId id, LogEntry entry, String method, boolean isTimeKnown) implements ReplicatedEvent {
+        @Override
+        public GatewayEvent describe() {
+            Map<String, Object> fields = ChangeFields.of(entry);
+            return event(
+                    id,
+                    EventKind.CHANGE,
+                    new ChangeDescriber(method, List.of(fields)).summary(),
+                    "This is revision " + entry.revision() + " of the replicated history. The caller is recorded in the"
+                            + " audit log of the gateway that owned the namespace."
+                            + (isTimeKnown ? "" : " The time is an estimate."),
+                    fields.get("node") instanceof Integer node ? OptionalInt.of(node) : OptionalInt.empty());
+        }
+    }
+
+    /** The gateways are given as phrases, such as "this gateway". */
+    record Takeover(EventId id, String from, String to) implements ReplicatedEvent {
+        @Override
+        public GatewayEvent describe() {
+            return event(id, EventKind.GATEWAY, to + " took over the namespace from " + from, "", OptionalInt.empty());
+        }
+    }
+
+    private static GatewayEvent event(EventId id, EventKind kind, String sentence, String message, OptionalInt node) {
+        return new GatewayEvent(
+                id,
+                OptionalLong.empty(),
+                Instant.ofEpochMilli(id.number() / 1_000),
+                kind,
+                id.namespace(),
+                Character.toUpperCase(sentence.charAt(0)) + sentence.substring(1),
+                List.of(sentence),
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                message,
+                "",
+                node,
+                EventOrigin.REPLICATED);
+    }
+}

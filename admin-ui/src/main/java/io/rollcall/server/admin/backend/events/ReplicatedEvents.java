@@ -1,0 +1,158 @@
+package io.rollcall.server.admin.backend.events;
+
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Streams;
+import io.rollcall.server.admin.ConsoleReports.EventKind;
+import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
+import io.rollcall.server.admin.EventId;
+import io.rollcall.server.admin.EventQuery;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.cluster.ClusterStatus;
+import io.rollcall.server.cluster.membership.Member;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.registry.RegistryListener;
+import io.rollcall.server.store.audit.Audit;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Collects the events of a gateway cluster that this gateway's audit log lacks: the changes that other gateways
+ * committed, and the takeovers of namespaces. A standalone gateway has no such events. Thread-safe.
+ */
+public final class ReplicatedEvents implements RegistryListener {
+    /** The interval at which {@link #checkOwners} must be called. */
+    public static final Duration OWNER_CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    private static final Logger log = LoggerFactory.getLogger(ReplicatedEvents.class);
+    private static final int MAX_EXAMINED = 10_000;
+
+    private final Audit audit;
+    private final Supplier<Optional<ClusterStatus>> cluster;
+    private final Consumer<Optional<NamespaceName>> onTakeover;
+    private final Clock clock;
+    private final boolean isInCluster;
+    private final Map<String, NamespaceTimeline> timelines = new ConcurrentHashMap<>();
+    /** The branch on which this gateway last owned each namespace. Its changes are in the audit log. */
+    private final Map<NamespaceName, Long> ownBranches = new ConcurrentHashMap<>();
+    /** The last known owner of each namespace. */
+    private final Map<String, Owner> owners = new ConcurrentHashMap<>();
+
+    private record Owner(String id, String name) {}
+
+    /** @param cluster supplies the state of the gateway cluster, or empty for a standalone gateway */
+    public ReplicatedEvents(
+            Audit audit,
+            Supplier<Optional<ClusterStatus>> cluster,
+            Consumer<Optional<NamespaceName>> onTakeover,
+            Clock clock) {
+        this.audit = audit;
+        this.cluster = cluster;
+        this.onTakeover = onTakeover;
+        this.clock = clock;
+        this.isInCluster = cluster.get().isPresent();
+    }
+
+    boolean isInCluster() {
+        return isInCluster;
+    }
+
+    @Override
+    public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
+        if (!isInCluster) {
+            return;
+        }
+        NamespaceTimeline timeline = new NamespaceTimeline(namespace.value());
+        timelines.put(namespace.value(), timeline);
+        try {
+            timeline.load(
+                    state,
+                    history,
+                    history.isEmpty() ? entry -> false : new LoggedChanges(audit, namespace, history.size())::contains,
+                    clock.instant());
+        } catch (IOException e) {
+            log.atWarn()
+                    .addKeyValue("namespace", namespace)
+                    .log("the console cannot list the earlier changes of namespace {}: {}", namespace, e.getMessage());
+        }
+    }
+
+    @Override
+    public void promoted(NamespaceName namespace, NamespaceState state, Ownership ownership) {
+        ownBranches.put(namespace, state.branches().current());
+    }
+
+    @Override
+    public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
+        NamespaceTimeline timeline = timelines.get(namespace.value());
+        if (timeline != null) {
+            long own = ownBranches.getOrDefault(namespace, 0L);
+            timeline.add(after, entries, entry -> own != 0 && after.branchOf(entry.revision()) == own, clock.instant());
+        }
+    }
+
+    @Override
+    public void end(NamespaceName namespace) {
+        timelines.remove(namespace.value());
+        owners.remove(namespace.value());
+    }
+
+    /** Records a takeover for each namespace that has another owner than at the previous check. */
+    public void checkOwners() {
+        cluster.get().ifPresent(status -> status.members().forEach(member -> checkOwner(status, member)));
+    }
+
+    private void checkOwner(ClusterStatus status, Member member) {
+        if (member.nodes().isEmpty()) {
+            return; // The gateway is starting, and will advertise its address shortly.
+        }
+        Owner owner = new Owner(
+                member.id(), member.id().equals(status.self()) ? "this gateway" : "gateway " + member.nodes());
+        for (String namespace : status.namespacesOf(member.id())) {
+            Owner previous = owners.put(namespace, owner);
+            NamespaceTimeline timeline = timelines.get(namespace);
+            if (timeline != null && previous != null && !previous.id().equals(owner.id())) {
+                timeline.addTakeover(clock.instant(), previous.name(), owner.name());
+                onTakeover.accept(NamespaceName.parse(namespace));
+            }
+        }
+    }
+
+    /**
+     * Returns the newest matching events, at most one more than the query's limit. The events of namespaces that the
+     * user may not see are not examined, so they affect neither the result nor the time (I1).
+     */
+    List<GatewayEvent> find(EventQuery query) {
+        if (!query.reason().isEmpty()
+                || query.kind()
+                        .filter(kind -> kind != EventKind.CHANGE && kind != EventKind.GATEWAY)
+                        .isPresent()) {
+            return List.of();
+        }
+        EventId before = query.before().orElse(new EventId("", Long.MAX_VALUE));
+        List<Iterator<? extends ReplicatedEvent>> sequences = timelines.entrySet().stream()
+                .filter(named -> query.visible().stream().allMatch(visible -> visible.contains(named.getKey())))
+                .filter(named -> query.namespace().stream().allMatch(named.getKey()::equals))
+                .flatMap(named -> named.getValue().before(before))
+                .toList();
+        return Streams.stream(Iterators.<ReplicatedEvent>mergeSorted(
+                        sequences, Comparator.comparing(ReplicatedEvent::id).reversed()))
+                .limit(MAX_EXAMINED)
+                .map(ReplicatedEvent::describe)
+                .filter(query::matches)
+                .limit(query.limit() + 1L)
+                .toList();
+    }
+}

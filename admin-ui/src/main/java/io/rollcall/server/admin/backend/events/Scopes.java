@@ -1,0 +1,74 @@
+package io.rollcall.server.admin.backend.events;
+
+import io.rollcall.server.admin.EventId;
+import io.rollcall.server.admin.EventQuery;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.store.audit.AuditEvent;
+import io.rollcall.server.store.audit.AuditEvent.Category;
+import io.rollcall.server.store.audit.AuditReader;
+import io.rollcall.server.store.audit.AuditReader.ListedRecord;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * The part of the audit log that one query may read. The users of a namespace must not see the events of a deleted
+ * namespace of the same name, and those events must not affect the cost or the paging of their queries either (I1).
+ *
+ * @param byStart the scopes, grouped by the record number after which they are visible
+ */
+record Scopes(AuditReader reader, Map<Long, List<String>> byStart) {
+
+    /** @param deletedUntil returns the time until which a name belonged to a deleted namespace */
+    static Scopes of(EventQuery query, AuditReader reader, Function<NamespaceName, Optional<Instant>> deletedUntil)
+            throws IOException {
+        if (query.visible().isEmpty()) {
+            return new Scopes(
+                    reader,
+                    Map.of(
+                            0L,
+                            query.namespace().isPresent()
+                                    ? List.of(query.namespace().get())
+                                    : reader.scopes()));
+        }
+        return new Scopes(
+                reader,
+                query.visible().get().stream()
+                        .filter(name -> !name.equals(AuditEvent.GATEWAY_SCOPE))
+                        .filter(name -> query.namespace().orElse(name).equals(name))
+                        .collect(Collectors.groupingBy(name -> NamespaceName.parse(name)
+                                .flatMap(deletedUntil)
+                                .map(Scopes::lastNumberAt)
+                                .orElse(0L))));
+    }
+
+    /** A record's number is its time in microseconds, counted up from the start of its millisecond. */
+    private static long lastNumberAt(Instant time) {
+        return time.toEpochMilli() * 1_000 + 999;
+    }
+
+    /** Returns the newest records that precede a position. */
+    List<ListedRecord> before(EventId position, Set<Category> categories, int limit) throws IOException {
+        List<ListedRecord> found = new ArrayList<>();
+        for (Map.Entry<Long, List<String>> group : byStart.entrySet()) {
+            found.addAll(reader.listedBefore(
+                    group.getKey(), position.number(), position.namespace(), group.getValue(), categories, limit));
+        }
+        return found.stream().sorted(ListedRecord.NEWEST_FIRST).limit(limit).toList();
+    }
+
+    /** Returns the number of the oldest record, or 0 if there is none. */
+    long oldest() throws IOException {
+        List<Long> numbers = new ArrayList<>();
+        for (Map.Entry<Long, List<String>> group : byStart.entrySet()) {
+            numbers.add(reader.oldestListed(group.getKey(), group.getValue()));
+        }
+        return numbers.stream().filter(number -> number > 0).min(Long::compare).orElse(0L);
+    }
+}

@@ -1,0 +1,121 @@
+package io.rollcall.server.admin.backend.history;
+
+import io.rollcall.server.admin.GatewayHistory;
+import io.rollcall.server.admin.NamespaceHistory;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.RegistryListener;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
+import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
+
+/**
+ * Keeps one hour of history for each namespace, for display in the console. The history consists of a sample of each
+ * metric every ten seconds, and every leader change. Total memory usage is limited. Namespaces that are added after the
+ * memory limit is reached have no history.
+ *
+ * <p>The samples are lost on restart. The leader history is rebuilt from the recent changes that the registry retains.
+ *
+ * <p>The registry's writer thread reports changes, one timer thread takes samples, and any thread may read.
+ */
+public final class LastHour implements RegistryListener {
+    /** The time between samples. */
+    public static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    static final Duration HOUR = INTERVAL.multipliedBy(SampleRing.CAPACITY);
+
+    /** The memory that the histories of all namespaces may use together. */
+    private static final long MAX_BYTES = 64 << 20;
+
+    private final Clock clock;
+    private final Map<NamespaceName, NamespaceHour> hours = new ConcurrentHashMap<>();
+    private final Set<NamespaceName> excluded = ConcurrentHashMap.newKeySet();
+    /** The total heartbeat count of each namespace at the last sample.  */
+    private final Map<NamespaceName, Long> heartbeatTotals = new ConcurrentHashMap<>();
+    /**
+     * The gateway's p99 call latency in each sampling interval, in microseconds. Synchronize on this ring to access it.
+     */
+    private final SampleRing latencySamples = new SampleRing();
+
+    public LastHour(Clock clock) {
+        this.clock = clock;
+    }
+
+    @Override
+    public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
+        if (bytes() + NamespaceHour.BYTES > MAX_BYTES) {
+            excluded.add(namespace);
+        } else {
+            hours.put(namespace, new NamespaceHour(state, history, clock.instant()));
+        }
+    }
+
+    @Override
+    public void end(NamespaceName namespace) {
+        hours.remove(namespace);
+        excluded.remove(namespace);
+    }
+
+    /** Discards the heartbeat count of a deleted namespace, because the next one counts from zero. */
+    public void forget(NamespaceName namespace) {
+        heartbeatTotals.remove(namespace);
+    }
+
+    @Override
+    public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
+        NamespaceHour hour = hours.get(namespace);
+        if (hour != null) {
+            hour.committed(after, entries);
+        }
+    }
+
+    /**
+     * Records one sample of each metric. Must be called every {@link #INTERVAL}, always from the same thread.
+     *
+     * @param heartbeats returns the number of heartbeats accepted in a namespace since startup
+     * @param heartbeatAgeMillis returns the 99th percentile of the time since each node's last heartbeat, as in
+     *     {@link NamespaceHistory#heartbeatAgeMillis}
+     * @param latencyMicros returns the p99 call latency of this interval, as in {@link GatewayHistory#latencyMicros}
+     */
+    public void sample(
+            ToLongFunction<NamespaceName> heartbeats,
+            ToIntFunction<NamespaceName> heartbeatAgeMillis,
+            IntSupplier latencyMicros) {
+        Instant now = clock.instant();
+        hours.forEach((name, hour) -> {
+            long total = heartbeats.applyAsLong(name);
+            Long before = heartbeatTotals.put(name, total);
+            hour.sample((int) (total - (before == null ? 0 : before)), heartbeatAgeMillis.applyAsInt(name), now);
+        });
+        synchronized (latencySamples) {
+            latencySamples.add(latencyMicros.getAsInt());
+        }
+    }
+
+    /**
+     * Returns the history of a namespace. Returns empty if the gateway does not serve the namespace, or keeps no
+     * history for it because the memory limit was reached.
+     */
+    public Optional<NamespaceHistory> of(NamespaceName namespace) {
+        return Optional.ofNullable(hours.get(namespace)).map(NamespaceHour::history);
+    }
+
+    public GatewayHistory ofGateway() {
+        synchronized (latencySamples) {
+            return new GatewayHistory(INTERVAL, latencySamples.samples(), bytes(), MAX_BYTES, excluded.size());
+        }
+    }
+
+    private long bytes() {
+        return (long) hours.size() * NamespaceHour.BYTES;
+    }
+}

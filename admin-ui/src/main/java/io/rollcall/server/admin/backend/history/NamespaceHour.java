@@ -1,0 +1,111 @@
+package io.rollcall.server.admin.backend.history;
+
+import io.rollcall.server.admin.NamespaceHistory;
+import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One namespace's history for the last hour. The registry's writer thread adds changes, a timer thread takes samples,
+ * and console threads read the history. All of these threads synchronize on this object, but hold the lock for
+ * microseconds at most.
+ */
+final class NamespaceHour {
+    private static final int RINGS = 7;
+
+    /**
+     * The approximate memory usage of one instance, in bytes. Each ring buffer of samples is counted twice, because the
+     * cached history snapshot holds a copy of the buffer. Another 1,024 bytes cover object overhead.
+     */
+    static final int BYTES = 2 * RINGS * SampleRing.BYTES + LeaderSpans.MAX_SPANS * LeaderSpans.SPAN_BYTES + 1_024;
+
+    private final LeaderSpans leaders = new LeaderSpans();
+    private final SampleRing heartbeats = new SampleRing();
+    private final SampleRing heartbeatAge = new SampleRing();
+    private final SampleRing active = new SampleRing();
+    private final SampleRing suspected = new SampleRing();
+    private final SampleRing failed = new SampleRing();
+    private final SampleRing joined = new SampleRing();
+    private final SampleRing left = new SampleRing();
+    private NamespaceState state;
+    /** The number of nodes that joined since the last sample. */
+    private int joinedSinceSample;
+
+    private int leftSinceSample;
+    private Instant sampledAt;
+    private @Nullable NamespaceHistory snapshot;
+
+    /**
+     * @param entries the recent changes that the registry has retained. They are used to rebuild the leader history
+     *     after a restart.
+     * @param now the time at which recording starts
+     */
+    NamespaceHour(NamespaceState state, List<LogEntry> entries, Instant now) {
+        this.state = state;
+        this.sampledAt = now;
+        addLeaders(entries);
+        leaders.add(state.leader());
+    }
+
+    synchronized void committed(NamespaceState after, List<LogEntry> entries) {
+        int ended = (int) entries.stream()
+                .filter(entry -> entry.change().ended().isPresent())
+                .count();
+        leftSinceSample += ended;
+        // The number of joins is the net change in the live node count, plus the number of sessions that ended. A node
+        // that registers again therefore counts as one departure and one join.
+        joinedSinceSample += after.liveCount() - state.liveCount() + ended;
+        state = after;
+        addLeaders(entries);
+    }
+
+    private void addLeaders(List<LogEntry> entries) {
+        for (LogEntry entry : entries) {
+            if (entry.change() instanceof Change.LeaderChanged changed) {
+                leaders.add(changed.leader());
+                snapshot = null;
+            }
+        }
+    }
+
+    /**
+     * @param heartbeatCount the number of heartbeats since the last sample
+     * @param heartbeatAgeMillis the 99th percentile, across the namespace's nodes, of the time since each node's last
+     *     heartbeat; see {@link NamespaceHistory#heartbeatAgeMillis}
+     */
+    synchronized void sample(int heartbeatCount, int heartbeatAgeMillis, Instant now) {
+        heartbeats.add(heartbeatCount);
+        heartbeatAge.add(heartbeatAgeMillis);
+        active.add(state.liveCount() - state.suspected());
+        suspected.add(state.suspected());
+        failed.add(state.failed());
+        joined.add(joinedSinceSample);
+        left.add(leftSinceSample);
+        joinedSinceSample = 0;
+        leftSinceSample = 0;
+        leaders.removeBefore(now.minus(LastHour.HOUR));
+        sampledAt = now;
+        snapshot = null;
+    }
+
+    synchronized NamespaceHistory history() {
+        NamespaceHistory history = snapshot;
+        if (history == null) {
+            history = new NamespaceHistory(
+                    sampledAt,
+                    leaders.all(),
+                    heartbeats.samples(),
+                    heartbeatAge.samples(),
+                    active.samples(),
+                    suspected.samples(),
+                    failed.samples(),
+                    joined.samples(),
+                    left.samples());
+            snapshot = history;
+        }
+        return history;
+    }
+}

@@ -1,0 +1,163 @@
+package io.rollcall.server.admin.connect;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
+import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
+import io.rollcall.server.admin.ConsoleEnrollment.CreatedToken;
+import io.rollcall.server.admin.Diagnosis;
+import io.rollcall.server.admin.actions.EnrollmentOperations;
+import io.rollcall.server.admin.page.ApiEquivalent;
+import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.page.EnrollmentLinks;
+import io.rollcall.server.admin.page.PageUser;
+import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.page.Part;
+import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.tenant.state.JoinTokenOptions;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import java.time.Clock;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Serves {@code /connect}, which shows the commands that start a new node, and then tracks the node's progress.
+ *
+ * <pre>
+ *   file-based namespace   GET ?namespace=&amp;node=    what the node's credentials need, and its progress
+ *   managed namespace      GET ?namespace=          the form that creates a join token
+ *                          POST                     the command with the new token, and the token's progress
+ *                          GET ?namespace=&amp;token=   only the token's progress, by the token's id
+ * </pre>
+ */
+public final class ConnectPage {
+    private static final String TITLE = "Connect a node";
+
+    private final Pages pages;
+    private final AuditedActions actions;
+    private final Clock clock;
+
+    public ConnectPage(Pages pages, AuditedActions actions, Clock clock) {
+        this.pages = pages;
+        this.actions = actions;
+        this.clock = clock;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.get("/connect", this::show);
+        routes.post("/connect", this::createToken);
+    }
+
+    private void show(Context ctx) {
+        Viewer viewer = Viewer.of(ctx);
+        Parameters parameters = new Parameters(ctx);
+        String namespace = parameters.text("namespace");
+        String token = parameters.text("token");
+        TokenFields fields = TokenFields.defaults(parameters.text("identity"));
+        int node = parameters.number("node", 1, 0, Integer.MAX_VALUE);
+        Language language = parameters.enumValue("language", Language.class).orElse(Language.SHELL);
+        render(ctx, "", "", "", () -> {
+            if (!token.isEmpty()) {
+                return progressView(viewer, EnrollmentOperations.joinToken(viewer, namespace, token));
+            }
+            String selected =
+                    namespace.isEmpty() ? names(viewer).stream().findFirst().orElse("") : namespace;
+            return viewer.backend()
+                    .enrollment()
+                    .namespace(selected)
+                    .map(managed -> formView(viewer, managed, fields))
+                    .orElseGet(() -> fileBasedView(viewer, selected, node, language));
+        });
+    }
+
+    private void createToken(Context ctx) {
+        Viewer viewer = Viewer.of(ctx);
+        ManagedNamespace namespace = viewer.managedNamespace(Parameters.formValue(ctx, "namespace"));
+        JoinTokenOptions options;
+        try {
+            options = TokenFields.submitted(ctx).parse();
+        } catch (IllegalArgumentException e) {
+            refuse(ctx, namespace, HttpStatus.UNPROCESSABLE_CONTENT, "Nothing was changed: " + e.getMessage() + ".");
+            return;
+        }
+        try {
+            CreatedToken created =
+                    actions.perform(ctx, EnrollmentOperations.createJoinToken(namespace.name(), options), "");
+            JoinTokenRecord stored = created.stored();
+            String command = "rollcall enroll " + created.token().format() + " --credentials "
+                    + JoinTokenModel.directory(stored);
+            render(ctx, EnrollmentLinks.progress(stored), command, "", () -> progressView(viewer, stored));
+        } catch (ActionRefusedException e) {
+            refuse(ctx, namespace, HttpStatus.CONFLICT, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void refuse(Context ctx, ManagedNamespace namespace, HttpStatus status, String message) {
+        ctx.status(status);
+        render(
+                ctx,
+                "/connect?namespace=" + namespace.name(),
+                "",
+                message,
+                () -> formView(Viewer.of(ctx), namespace, TokenFields.submitted(ctx)));
+    }
+
+    private void render(Context ctx, String location, String command, String refusal, Supplier<View> view) {
+        String csrf = PageUser.of(ctx).orElseThrow().csrf();
+        pages.renderLive(ctx, view, "connect/private.jte", new PrivateSection(csrf, location, command, refusal));
+    }
+
+    private static View formView(Viewer viewer, ManagedNamespace namespace, TokenFields fields) {
+        boolean mayCreate = viewer.access().allows(Role.ADMINISTRATOR, namespace.name());
+        return view(
+                viewer,
+                TITLE,
+                tokenApi(namespace.name()),
+                "connect/form.jte",
+                new TokenFormModel(names(viewer), namespace, fields, mayCreate));
+    }
+
+    private View progressView(Viewer viewer, JoinTokenRecord token) {
+        String namespace = token.namespace().name();
+        JoinTokenModel progress = JoinTokenModel.of(viewer.backend(), token, clock.instant());
+        return view(viewer, TITLE + " to " + namespace, tokenApi(namespace), "connect/token.jte", progress);
+    }
+
+    private View fileBasedView(Viewer viewer, String namespace, int node, Language language) {
+        ConsoleBackend backend = viewer.backend();
+        if (!namespace.isEmpty() && backend.summary(namespace).isEmpty()) {
+            throw Viewer.noSuchNamespace();
+        }
+        Diagnosis diagnosis = backend.reports().diagnosis(namespace, node);
+        ConnectModel model = new ConnectModel(
+                names(viewer), namespace, node, diagnosis, language, backend.gateway(), clock.instant());
+        return view(viewer, TITLE, model.api(), "connect/files.jte", model);
+    }
+
+    private static View view(Viewer viewer, String title, ApiEquivalent api, String template, Object model) {
+        return new View(
+                title,
+                "connect",
+                "/api/v1/events",
+                View.revision(viewer.backend().namespaces()),
+                api,
+                List.of(new Part("connect-heading", "connect/heading.jte", title), new Part("page", template, model)));
+    }
+
+    private static ApiEquivalent tokenApi(String namespace) {
+        return new ApiEquivalent(
+                "/api/v1/namespaces/" + namespace + "/join-tokens", "rollcall token create " + namespace);
+    }
+
+    private static List<String> names(Viewer viewer) {
+        return viewer.backend().namespaces().stream()
+                .map(NamespaceSummary::name)
+                .toList();
+    }
+}

@@ -1,0 +1,35 @@
+package io.rollcall.server.admin.connect;
+
+import io.rollcall.server.admin.Diagnosis;
+import io.rollcall.server.admin.Diagnosis.Problem;
+import io.rollcall.server.admin.Diagnosis.Stage;
+import java.util.List;
+import java.util.Optional;
+
+/** One line of a checklist that shows a {@link Diagnosis}. */
+public record JoinStep(String name, boolean isDone, Optional<Problem> problem) {
+    /** Returns the steps of a node that already has credentials. */
+    public static List<JoinStep> of(Diagnosis diagnosis) {
+        return List.of(
+                of("TCP and TLS", Stage.CONNECTION, Stage.CONNECTION, diagnosis),
+                of("Certificate", Stage.CERTIFICATE, Stage.CERTIFICATE, diagnosis),
+                of("Token", Stage.TOKEN, Stage.TOKEN, diagnosis),
+                of("Registered", Stage.REGISTRATION, Stage.REGISTRATION, diagnosis),
+                of("Heartbeats", Stage.HEARTBEAT, Stage.HEARTBEAT, diagnosis));
+    }
+
+    /** Returns a step that covers the stages from {@code first} to {@code last}. */
+    static JoinStep of(String name, Stage first, Stage last, Diagnosis diagnosis) {
+        boolean isDone = diagnosis.stage().compareTo(last) > 0;
+        boolean isCurrent = !isDone && diagnosis.stage().compareTo(first) >= 0;
+        return new JoinStep(name, isDone, isCurrent ? diagnosis.problem() : Optional.empty());
+    }
+
+    /** Returns {@code waiting}, {@code done} or {@code failed}. */
+    public String state() {
+        if (problem.isPresent()) {
+            return "failed";
+        }
+        return isDone ? "done" : "waiting";
+    }
+}

@@ -1,0 +1,18 @@
+package io.rollcall.server.admin.connect;
+
+/**
+ * The part of the "Connect a node" page that only one response contains. Each text is empty if it does not apply.
+ *
+ * @param csrf the CSRF token for the form that creates a join token
+ * @param location the URL from which the response to that form refreshes
+ * @param command the command that contains the new join token
+ * @param refusal the reason why no join token was created
+ */
+public record PrivateSection(String csrf, String location, String command, String refusal) {
+
+    /** Omits the secrets, so that they are never logged. */
+    @Override
+    public String toString() {
+        return "PrivateSection[" + location + "]";
+    }
+}

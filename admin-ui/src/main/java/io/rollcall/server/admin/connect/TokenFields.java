@@ -1,0 +1,47 @@
+package io.rollcall.server.admin.connect;
+
+import io.javalin.http.Context;
+import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.JoinTokenOptions;
+import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.text.Durations;
+import java.time.Duration;
+
+/**
+ * The text of the form that creates a join token.
+ *
+ * @param identity a node id, a range of node ids, a name such as {@code reader/prometheus}, or empty for the next
+ *     free node id
+ */
+public record TokenFields(String identity, String uses, String lifetime) {
+
+    static TokenFields defaults(String identity) {
+        JoinTokenOptions options = JoinTokenOptions.DEFAULT;
+        return new TokenFields(identity, Integer.toString(options.maxUses()), Durations.format(options.lifetime()));
+    }
+
+    static TokenFields submitted(Context ctx) {
+        return new TokenFields(
+                Parameters.formValue(ctx, "identity"),
+                Parameters.formValue(ctx, "uses"),
+                Parameters.formValue(ctx, "lifetime"));
+    }
+
+    public boolean isDefault() {
+        return equals(defaults(""));
+    }
+
+    /** @throws IllegalArgumentException if a field is invalid; the message names it */
+    JoinTokenOptions parse() {
+        // The options refuse 0 with a message that gives the valid range.
+        int maxUses = uses.matches("[0-9]{1,9}") ? Integer.parseInt(uses) : 0;
+        Duration duration = Parameters.duration("token lifetime", lifetime);
+        if (identity.isEmpty() || identity.matches("[0-9]+-[0-9]+")) {
+            NodeIdRange range = identity.isEmpty() ? NodeIdRange.DEFAULT : NodeIdRange.parse(identity);
+            return new JoinTokenOptions(null, range, maxUses, duration);
+        }
+        IdentityName name = IdentityName.parse(identity.matches("[0-9]+") ? "node/" + identity : identity);
+        return new JoinTokenOptions(name, null, maxUses, duration);
+    }
+}

@@ -1,0 +1,39 @@
+package io.rollcall.server.admin.enrollment;
+
+import io.rollcall.server.admin.ConsoleBackend.GatewayView;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import java.time.Instant;
+
+/**
+ * An enrolled identity as the pages show it.
+ *
+ * @param usesOldCa see {@link EnrolledIdentity#usesOldCa}
+ * @param isRenewalExact whether the identity cannot have renewed after its {@code renewedAt}
+ */
+public record IdentityRow(
+        EnrolledIdentity identity, EnrolledIdentity.State state, boolean usesOldCa, boolean isRenewalExact) {
+
+    /**
+     * The store receives a renewal only once a day, so a gateway has exact times only for the renewals that it has
+     * served since it started. In a gateway cluster, another gateway may have served a later one.
+     */
+    public static IdentityRow of(
+            EnrolledIdentity identity,
+            ManagedNamespace namespace,
+            GatewayView gateway,
+            boolean isClustered,
+            Instant now) {
+        return new IdentityRow(
+                identity,
+                identity.state(now),
+                identity.usesOldCa(namespace, now),
+                !isClustered && !identity.renewedAt().isBefore(gateway.startedAt()));
+    }
+
+    /** Returns how the identity enrolled, such as "pod raft-0". */
+    public String origin() {
+        EnrolledIdentity.Pod pod = identity.pod();
+        return pod == null ? "join token " + identity.joinToken() : "pod " + pod.name();
+    }
+}

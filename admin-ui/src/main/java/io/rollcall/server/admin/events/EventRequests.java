@@ -1,0 +1,68 @@
+package io.rollcall.server.admin.events;
+
+import io.javalin.http.BadRequestResponse;
+import io.javalin.http.Context;
+import io.javalin.http.NotFoundResponse;
+import io.rollcall.server.admin.ConsoleReports;
+import io.rollcall.server.admin.ConsoleReports.EventKind;
+import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
+import io.rollcall.server.admin.EventId;
+import io.rollcall.server.admin.EventQuery;
+import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.viewer.Viewer;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** Parses the path and query parameters of requests for events. */
+public final class EventRequests {
+
+    private EventRequests() {}
+
+    /**
+     * Parses the event filter. {@code defaultSize} is the page size to use if the request has no {@code size}
+     * parameter.
+     */
+    public static EventQuery query(Context ctx, int defaultSize, int maxSize) {
+        Parameters parameters = new Parameters(ctx);
+        int node = parameters.number("node", -1, 0, Integer.MAX_VALUE);
+        return new EventQuery(
+                Optional.empty(),
+                Optional.of(parameters.text("namespace")).filter(name -> !name.isEmpty()),
+                parameters.enumValue("kind", EventKind.class),
+                node < 0 ? OptionalInt.empty() : OptionalInt.of(node),
+                parameters.text("reason"),
+                parameters.text("text"),
+                before(parameters.text("before")),
+                parameters.number("size", defaultSize, 1, maxSize));
+    }
+
+    private static Optional<EventId> before(String text) {
+        Optional<EventId> id = EventId.parse(text);
+        if (id.isEmpty() && !text.isEmpty()) {
+            throw new BadRequestResponse("before: " + text + " (expected: the ID of an event)");
+        }
+        return id;
+    }
+
+    /**
+     * Returns the event whose ID is in the request path.
+     *
+     * @throws NotFoundResponse if the event does not exist or the user may not see it
+     */
+    public static GatewayEvent event(Context ctx) {
+        ConsoleReports reports = Viewer.of(ctx).backend().reports();
+        return EventId.parse(ctx.pathParam("event"))
+                .flatMap(id -> find(reports, id))
+                .orElseThrow(() -> new NotFoundResponse(
+                        "This event is not in this gateway's audit log. Retention may have deleted it."));
+    }
+
+    private static Optional<GatewayEvent> find(ConsoleReports reports, EventId id) {
+        EventQuery query = EventQuery.newest(1)
+                .inNamespace(id.namespace())
+                .olderThan(new EventId(id.namespace(), id.number() + 1));
+        return reports.events(query).events().stream()
+                .filter(event -> event.id().equals(id))
+                .findFirst();
+    }
+}

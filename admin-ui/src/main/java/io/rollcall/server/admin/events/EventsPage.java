@@ -1,0 +1,63 @@
+package io.rollcall.server.admin.events;
+
+import io.javalin.config.RoutesConfig;
+import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
+import io.rollcall.server.admin.EventQuery;
+import io.rollcall.server.admin.page.ApiEquivalent;
+import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.viewer.Viewer;
+import java.time.Clock;
+
+/**
+ * Serves {@code /events}, the event list filtered by query parameters, and {@code /events/{event}}, a single event.
+ */
+public final class EventsPage {
+    private static final int PAGE_SIZE = 100;
+    private static final int MAX_PAGE_SIZE = 1_000;
+
+    private final Pages pages;
+    private final Clock clock;
+
+    public EventsPage(Pages pages, Clock clock) {
+        this.pages = pages;
+        this.clock = clock;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.get("/events", ctx -> {
+            EventQuery query = EventRequests.query(ctx, PAGE_SIZE, MAX_PAGE_SIZE);
+            pages.renderLive(ctx, () -> listView(Viewer.of(ctx).backend(), query));
+        });
+        routes.get(
+                "/events/{event}",
+                ctx -> pages.renderLive(ctx, () -> detailView(Viewer.of(ctx).backend(), EventRequests.event(ctx))));
+    }
+
+    private View listView(ConsoleBackend backend, EventQuery query) {
+        EventsModel model = new EventsModel(
+                query, backend.reports().events(query), backend.reports().auditHead());
+        return new View(
+                "Events",
+                "events",
+                "/api/v1/events",
+                View.revision(backend.namespaces()),
+                new ApiEquivalent("/api/v1/audit" + model.queryString()),
+                "events.jte",
+                model);
+    }
+
+    private View detailView(ConsoleBackend backend, GatewayEvent event) {
+        EventModel model = new EventModel(event, clock.instant());
+
+        return new View(
+                "Event",
+                "events",
+                "/api/v1/events",
+                View.revision(backend.namespaces()),
+                new ApiEquivalent("/api/v1/audit/" + event.id()),
+                "event.jte",
+                model);
+    }
+}

@@ -1,0 +1,120 @@
+package io.rollcall.server.admin.fleet;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
+import io.rollcall.server.admin.ConsoleBackend.NodeState;
+import io.rollcall.server.admin.NodeCells;
+import io.rollcall.server.admin.OverviewBackend;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The data from which {@code fleet.js} draws the fleet map, a grid with one cell per node. The data is sent as JSON.
+ * Each namespace's cells are ordered by node id and run-length encoded.
+ *
+ * <pre>
+ *   {"nodesPerCell": 1, "hasIds": true, "cells": 8, "more": 0, "groups": [
+ *       {"name": "vision-train", "nodes": 6, "cells": "+11a4sf"}, {"name": "orders-raft", "nodes": 2, "cells": "Aa"}]}
+ *
+ *   a, s, f   a cell whose state is active, suspected or failed
+ *   A, S, F   the same, for the cell that contains the leader
+ *   a4        four active cells in a row
+ *   +11       the next 11 node ids are unused; ids start at 0
+ * </pre>
+ *
+ * <p>The JSON has a bounded size: it holds at most {@value #MAX_GROUPS} namespaces and about {@value #MAX_CELLS} cells.
+ * The field {@code more} counts the namespaces that did not fit. If encoding the unused ids would make the text too
+ * long, the "+N" markers are omitted and {@code hasIds} is false.
+ */
+public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, List<Group> groups) {
+    static final int MAX_GROUPS = 60;
+    static final int MAX_CELLS = 12_000;
+    private static final int MAX_CHARACTERS = 12_000;
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /**
+     * One namespace's section of the map. {@code cells} holds its node states in the run-length encoding described
+     * above.
+     */
+    public record Group(String name, int nodes, String cells) {}
+
+    /**
+     * Builds the map for the given namespaces, which must already be sorted in display order.
+     */
+    public static FleetMap of(List<NamespaceSummary> namespaces, OverviewBackend backend) {
+        List<NamespaceSummary> withNodes =
+                namespaces.stream().filter(namespace -> namespace.nodes() > 0).toList();
+        List<NamespaceSummary> shown = withNodes.stream().limit(MAX_GROUPS).toList();
+        long nodes = shown.stream().mapToLong(NamespaceSummary::nodes).sum();
+        int perCell = (int) Math.max(1, (nodes + MAX_CELLS - 1) / MAX_CELLS);
+        Map<NamespaceSummary, NodeCells> cells = new LinkedHashMap<>();
+        shown.forEach(
+                namespace -> backend.cells(namespace.name(), perCell).ifPresent(found -> cells.put(namespace, found)));
+        boolean hasIds = perCell == 1 && length(encode(cells, true)) <= MAX_CHARACTERS;
+        return new FleetMap(
+                perCell,
+                hasIds,
+                cells.values().stream().mapToInt(NodeCells::size).sum(),
+                withNodes.size() - cells.size(),
+                encode(cells, hasIds));
+    }
+
+    private static int length(List<Group> groups) {
+        return groups.stream().mapToInt(group -> group.cells().length()).sum();
+    }
+
+    private static List<Group> encode(Map<NamespaceSummary, NodeCells> cells, boolean withIds) {
+        return cells.entrySet().stream()
+                .map(entry ->
+                        new Group(entry.getKey().name(), entry.getKey().nodes(), encode(entry.getValue(), withIds)))
+                .toList();
+    }
+
+    private static String encode(NodeCells cells, boolean withIds) {
+        StringBuilder text = new StringBuilder();
+        int id = -1;
+        int run = 0;
+        for (int i = 0; i < cells.size(); i++) {
+            int skipped = withIds ? cells.firstId(i) - id - 1 : 0;
+            if (skipped > 0) {
+                text.append('+').append(skipped);
+            }
+            id = cells.firstId(i);
+            run++;
+            boolean isLast = i + 1 == cells.size()
+                    || letter(cells, i + 1) != letter(cells, i)
+                    || (withIds && cells.firstId(i + 1) != id + 1);
+            if (isLast) {
+                text.append(letter(cells, i));
+                if (run > 1) {
+                    text.append(run);
+                }
+                run = 0;
+            }
+        }
+        return text.toString();
+    }
+
+    private static char letter(NodeCells cells, int cell) {
+        char letter = letter(cells.state(cell));
+        return cells.hasLeader(cell) ? Character.toUpperCase(letter) : letter;
+    }
+
+    private static char letter(NodeState state) {
+        return switch (state) {
+            case ACTIVE -> 'a';
+            case SUSPECTED -> 's';
+            case FAILED -> 'f';
+        };
+    }
+
+    public String json() {
+        try {
+            return JSON.writeValueAsString(this);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("cannot serialize the fleet map", e);
+        }
+    }
+}

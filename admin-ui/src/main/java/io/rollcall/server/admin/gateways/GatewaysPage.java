@@ -1,0 +1,43 @@
+package io.rollcall.server.admin.gateways;
+
+import io.javalin.config.RoutesConfig;
+import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.page.ApiEquivalent;
+import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.Viewer;
+import java.time.Clock;
+
+/**
+ * Serves {@code /gateways}, which lists the members of the gateway cluster with their states, namespace counts and
+ * replication lag.
+ */
+public final class GatewaysPage {
+    private final Pages pages;
+    private final Clock clock;
+
+    public GatewaysPage(Pages pages, Clock clock) {
+        this.pages = pages;
+        this.clock = clock;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.get("/gateways", ctx -> pages.renderLive(ctx, () -> view(Viewer.of(ctx))));
+    }
+
+    private View view(Viewer viewer) {
+        ConsoleBackend backend = viewer.backend();
+        boolean canDismiss = viewer.access().allows(Role.ADMINISTRATOR, ConsoleBackend.GATEWAY);
+        long revision = View.revision(backend.namespaces());
+        GatewaysModel model = new GatewaysModel(backend.reports().gatewayCluster(), canDismiss, clock.instant());
+        return new View(
+                "Gateways",
+                "gateways",
+                "/api/v1/events",
+                revision,
+                new ApiEquivalent("/api/v1/gateways"),
+                "gateways.jte",
+                model);
+    }
+}

@@ -1,0 +1,190 @@
+package io.rollcall.server.admin.live;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.ThreadMonitor;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.limits.FairPool;
+import io.rollcall.server.base.limits.FairPool.Permit;
+import io.rollcall.server.base.limits.LimitExceededException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends a server-sent event to open console pages when a namespace has changed. The event does not describe the change;
+ * it only prompts the page to refresh. The names of changed namespaces are collected in a set, and a periodic task
+ * drains that set. Each run of the task is called a tick.
+ *
+ * <pre>
+ *  any thread:       a namespace changes ──► its name is added to the set (returns immediately)
+ *  on every tick:    the set is drained ──► one event per StreamGroup ──► each EventStream ──► browser
+ * </pre>
+ *
+ * <p>The cost of a tick depends on the number of changed namespaces and the number of streams that subscribe to those
+ * namespaces. A single thread runs the ticks, but any thread may add streams or report changes.
+ */
+public final class ChangeBroadcaster implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(ChangeBroadcaster.class);
+
+    private static final int MAX_STREAMS_PER_USER = 50;
+    private static final int MAX_STREAMS_PER_NAMESPACE = 100;
+
+    private final ConsoleBackend backend;
+    private final FairPool openStreams;
+    private final LiveTimings timings;
+    private final ThreadMonitor threadMonitor;
+    private final Ticker ticker = Ticker.systemTicker();
+    private final Set<String> changed = ConcurrentHashMap.newKeySet();
+    private final Map<StreamGroup.Scope, StreamGroup> groups = new HashMap<>(); // guarded by this
+    private final AtomicLong tick = new AtomicLong();
+    private final Map<String, Long> lastChangeTicks = new ConcurrentHashMap<>();
+    private volatile long lastAgeRefreshTick;
+    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(work -> {
+        Thread worker = new Thread(work, "console-live");
+        worker.setDaemon(true);
+        return worker;
+    });
+    private final ConsoleBackend.Subscription subscription;
+    private final ScheduledFuture<?> tickTask;
+    private long lastAgeRefresh;
+    private long lastPing;
+
+    /** @param threadMonitor notified of the progress and failures of the broadcaster thread */
+    public ChangeBroadcaster(ConsoleBackend backend, LiveTimings timings, ThreadMonitor threadMonitor) {
+        this.backend = backend;
+        this.openStreams = new FairPool(
+                "open console pages", MAX_STREAMS_PER_USER, MAX_STREAMS_PER_NAMESPACE, timings.maxStreams());
+        this.timings = timings;
+        this.threadMonitor = threadMonitor;
+        this.lastAgeRefresh = ticker.read();
+        this.lastPing = lastAgeRefresh;
+        this.subscription = backend.onChange(changed::add);
+        long intervalNanos = timings.tickInterval().toNanos();
+        this.tickTask =
+                scheduler.scheduleWithFixedDelay(this::tickSafely, intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
+    }
+
+    /**
+     * Returns a number that increases whenever the pages of a user with these roles may be out of date. A cached
+     * rendering of a page is valid only while the number is unchanged. Changes in other namespaces do not count,
+     * because a user could otherwise detect them by observing when a page is rendered again (I1).
+     */
+    public long tick(RoleBindings access) {
+        if (access.canViewAll()) {
+            return tick.get();
+        }
+        return access.namespaces().keySet().stream()
+                .mapToLong(name -> lastChangeTicks.getOrDefault(name, 0L))
+                .reduce(lastAgeRefreshTick, Math::max);
+    }
+
+    /**
+     * Creates an event stream for the given user or API client and sends the current revision as the stream's first
+     * event.
+     *
+     * @throws LimitExceededException if too many streams are already open
+     */
+    synchronized EventStream openStream(Viewer viewer, Optional<String> namespace) {
+        Permit permit = openStreams.acquire(viewer.access().caller(viewer.name()), 1);
+        StreamGroup group = groups.computeIfAbsent(
+                new StreamGroup.Scope(viewer.access(), namespace),
+                scope -> new StreamGroup(scope, timings.minEventInterval().toNanos(), ticker.read()));
+        EventStream stream = new EventStream(viewer, closed -> {
+            group.leave(closed);
+            permit.close();
+        });
+        try {
+            group.join(stream, backend);
+        } catch (RuntimeException | Error e) {
+            stream.close();
+            throw e;
+        }
+        return stream;
+    }
+
+    private synchronized List<EventStream> streams() {
+        return groups.values().stream().flatMap(StreamGroup::streams).toList();
+    }
+
+    private void tickSafely() {
+        threadMonitor.heartbeat();
+        try {
+            tickOnce();
+        } catch (RuntimeException | Error e) {
+            threadMonitor.failed(e);
+            // Do not rethrow. A scheduled task that throws never runs again, so pages would stop updating.
+            log.error("Failed to send live updates to open console pages; will retry", e);
+        }
+    }
+
+    private void tickOnce() {
+        boolean isBehind = backend.isBehind();
+        streams().stream().filter(stream -> isBehind || !stream.isPermitted()).forEach(EventStream::close);
+        long now = ticker.read();
+        boolean isAgeRefreshDue =
+                now - lastAgeRefresh >= timings.ageRefreshInterval().toNanos();
+        Set<String> names = drainChanged();
+        if (isAgeRefreshDue) {
+            lastAgeRefresh = now;
+        }
+        if (isAgeRefreshDue || !names.isEmpty()) {
+            // Invalidate cached pages before notifying any stream, so that a browser that refreshes in response to an
+            // event gets a page that includes the changes.
+            long current = tick.incrementAndGet();
+            names.forEach(name -> lastChangeTicks.put(name, current));
+            if (isAgeRefreshDue) {
+                lastAgeRefreshTick = current;
+            }
+        }
+        broadcast(names, isAgeRefreshDue, now);
+        if (now - lastPing >= timings.pingInterval().toNanos()) {
+            lastPing = now;
+            streams().forEach(EventStream::ping);
+        }
+    }
+
+    private synchronized void broadcast(Set<String> names, boolean isAgeRefreshDue, long now) {
+        groups.values().removeIf(StreamGroup::isEmpty);
+        // Queue the changes in every stream group before notifying any group. If notifyStreams() throws, the changes
+        // remain queued for the next run of the periodic task.
+        groups.values().forEach(group -> group.queueChanges(names));
+        groups.values().forEach(group -> group.notifyStreams(isAgeRefreshDue, backend, now));
+    }
+
+    /**
+     * Removes and returns the names of the changed namespaces. The caller reads the state of those namespaces only
+     * afterward, so a concurrent change is never missed. Either the caller's read sees the change, or the change adds
+     * the namespace's name to the set again for the next tick.
+     */
+    private Set<String> drainChanged() {
+        Set<String> names = new HashSet<>();
+        for (Iterator<String> iterator = changed.iterator(); iterator.hasNext(); ) {
+            names.add(iterator.next());
+            iterator.remove();
+        }
+        return names;
+    }
+
+    @Override
+    public void close() {
+        subscription.close();
+        tickTask.cancel(false);
+        scheduler.shutdown();
+        streams().forEach(EventStream::close);
+    }
+}

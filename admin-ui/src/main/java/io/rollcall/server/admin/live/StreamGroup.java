@@ -1,0 +1,138 @@
+package io.rollcall.server.admin.live;
+
+import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group of server-sent event streams that all receive the same events. Streams share a group if they subscribe to the
+ * same namespaces and their users have the same roles.
+ *
+ * <p>Each event carries the sum of the revisions of the subscribed namespaces. The group keeps the latest summary of
+ * each namespace, so it can update that sum without reading the unchanged namespaces.
+ *
+ * <p>Guarded by the lock of {@link ChangeBroadcaster}, except that {@link #leave} may be called without holding that
+ * lock.
+ */
+final class StreamGroup {
+    private static final int MAX_NAMES_PER_EVENT = 50;
+
+    private final Scope scope;
+    private final Set<EventStream> streams = ConcurrentHashMap.newKeySet();
+    private final Map<String, NamespaceSummary> reported = new HashMap<>();
+    private final SortedSet<String> pendingChanges = new TreeSet<>();
+    private final long minIntervalNanos;
+    private long nextEventTime;
+    private long revision;
+    private long nodeCount;
+    /** Whether the group's pages may show the banner about stale state, which a refresh must update or remove. */
+    private boolean hasBanner;
+
+    /**
+     * @param minIntervalNanos the minimum interval between two change events, in nanoseconds
+     * @param now the current time on the monotonic clock, in nanoseconds
+     */
+    StreamGroup(Scope scope, long minIntervalNanos, long now) {
+        this.scope = scope;
+        this.minIntervalNanos = minIntervalNanos;
+        this.nextEventTime = now;
+    }
+
+    /**
+     * The namespaces to which a group's streams are subscribed.
+     *
+     * @param namespace a single namespace, or empty for every namespace that the streams' users may view
+     */
+    record Scope(RoleBindings access, Optional<String> namespace) {
+        private List<String> filter(Set<String> names) {
+            return namespace.isPresent()
+                    ? namespace.filter(names::contains).stream().toList()
+                    : names.stream().filter(access::canView).toList();
+        }
+    }
+
+    Stream<EventStream> streams() {
+        return streams.stream();
+    }
+
+    boolean isEmpty() {
+        return streams.isEmpty();
+    }
+
+    void leave(EventStream stream) {
+        streams.remove(stream);
+    }
+
+    /**
+     * Adds a stream to this group and sends it a "hello" event with the current revision of the subscribed namespaces.
+     */
+    void join(EventStream stream, ConsoleBackend gateway) {
+        List<NamespaceSummary> followed = scope.namespace()
+                .map(name -> gateway.summary(name).stream().toList())
+                .orElseGet(gateway::namespaces);
+        followed.stream()
+                .filter(summary -> scope.access().canView(summary.name()))
+                .forEach(summary -> updateSummary(summary.name(), summary));
+        hasBanner |= !gateway.stateAge().isZero();
+        streams.add(stream);
+        stream.offer(SseEvents.event("hello", revision));
+    }
+
+    /**
+     * Queues the changed namespaces for this group's next change event. Namespaces to which the group is not subscribed
+     * are ignored.
+     */
+    void queueChanges(Set<String> changed) {
+        pendingChanges.addAll(scope.filter(changed));
+    }
+
+    /**
+     * Sends a change event if changes are queued and the minimum interval has elapsed. If no changes are queued, this
+     * method may send an "age" event instead, which prompts pages to refresh relative times such as "6 s ago".
+     *
+     * @param isAgeRefreshDue whether the relative times on pages that show nodes are due for a refresh
+     * @param now the current time on the monotonic clock, in nanoseconds
+     */
+    void notifyStreams(boolean isAgeRefreshDue, ConsoleBackend gateway, long now) {
+        boolean isStale = !gateway.stateAge().isZero();
+        hasBanner |= isStale;
+        if (pendingChanges.isEmpty()) {
+            if (isAgeRefreshDue && (nodeCount > 0 || hasBanner)) {
+                hasBanner = isStale;
+                send(SseEvents.event("age", revision));
+            }
+        } else if (now - nextEventTime >= 0) {
+            pendingChanges.forEach(
+                    name -> updateSummary(name, gateway.summary(name).orElse(null)));
+            send(SseEvents.changed(
+                    pendingChanges.stream().limit(MAX_NAMES_PER_EVENT).toList(), revision));
+            pendingChanges.clear();
+            nextEventTime = now + minIntervalNanos;
+        }
+    }
+
+    private void send(String event) {
+        streams.forEach(stream -> stream.offer(event));
+    }
+
+    /**
+     * Replaces the cached summary of a namespace, and updates the group's running totals of revisions and nodes.
+     *
+     * @param current the namespace's current summary, or null if the namespace does not exist
+     */
+    private void updateSummary(String name, @Nullable NamespaceSummary current) {
+        NamespaceSummary previous = current == null ? reported.remove(name) : reported.put(name, current);
+        revision += (current == null ? 0 : current.revision()) - (previous == null ? 0 : previous.revision());
+        nodeCount += (current == null ? 0 : current.nodes()) - (previous == null ? 0 : previous.nodes());
+    }
+}

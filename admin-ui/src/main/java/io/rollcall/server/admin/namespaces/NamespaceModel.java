@@ -1,0 +1,109 @@
+package io.rollcall.server.admin.namespaces;
+
+import io.rollcall.server.admin.ConsoleBackend.GatewayView;
+import io.rollcall.server.admin.ConsoleBackend.NamespaceDetail;
+import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
+import io.rollcall.server.admin.ConsoleBackend.NodeState;
+import io.rollcall.server.admin.ConsoleBackend.NodeView;
+import io.rollcall.server.admin.ConsoleReports.EventPage;
+import io.rollcall.server.admin.ConsoleReports.QuotaReport;
+import io.rollcall.server.admin.fleet.FleetMap;
+import io.rollcall.server.admin.nodes.NodeSelection;
+import io.rollcall.server.admin.page.ApiEquivalent;
+import io.rollcall.server.admin.page.ShellCommand;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The model of a namespace's page.
+ *
+ * @param nodes the nodes that match the request's query
+ * @param changes the latest events that changed the namespace's nodes, leader or bootstrap state
+ * @param map the data for the fleet map, a grid with one cell per node. The map has no cells if the namespace is small,
+ *     because the page then draws the nodes in a circle instead (see {@link #ring}).
+ * @param hour the charts of the last hour, or empty if the namespace has no history
+ * @param isManaged whether the gateway issues the namespace's credentials
+ * @param mayReset whether the signed-in user may reset the namespace's bootstrap state
+ * @param now the time of rendering
+ */
+public record NamespaceModel(
+        NamespaceDetail detail,
+        NodeSelection nodes,
+        List<QuotaReport> quotas,
+        EventPage changes,
+        FleetMap map,
+        Optional<HourCharts> hour,
+        boolean isManaged,
+        boolean mayReset,
+        GatewayView gateway,
+        Instant now) {
+
+    public NamespaceSummary summary() {
+        return detail.summary();
+    }
+
+    public int total() {
+        return summary().nodes();
+    }
+
+    /** Returns a diagram that draws the nodes in a circle, or empty if there are too many nodes to fit. */
+    public Optional<RingDiagram> ring() {
+        return RingDiagram.fits(detail.nodes())
+                ? Optional.of(RingDiagram.of(detail.nodes(), RingPositions.of(detail.nodes())))
+                : Optional.empty();
+    }
+
+    /** Returns the nodes whose latest report disagrees with the leader or term that the gateway has recorded. */
+    public DifferingClaims differingClaims() {
+        return DifferingClaims.of(detail.nodes());
+    }
+
+    /**
+     * Returns the number of heartbeats that the node has missed since its last one. A heartbeat counts as missed only
+     * when it is half an interval late, so that small delays do not make the count flicker.
+     */
+    public long missedHeartbeats(NodeView node) {
+        long interval = detail.heartbeatInterval().toMillis();
+        long overdue = node.heartbeatAge().toMillis() - interval / 2;
+        return interval <= 0 || overdue < 0 || node.state() == NodeState.FAILED ? 0 : overdue / interval;
+    }
+
+    /** Returns the number of nodes that hold a lease but are not ready. */
+    public long notReady() {
+        return detail.nodes().stream()
+                .filter(node ->
+                        node.state() != NodeState.FAILED && !node.readiness().ready())
+                .count();
+    }
+
+    public long nearlyFullQuotas() {
+        return quotas.stream().filter(QuotaReport::isNearlyFull).count();
+    }
+
+    /** Returns the label of the bootstrap phase. */
+    public String bootstrapLabel() {
+        return switch (summary().bootstrap()) {
+            case OPEN -> "not bootstrapped";
+            case GRANTED -> "bootstrap in progress";
+            case CONFIRMED -> "bootstrapped";
+        };
+    }
+
+    /** Returns the API path that lists all nodes matching the current filter, without pagination. */
+    public String jsonPath() {
+        return "/api/v1/namespaces/" + summary().name() + "/nodes"
+                + nodes.query().onPage(1).queryString();
+    }
+
+    public String csvPath() {
+        return "/api/v1/namespaces/" + summary().name() + "/nodes.csv"
+                + nodes.query().onPage(1).queryString();
+    }
+
+    ApiEquivalent api() {
+        return new ApiEquivalent(
+                jsonPath(),
+                ShellCommand.of("nodes", gateway.address(), summary().name()));
+    }
+}

@@ -1,0 +1,87 @@
+package io.rollcall.server.admin.namespaces;
+
+import io.javalin.config.RoutesConfig;
+import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.ConsoleBackend.GatewayView;
+import io.rollcall.server.admin.ConsoleBackend.NamespaceDetail;
+import io.rollcall.server.admin.ConsoleReports.EventKind;
+import io.rollcall.server.admin.EventQuery;
+import io.rollcall.server.admin.OverviewBackend;
+import io.rollcall.server.admin.fleet.FleetMap;
+import io.rollcall.server.admin.nodes.NodeSelection;
+import io.rollcall.server.admin.nodes.NodeTableQuery;
+import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.page.Part;
+import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.Viewer;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Serves {@code /namespaces/{name}}, which shows a namespace's leader, node counts, issues, cluster diagram, latest
+ * changes, quotas, charts and filtered node list.
+ */
+public final class NamespacePage {
+    private static final int MAX_CHANGES = 5;
+
+    private final Pages pages;
+    private final Clock clock;
+
+    public NamespacePage(Pages pages, Clock clock) {
+        this.pages = pages;
+        this.clock = clock;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.get("/namespaces/{name}", ctx -> {
+            String name = ctx.pathParam("name");
+            NodeTableQuery query = NodeTableQuery.of(new Parameters(ctx));
+            pages.renderLive(ctx, () -> view(Viewer.of(ctx), name, query));
+        });
+    }
+
+    private View view(Viewer viewer, String name, NodeTableQuery query) {
+        ConsoleBackend backend = viewer.backend();
+        NamespaceDetail detail = viewer.namespace(name);
+        String events = "/api/v1/namespaces/" + name + "/events";
+        OverviewBackend overview = backend.overview();
+        GatewayView gateway = backend.gateway();
+        Instant now = clock.instant();
+        NamespaceModel model = new NamespaceModel(
+                detail,
+                NodeSelection.of(detail.nodes(), query),
+                backend.reports().quotas(name),
+                backend.reports()
+                        .events(EventQuery.newest(MAX_CHANGES).inNamespace(name).ofKind(EventKind.CHANGE)),
+                FleetMap.of(RingDiagram.fits(detail.nodes()) ? List.of() : List.of(detail.summary()), overview),
+                overview.history(name)
+                        .map(hour ->
+                                HourCharts.of(hour, overview.gatewayHistory().interval(), detail, gateway, now)),
+                backend.enrollment().namespace(name).isPresent(),
+                viewer.access().allows(Role.OPERATOR, name),
+                gateway,
+                now);
+        return new View(
+                name,
+                "ns:" + name,
+                events,
+                detail.summary().revision(),
+                model.api(),
+                List.of(
+                        new Part("namespace-state", "namespace/state.jte", model),
+                        new Part("namespace-hour", "namespace/hour.jte", model),
+                        new Part("namespace-nodes", "namespace/nodes.jte", model),
+                        new Part("namespace-picture", "namespace/picture.jte", model),
+                        // The node grid's data is a separate part of the page, so that a refresh can update the data
+                        // without replacing the canvas element on which the grid is drawn.
+                        new Part("namespace-cells", "fleet/cells.jte", model.map()),
+                        new Part("namespace-side", "namespace/side.jte", model),
+                        new Part(
+                                "namespace-xds",
+                                "namespace/xds.jte",
+                                backend.reports().xds(name))));
+    }
+}

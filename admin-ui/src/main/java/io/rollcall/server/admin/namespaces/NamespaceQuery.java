@@ -1,0 +1,86 @@
+package io.rollcall.server.admin.namespaces;
+
+import io.javalin.http.BadRequestResponse;
+import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
+import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.page.QueryString;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+
+/**
+ * The filter, sort order and page of the namespace list, as given in a query string such as
+ * {@code ?q=raft&show=attention&sort=name&page=2}.
+ *
+ * @param text a lower-case substring of the name, or empty to match all
+ * @param page the page number, starting at 1
+ */
+public record NamespaceQuery(String text, Show show, NamespaceOrder order, int page) {
+    /** A filter on the state of a namespace. */
+    @SuppressWarnings("ImmutableEnumChecker") // The predicates are stateless.
+    public enum Show {
+        ALL("All", namespace -> true),
+        ATTENTION("Needs attention", namespace -> !namespace.issues().isEmpty()),
+        /** Namespaces that have nodes but no leader. This is normal for a gossip cluster. */
+        LEADERLESS(
+                "No leader",
+                namespace -> namespace.nodes() > 0 && namespace.leader().isEmpty()),
+        EMPTY("No nodes", namespace -> namespace.nodes() == 0);
+
+        private final String label;
+        private final Predicate<NamespaceSummary> predicate;
+
+        Show(String label, Predicate<NamespaceSummary> predicate) {
+            this.label = label;
+            this.predicate = predicate;
+        }
+
+        public String label() {
+            return label;
+        }
+    }
+
+    /**
+     * Parses the query parameters.
+     *
+     * @param defaultOrder the order to use if the request specifies none
+     * @throws BadRequestResponse if a parameter is invalid; the message names the parameter
+     */
+    public static NamespaceQuery of(Parameters parameters, NamespaceOrder defaultOrder) {
+        return new NamespaceQuery(
+                parameters.text("q").toLowerCase(Locale.ROOT),
+                parameters.enumValue("show", Show.class).orElse(Show.ALL),
+                parameters.enumValue("sort", NamespaceOrder.class).orElse(defaultOrder),
+                parameters.number("page", 1, 1, Integer.MAX_VALUE));
+    }
+
+    /** Returns all matching namespaces in order, without pagination. */
+    public List<NamespaceSummary> select(List<NamespaceSummary> all) {
+        return all.stream()
+                .filter(namespace -> namespace.name().contains(text) && show.predicate.test(namespace))
+                .sorted(order.comparator())
+                .toList();
+    }
+
+    public NamespaceQuery with(Show other) {
+        return new NamespaceQuery(text, other, order, 1);
+    }
+
+    public NamespaceQuery with(NamespaceOrder other) {
+        return new NamespaceQuery(text, show, other, 1);
+    }
+
+    public NamespaceQuery onPage(int other) {
+        return new NamespaceQuery(text, show, order, other);
+    }
+
+    /** Returns the query string, including the leading question mark. */
+    public String queryString() {
+        return new QueryString()
+                .with("sort", Parameters.enumValue(order))
+                .with("show", show == Show.ALL ? "" : Parameters.enumValue(show))
+                .with("q", text)
+                .with("page", page == 1 ? "" : Integer.toString(page))
+                .toString();
+    }
+}

@@ -1,0 +1,50 @@
+package io.rollcall.server.admin.namespaces;
+
+import io.javalin.config.RoutesConfig;
+import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
+import io.rollcall.server.admin.page.ApiEquivalent;
+import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.page.Part;
+import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.Viewer;
+import java.util.List;
+
+/** Serves {@code /namespaces}, the namespace list, filtered, sorted and paginated by query parameters. */
+public final class NamespacesPage {
+
+    private final Pages pages;
+
+    public NamespacesPage(Pages pages) {
+        this.pages = pages;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.get("/namespaces", ctx -> {
+            NamespaceQuery query = NamespaceQuery.of(new Parameters(ctx), NamespaceOrder.SEVERITY);
+            pages.renderLive(ctx, () -> view(Viewer.of(ctx), query));
+        });
+    }
+
+    private static View view(Viewer viewer, NamespaceQuery query) {
+        ConsoleBackend backend = viewer.backend();
+        boolean mayManage = viewer.access().allows(Role.ADMINISTRATOR, ConsoleBackend.GATEWAY);
+        UnservedModel unserved = new UnservedModel(backend.deletion().unserved(), mayManage);
+        List<NamespaceSummary> all = backend.namespaces();
+        NamespacesModel model = NamespacesModel.of(query, all, backend.enrollment());
+        return new View(
+                "Namespaces",
+                "namespaces",
+                "/api/v1/events",
+                View.revision(all),
+                new ApiEquivalent("/api/v1/namespaces" + query.onPage(1).queryString()),
+                List.of(
+                        // The filter form is separate from the list and the form's HTML never changes, so a refresh
+                        // does not replace the form or discard what the user has typed.
+                        new Part("namespaces-filter", "namespaces/filter.jte", new NamespacesHeading(query, mayManage)),
+                        new Part("namespaces-list", "namespaces/list.jte", model),
+                        new Part("namespaces-unserved", "namespaces/unserved.jte", unserved)));
+    }
+}

@@ -1,0 +1,15 @@
+package io.rollcall.server.admin.namespaces;
+
+import io.rollcall.server.admin.ConsoleReports.QuotaReport;
+import java.util.List;
+
+/**
+ * The model of a namespace's quotas page.
+ *
+ * @param mayChange whether the signed-in user may change quotas
+ */
+public record QuotasModel(String namespace, List<QuotaReport> quotas, boolean mayChange) {
+    public String path(QuotaReport quota) {
+        return "/namespaces/" + namespace + "/quotas/" + quota.setting();
+    }
+}

@@ -1,0 +1,40 @@
+package io.rollcall.server.admin.namespaces;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.viewer.Viewer;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Serves {@code /search?q=…} by redirecting: {@code alpha} goes to that namespace, {@code alpha/17} to that node, and
+ * any other text to the namespace list filtered by the text.
+ */
+public final class SearchPage {
+    private static final Pattern NODE = Pattern.compile("([a-z0-9-]+)\\s*[/ :]\\s*([0-9]{1,10})");
+
+    public void register(RoutesConfig routes) {
+        routes.get("/search", ctx -> ctx.redirect(target(ctx), HttpStatus.SEE_OTHER));
+    }
+
+    private static String target(Context ctx) {
+        String text = ctx.queryParamAsClass("q", String.class)
+                .getOrDefault("")
+                .strip()
+                .toLowerCase(Locale.ROOT);
+        ConsoleBackend backend = Viewer.of(ctx).backend();
+        if (backend.summary(text).isPresent()) {
+            return "/namespaces/" + text;
+        }
+        Matcher node = NODE.matcher(text);
+        if (node.matches() && backend.summary(node.group(1)).isPresent()) {
+            return "/namespaces/" + node.group(1) + "/nodes/" + node.group(2);
+        }
+        return "/namespaces?q=" + URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+}

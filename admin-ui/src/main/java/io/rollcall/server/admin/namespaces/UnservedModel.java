@@ -1,0 +1,17 @@
+package io.rollcall.server.admin.namespaces;
+
+import io.rollcall.server.admin.ConsoleDeletion.Cause;
+import io.rollcall.server.admin.ConsoleDeletion.UnservedNamespace;
+import java.util.List;
+
+/** The model of the list of namespaces that have data but are not served. */
+public record UnservedModel(List<UnservedNamespace> rows, boolean canDelete) {
+
+    public static String label(Cause cause) {
+        return switch (cause) {
+            case UNCONFIGURED -> "No longer configured";
+            case DAMAGED -> "Data damaged";
+            case DELETING -> "Being deleted";
+        };
+    }
+}

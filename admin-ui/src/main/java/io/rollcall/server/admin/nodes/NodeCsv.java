@@ -1,0 +1,97 @@
+package io.rollcall.server.admin.nodes;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.server.admin.ConsoleBackend.NodeView;
+import io.rollcall.server.admin.page.Parameters;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Exports nodes as CSV (RFC 4180), with capabilities and metadata encoded as JSON.
+ *
+ * <p>Spreadsheets evaluate a cell as a formula if it starts with a character such as "=", and nodes can choose the
+ * values that are exported. To prevent CSV injection, such cells are prefixed with an apostrophe, which marks them as
+ * text. A reader that splits at semicolons or tabs, or ignores quotes, also starts cells inside the JSON. A formula
+ * character at such a position is written as a JSON escape, so the JSON keeps its value.
+ */
+public final class NodeCsv {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String FORMULA_PREFIXES = "=+-@\t\r";
+
+    /** A possible separator, any spaces and quotes, and a formula character, which may be in its full-width form. */
+    private static final Pattern EMBEDDED_FORMULA =
+            Pattern.compile("([,;\\t\\v][\\p{Zs}\"]*+)([-=+@\\uFF0D\\uFF1D\\uFF0B\\uFF20])");
+
+    private NodeCsv() {}
+
+    /** Returns the header and one line per node. Each line is formatted only when the stream is consumed. */
+    public static Stream<String> lines(List<NodeView> nodes) {
+        Stream<String> header = Stream.of(line(Stream.of(
+                "node_id",
+                "status",
+                "leader",
+                "bootstrap_node",
+                "ip_address",
+                "port",
+                "capabilities",
+                "metadata",
+                "last_seen",
+                "join_timestamp",
+                "revision",
+                "ready",
+                "leader_ineligible",
+                "waiting")));
+        return Stream.concat(header, nodes.stream().map(NodeCsv::line));
+    }
+
+    private static String line(NodeView node) {
+        return line(Stream.of(
+                Integer.toString(node.id()),
+                Parameters.enumValue(node.state()),
+                Boolean.toString(node.leader()),
+                Boolean.toString(node.bootstrapNode()),
+                node.host(),
+                Integer.toString(node.port()),
+                json(node.capabilities()),
+                json(new TreeMap<>(node.metadata())),
+                node.lastSeen().toString(),
+                node.joinedAt().toString(),
+                Long.toString(node.revision()),
+                Boolean.toString(node.readiness().ready()),
+                Boolean.toString(!node.readiness().leaderEligible()),
+                node.readiness()
+                        .waiting()
+                        .map(wait -> Parameters.enumValue(wait.reason()))
+                        .orElse("")));
+    }
+
+    private static String line(Stream<String> cells) {
+        return cells.map(NodeCsv::cell).collect(Collectors.joining(",", "", "\r\n"));
+    }
+
+    private static String cell(String text) {
+        String safe = !text.isEmpty() && FORMULA_PREFIXES.indexOf(text.charAt(0)) >= 0 ? "'" + text : text;
+        safe = EMBEDDED_FORMULA.matcher(safe).replaceAll(NodeCsv::escapeFormula);
+        return safe.chars().anyMatch(c -> c == ',' || c == '"' || c == '\n' || c == '\r')
+                ? '"' + safe.replace("\"", "\"\"") + '"'
+                : safe;
+    }
+
+    private static String escapeFormula(MatchResult formula) {
+        return "$1\\\\u" + HexFormat.of().toHexDigits(formula.group(2).charAt(0));
+    }
+
+    private static String json(Object value) {
+        try {
+            return JSON.writeValueAsString(value);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("cannot serialize strings as JSON", e);
+        }
+    }
+}

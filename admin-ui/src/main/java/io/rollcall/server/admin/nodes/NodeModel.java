@@ -1,0 +1,137 @@
+package io.rollcall.server.admin.nodes;
+
+import io.rollcall.server.admin.ConsoleBackend.CauseView;
+import io.rollcall.server.admin.ConsoleBackend.GatewayView;
+import io.rollcall.server.admin.ConsoleBackend.NodeState;
+import io.rollcall.server.admin.ConsoleBackend.NodeView;
+import io.rollcall.server.admin.ConsoleReports.CertificateView;
+import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
+import io.rollcall.server.admin.ConsoleReports.NodeReport;
+import io.rollcall.server.admin.Diagnosis.Problem;
+import io.rollcall.server.admin.NodeReadiness;
+import io.rollcall.server.admin.enrollment.IdentityRow;
+import io.rollcall.server.admin.page.ApiEquivalent;
+import io.rollcall.server.admin.page.CertificateLinks;
+import io.rollcall.server.admin.page.Formats;
+import io.rollcall.server.admin.page.ShellCommand;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.tenant.state.CertificateBlock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The model of a node's page.
+ *
+ * @param report the node's details, or empty if the node appears in events but is not in the registry
+ * @param isManaged whether the gateway issues the namespace's credentials
+ * @param enrollment the node's identity, or empty if it is not enrolled
+ * @param problem the reason why the node is not working, if any
+ * @param isClustered whether other gateways may have refused the node
+ * @param events the node's events, newest first
+ * @param blocks the node's blocked certificates, most recently blocked first
+ * @param access the signed-in user's roles
+ * @param now the time of rendering
+ */
+public record NodeModel(
+        String namespace,
+        int id,
+        Optional<NodeReport> report,
+        boolean isManaged,
+        Optional<IdentityRow> enrollment,
+        Optional<Problem> problem,
+        boolean isClustered,
+        List<GatewayEvent> events,
+        List<CertificateBlock> blocks,
+        RoleBindings access,
+        GatewayView gateway,
+        Instant now) {
+
+    /** Returns the URL of the page on which an administrator can block one of this node's certificates. */
+    public String blockUrl(CertificateView certificate) {
+        return CertificateLinks.block(member(namespace, id), certificate.serial());
+    }
+
+    public boolean mayRemove() {
+        return access.allows(Role.OPERATOR, namespace);
+    }
+
+    public boolean mayAdminister() {
+        return access.allows(Role.ADMINISTRATOR, namespace);
+    }
+
+    /** Returns a node's name as it appears in events, such as {@code alpha/node/7}. */
+    static String member(String namespace, int id) {
+        return namespace + "/node/" + id;
+    }
+
+    /** Returns a short explanation of the node's state and of what happens next. */
+    public String stateExplanation() {
+        if (report.isEmpty()) {
+            return "This node is not registered. It never registered, or it has been removed.";
+        }
+        NodeReport details = report.get();
+        NodeView node = details.node();
+        String heartbeatAge = Formats.age(node.heartbeatAge());
+        String timeout = Formats.duration(details.nodeTimeout());
+        if (!node.hasHeartbeatSince(gateway.startedAt())) {
+            return "No heartbeat since the gateway started " + Formats.ago(gateway.startedAt(), now)
+                    + (node.state() == NodeState.FAILED
+                            ? ". The node had already failed when the gateway started."
+                            : ". The node's lease will expire if no heartbeat arrives within " + timeout
+                                    + " of gateway startup.");
+        }
+        return switch (node.state()) {
+            case ACTIVE ->
+                "Last heartbeat " + heartbeatAge + " ago. The lease will expire if the node sends no heartbeat for "
+                        + timeout + ".";
+            case SUSPECTED ->
+                "No heartbeat for " + heartbeatAge + ". The node's lease will expire " + timeout
+                        + " after its last heartbeat. If a heartbeat arrives first, the node becomes active again.";
+            case FAILED ->
+                "This node sent no heartbeat for " + timeout + ", so its lease expired. Other nodes no longer see it."
+                        + " Unless it registers again, it will be removed automatically.";
+        };
+    }
+
+    /** Returns a phrase such as "token expired" if the node's credentials explain why it is not active. */
+    public Optional<String> likelyCause() {
+        return report.flatMap(details -> details.node().likelyCause()).map(CauseView::label);
+    }
+
+    public Optional<NodeReadiness.Wait> waiting() {
+        return report.flatMap(details -> details.node().readiness().waiting());
+    }
+
+    public HeartbeatStrip strip() {
+        return HeartbeatStrip.of(report.orElseThrow(), now);
+    }
+
+    /** Returns the time at which the lease expired, or will expire without another heartbeat. */
+    public Instant leaseExpiry() {
+        NodeReport details = report.orElseThrow();
+        return now.minus(details.node().heartbeatAge()).plus(details.nodeTimeout());
+    }
+
+    /** Returns the metadata ordered by key. */
+    public TreeMap<String, String> metadata() {
+        return new TreeMap<>(report.orElseThrow().node().metadata());
+    }
+
+    public Duration until(Instant time) {
+        return Duration.between(now, time);
+    }
+
+    /**
+     * Returns the API path that serves this node's details, and a {@code rollcall doctor} command that tests the
+     * connection with the node's credentials.
+     */
+    ApiEquivalent api() {
+        return new ApiEquivalent(
+                "/api/v1/namespaces/" + namespace + "/nodes/" + id,
+                ShellCommand.ofNode("doctor", gateway.address(), namespace, id));
+    }
+}

@@ -1,0 +1,95 @@
+package io.rollcall.server.admin.nodes;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.NotFoundResponse;
+import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
+import io.rollcall.server.admin.ConsoleReports.NodeReport;
+import io.rollcall.server.admin.EventQuery;
+import io.rollcall.server.admin.enrollment.IdentityRow;
+import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Serves {@code /namespaces/{name}/nodes/{id}}, which shows a node's details. The page also exists for a failed node,
+ * and for a node whose registration was refused.
+ */
+public final class NodePage {
+    private static final int MAX_EVENTS = 12;
+
+    private final Pages pages;
+    private final boolean isClustered;
+    private final Clock clock;
+
+    public NodePage(Pages pages, boolean isClustered, Clock clock) {
+        this.pages = pages;
+        this.isClustered = isClustered;
+        this.clock = clock;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.get("/namespaces/{name}/nodes/{id}", ctx -> {
+            String namespace = ctx.pathParam("name");
+            int id = id(ctx);
+            pages.renderLive(ctx, () -> view(Viewer.of(ctx), namespace, id));
+        });
+    }
+
+    /** Returns the node id from the request path. */
+    public static int id(Context ctx) {
+        String id = ctx.pathParam("id");
+        if (!id.matches("[0-9]{1,10}") || Long.parseLong(id) > Integer.MAX_VALUE) {
+            throw noSuchNode();
+        }
+        return Integer.parseInt(id);
+    }
+
+    public static NotFoundResponse noSuchNode() {
+        return new NotFoundResponse("Node not found in this namespace.");
+    }
+
+    private View view(Viewer viewer, String namespace, int id) {
+        ConsoleBackend backend = viewer.backend();
+        EventQuery nodeEvents =
+                EventQuery.newest(MAX_EVENTS).inNamespace(namespace).aboutNode(id);
+        List<GatewayEvent> events = backend.reports().events(nodeEvents).events();
+        Optional<NodeReport> report = backend.reports().node(namespace, id);
+        Optional<ManagedNamespace> managed = backend.enrollment().namespace(namespace);
+        Optional<IdentityRow> enrollment = managed.flatMap(found -> backend.enrollment()
+                .identity(namespace, IdentityName.node(id))
+                .map(identity -> IdentityRow.of(identity, found, backend.gateway(), isClustered, clock.instant())));
+        if (report.isEmpty() && events.isEmpty() && enrollment.isEmpty()) {
+            throw noSuchNode();
+        }
+        NodeModel model = new NodeModel(
+                namespace,
+                id,
+                report,
+                managed.isPresent(),
+                enrollment,
+                backend.reports().diagnosis(namespace, id).problem(),
+                isClustered,
+                events,
+                backend.admission().blocks().stream()
+                        .filter(block -> block.certificate().member().equals(NodeModel.member(namespace, id)))
+                        .toList(),
+                viewer.access(),
+                backend.gateway(),
+                clock.instant());
+        return new View(
+                "Node " + id + " of " + namespace,
+                "ns:" + namespace,
+                "/api/v1/namespaces/" + namespace + "/events",
+                report.map(NodeReport::namespaceRevision).orElse(0L),
+                model.api(),
+                "node.jte",
+                model);
+    }
+}

@@ -1,0 +1,79 @@
+package io.rollcall.server.admin.oidc;
+
+import io.rollcall.text.Printable;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The groups that an OIDC provider reports for a user.
+ *
+ * @param diagnosis the reason to log if the groups grant no role
+ */
+public record Groups(List<String> names, String diagnosis) {
+
+    private static final int MAX_LOGGED_NAMES = 30;
+    private static final int MAX_LOGGED_NAME_LENGTH = 100;
+
+    public Groups {
+        names = List.copyOf(names);
+    }
+
+    /**
+     * Reads the groups from a claim, whose value is a list of strings or a single string.
+     *
+     * @param claim the claim's name, or the dot-separated path of a nested claim, such as {@code realm_access.roles}
+     */
+    static Groups in(Map<String, Object> claims, String claim) {
+        Object value = find(claims, claim);
+        if (value == null) {
+            return new Groups(List.of(), describeMissing(claims, claim));
+        }
+        List<?> values = value instanceof List<?> list ? list : List.of(value);
+        List<String> names = values.stream()
+                .filter(String.class::isInstance)
+                .map(String.class::cast)
+                .toList();
+        if (!names.isEmpty()) {
+            return new Groups(names, "no rule in oidc-roles matches the user's groups: " + forLog(names));
+        }
+        String problem = values.isEmpty() ? "is empty" : "is not a string or a list of strings";
+        return new Groups(names, "the claim '" + claim + "' " + problem);
+    }
+
+    /**
+     * Looks up the whole path as one name first, and then splits it at each dot in turn, because a name can contain
+     * dots, as in {@code https://example.org/roles}.
+     */
+    private static @Nullable Object find(Map<?, ?> claims, String path) {
+        Object value = claims.get(path);
+        for (int dot = path.indexOf('.'); value == null && dot >= 0; dot = path.indexOf('.', dot + 1)) {
+            if (claims.get(path.substring(0, dot)) instanceof Map<?, ?> nested) {
+                value = find(nested, path.substring(dot + 1));
+            }
+        }
+        return value;
+    }
+
+    private static String describeMissing(Map<String, Object> claims, String claim) {
+        if (claims.get("_claim_names") instanceof Map<?, ?> distributed && distributed.containsKey(claim)) {
+            return "the provider sent a reference instead of the claim '" + claim + "' (OpenID Connect Core §5.6.2),"
+                    + " probably because the user has too many groups; configure the provider to send fewer groups";
+        }
+        return "neither the ID token nor the userinfo response has the claim '" + claim
+                + "'; check oidc-groups-claim and oidc-scopes (received claims: "
+                + forLog(claims.keySet().stream().sorted().toList()) + ")";
+    }
+
+    private static String forLog(Collection<String> names) {
+        String listed = names.stream()
+                .limit(MAX_LOGGED_NAMES)
+                .map(name -> '"' + Printable.line(name, MAX_LOGGED_NAME_LENGTH) + '"')
+                .collect(Collectors.joining(", "));
+        return names.size() > MAX_LOGGED_NAMES
+                ? listed + " and " + (names.size() - MAX_LOGGED_NAMES) + " more"
+                : listed;
+    }
+}

@@ -1,0 +1,92 @@
+package io.rollcall.server.admin.overview;
+
+import io.javalin.config.RoutesConfig;
+import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.ConsoleBackend.GatewayView;
+import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
+import io.rollcall.server.admin.NamespaceHistory;
+import io.rollcall.server.admin.OverviewBackend;
+import io.rollcall.server.admin.fleet.FleetMap;
+import io.rollcall.server.admin.namespaces.NamespaceOrder;
+import io.rollcall.server.admin.page.ApiEquivalent;
+import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.Part;
+import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.viewer.Viewer;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Serves {@code /}, which shows issues, totals, the fleet map (a grid with one cell per node) and the leaders of the
+ * last hour.
+ */
+public final class OverviewPage {
+
+    private final Pages pages;
+    private final Clock clock;
+
+    public OverviewPage(Pages pages, Clock clock) {
+        this.pages = pages;
+        this.clock = clock;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.get("/", ctx -> pages.renderLive(ctx, () -> view(Viewer.of(ctx))));
+    }
+
+    private View view(Viewer viewer) {
+        ConsoleBackend backend = viewer.backend();
+        Instant now = clock.instant();
+        GatewayView gateway = backend.gateway();
+        List<NamespaceSummary> namespaces = backend.namespaces();
+        OverviewBackend overview = backend.overview();
+        Map<String, NamespaceHistory> histories = histories(namespaces, overview);
+        boolean isEmpty = namespaces.stream().allMatch(namespace -> namespace.nodes() == 0);
+        Totals totals = Totals.of(
+                namespaces,
+                histories.values(),
+                overview.gatewayHistory(),
+                viewer.access().canViewAll(),
+                overview.certificateExpiry(),
+                now);
+        return new View(
+                "Overview",
+                "overview",
+                "/api/v1/events",
+                View.revision(namespaces),
+                new ApiEquivalent("/api/v1/namespaces"),
+                List.of(
+                        new Part("overview-attention", "overview/attention.jte", Alerts.of(gateway, namespaces, now)),
+                        new Part("overview-totals", "overview/totals.jte", totals),
+                        new Part(
+                                "overview-next",
+                                "overview/next.jte",
+                                GettingStarted.of(viewer, namespaces, gateway.address())),
+                        // A refresh never replaces the container of the node grid. A refresh replaces only the data in
+                        // the "overview-cells" element, which fleet.js then draws into the container.
+                        new Part("overview-map", "overview/map.jte", !isEmpty),
+                        new Part(
+                                "overview-cells",
+                                "fleet/cells.jte",
+                                FleetMap.of(sortedBySeverity(namespaces), overview)),
+                        new Part("overview-leaders", "overview/leaders.jte", LeaderTimeline.of(histories, now)),
+                        new Part(
+                                "overview-foot", "overview/foot.jte", new Footer(gateway, overview.gatewayHistory()))));
+    }
+
+    private static List<NamespaceSummary> sortedBySeverity(List<NamespaceSummary> namespaces) {
+        return namespaces.stream().sorted(NamespaceOrder.SEVERITY.comparator()).toList();
+    }
+
+    private static Map<String, NamespaceHistory> histories(
+            List<NamespaceSummary> namespaces, OverviewBackend overview) {
+        Map<String, NamespaceHistory> histories = new TreeMap<>();
+        for (NamespaceSummary namespace : namespaces) {
+            overview.history(namespace.name()).ifPresent(found -> histories.put(namespace.name(), found));
+        }
+        return histories;
+    }
+}

@@ -1,0 +1,168 @@
+package io.rollcall.server.admin.page;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.javalin.http.ConflictResponse;
+import io.javalin.http.Context;
+import io.javalin.http.ForbiddenResponse;
+import io.javalin.http.ServiceUnavailableResponse;
+import io.javalin.http.TooManyRequestsResponse;
+import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
+import io.rollcall.server.admin.ConsoleAudit;
+import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
+import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.store.records.WriteConflictException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes user actions, each only after it has been recorded in the audit log. An executed action is always recorded,
+ * so the rate of actions is limited instead of the rate of records. Thread-safe.
+ */
+public final class AuditedActions {
+
+    private static final Logger log = LoggerFactory.getLogger(AuditedActions.class);
+
+    /** The number of times that one user may perform one type of action within {@link #WINDOW}. */
+    private static final int MAX_ACTIONS = 100;
+
+    private static final Duration WINDOW = Duration.ofMinutes(10);
+
+    private final ConsoleAudit audit;
+    private final LoadingCache<String, AtomicLong> counts;
+
+    public AuditedActions(ConsoleAudit audit, Ticker ticker) {
+        this.audit = audit;
+        this.counts =
+                Caffeine.newBuilder().ticker(ticker).expireAfterWrite(WINDOW).build(key -> new AtomicLong());
+    }
+
+    /** Refuses an operation with 403, and records the refusal, unless the user has its role. */
+    public void requireRole(Context ctx, Operation<?> operation) {
+        Viewer viewer = Viewer.of(ctx);
+        if (!viewer.access().allows(operation.role(), operation.scope())) {
+            throw forbidden(
+                    ctx,
+                    recorded(viewer, operation, ""),
+                    RoleBindings.missingRoleMessage(operation.role(), operation.scope()));
+        }
+    }
+
+    /**
+     * Checks the user's role, and then records and executes the operation as {@link #execute} does.
+     *
+     * @param reason a reason that {@link Reasons} accepts, or an empty string if the user gave none
+     */
+    public <T> T perform(Context ctx, Operation<T> operation, String reason) throws ActionRefusedException {
+        requireRole(ctx, operation);
+        Viewer viewer = Viewer.of(ctx);
+        return execute(ctx, recorded(viewer, operation, reason), () -> {
+            // Writing the audit record can be slow, and changes to the registry ignore the actor's conditions.
+            if (!viewer.isValid().getAsBoolean()) {
+                throw new WriteConflictException();
+            }
+            return operation.effect().apply(viewer.backend(), Viewer.actor(ctx), reason);
+        });
+    }
+
+    /**
+     * Returns an operation's audit record. The record belongs to no namespace unless the user can see the operation's
+     * namespace, so that users cannot add events to other tenants' audit logs.
+     */
+    private static UserAction recorded(Viewer viewer, Operation<?> operation, String reason) {
+        UserAction action = operation.action();
+        String namespace = viewer.backend().summary(action.namespace()).isPresent() ? action.namespace() : "";
+        return new UserAction(
+                action.name(), namespace, action.node(), action.details() + (reason.isEmpty() ? "" : ": " + reason));
+    }
+
+    /** Refuses a request with 403, and records the refusal, unless the user can manage accounts. */
+    public void requireAccountManager(Context ctx) {
+        if (!Viewer.of(ctx).access().canManageAccounts()) {
+            throw forbidden(
+                    ctx,
+                    new UserAction(ctx.method() + " " + ctx.path(), ""),
+                    "Only administrators of all namespaces can manage accounts and API tokens.");
+        }
+    }
+
+    private ForbiddenResponse forbidden(Context ctx, UserAction action, String message) {
+        audit.actionRefused(Viewer.of(ctx).name(), ctx.req().getRemoteAddr(), action, RefusalReason.FORBIDDEN);
+        return new ForbiddenResponse(message);
+    }
+
+    /** An action that returns a result or is refused with an exception of type {@code E}. */
+    @FunctionalInterface
+    public interface Action<T, E extends Exception> {
+        T execute() throws IOException, E;
+    }
+
+    /** Records and executes an action on behalf of the user who sent the request. */
+    public <T, E extends Exception> T execute(Context ctx, UserAction userAction, Action<T, E> action) throws E {
+        return execute(ctx, Viewer.of(ctx).name(), userAction, action);
+    }
+
+    /**
+     * Records the action and executes it.
+     *
+     * @throws ServiceUnavailableResponse if the audit log could not be written, in which case nothing has changed, or
+     *     if the store did not confirm the change
+     * @throws TooManyRequestsResponse if the user has performed this type of action too often
+     * @throws ConflictResponse if another request changed the same records first
+     * @throws E if the action is refused; the refusal is recorded as well
+     */
+    public <T, E extends Exception> T execute(Context ctx, String user, UserAction userAction, Action<T, E> action)
+            throws E {
+        String address = ctx.req().getRemoteAddr();
+        if (counts.get(userAction.name() + " " + user).incrementAndGet() > MAX_ACTIONS) {
+            audit.actionRefused(user, address, userAction, RefusalReason.TOO_MANY_ACTIONS);
+            throw new TooManyRequestsResponse("Nothing was changed: you have performed this action " + MAX_ACTIONS
+                    + " times within " + WINDOW.toMinutes() + " minutes. Try again later.");
+        }
+        try {
+            audit.recordAction(user, address, userAction);
+        } catch (IOException e) {
+            log.atError()
+                    .addKeyValue("namespace", userAction.namespace())
+                    .addKeyValue("node", userAction.node())
+                    .setCause(e)
+                    .log(
+                            "User {} could not perform {} because the audit log cannot be written",
+                            user,
+                            userAction.name());
+            throw new ServiceUnavailableResponse(
+                    "Nothing was changed: the audit log cannot be written. See the gateway log for details.");
+        }
+        boolean isDone = false;
+        try {
+            T result = action.execute();
+            isDone = true;
+            log.atInfo()
+                    .addKeyValue("namespace", userAction.namespace())
+                    .addKeyValue("node", userAction.node())
+                    .log("User {} performed {}: {}", user, userAction.name(), userAction.details());
+            return result;
+        } catch (WriteConflictException e) {
+            throw new ConflictResponse(WriteConflictException.MESSAGE);
+        } catch (IOException e) {
+            log.atError()
+                    .addKeyValue("namespace", userAction.namespace())
+                    .addKeyValue("node", userAction.node())
+                    .setCause(e)
+                    .log("The store did not confirm the action {} of user {}", userAction.name(), user);
+            throw new ServiceUnavailableResponse(
+                    "The gateway's store did not confirm the change, but it may have been applied anyway."
+                            + " Check the current state, and see the gateway log for details.");
+        } finally {
+            if (!isDone) {
+                audit.actionRefused(user, address, userAction, RefusalReason.FAILED);
+            }
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.rollcall.server.admin.page;
+
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+
+/** Builds the URLs of the pages of a managed namespace. */
+public final class EnrollmentLinks {
+
+    private EnrollmentLinks() {}
+
+    public static String page(String namespace) {
+        return "/namespaces/" + namespace + "/enrollment";
+    }
+
+    public static String revoke(EnrolledIdentity identity) {
+        return path(identity) + "/revoke";
+    }
+
+    public static String forget(EnrolledIdentity identity) {
+        return path(identity) + "/forget";
+    }
+
+    public static String revoke(JoinTokenRecord token) {
+        return "/namespaces/" + token.namespace().name() + "/join-tokens/" + token.id() + "/revoke";
+    }
+
+    /** Returns the URL of the page that follows the progress of a token's node. The token's id is not secret. */
+    public static String progress(JoinTokenRecord token) {
+        return "/connect?namespace=" + token.namespace().name() + "&token=" + token.id();
+    }
+
+    private static String path(EnrolledIdentity identity) {
+        return "/namespaces/" + identity.namespace().name() + "/identities/" + identity.name();
+    }
+}

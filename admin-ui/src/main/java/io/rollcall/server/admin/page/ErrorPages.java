@@ -1,0 +1,78 @@
+package io.rollcall.server.admin.page;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.Header;
+import io.javalin.http.HttpResponseException;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.access.https.Problem;
+import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
+import io.rollcall.server.base.limits.LimitExceededException;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Turns errors into an error page or a JSON response. Stack traces are logged and never sent to the browser. */
+public final class ErrorPages {
+
+    private static final Logger log = LoggerFactory.getLogger(ErrorPages.class);
+
+    private final Pages pages;
+
+    public ErrorPages(Pages pages) {
+        this.pages = pages;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.exception(
+                HttpResponseException.class,
+                (exception, ctx) ->
+                        respond(ctx, HttpStatus.forStatus(exception.getStatus()), userMessage(ctx, exception)));
+        routes.exception(LimitExceededException.class, (exception, ctx) -> {
+            ctx.header(Header.RETRY_AFTER, LimitExceededException.RETRY_AFTER_SECONDS);
+            respond(ctx, HttpStatus.forStatus(exception.getStatus()), userMessage(ctx, exception));
+        });
+        routes.exception(
+                ActionRefusedException.class,
+                (refusal, ctx) -> respond(ctx, HttpStatus.CONFLICT, String.valueOf(refusal.getMessage())));
+        routes.exception(Exception.class, (failure, ctx) -> {
+            Map<String, String> path = ctx.path().contains("/namespaces/") ? ctx.pathParamMap() : Map.of();
+            log.atError()
+                    .addKeyValue("namespace", path.get("name"))
+                    .addKeyValue("node", path.get("id"))
+                    .setCause(failure)
+                    .log("Console request {} {} failed", ctx.method(), ctx.path());
+            respond(ctx, HttpStatus.INTERNAL_SERVER_ERROR, "See the gateway log for details.");
+        });
+    }
+
+    private void respond(Context ctx, HttpStatus status, String message) {
+        if (Problem.isJson(ctx)) {
+            Problem.json(ctx, status, message);
+        } else {
+            ctx.status(status);
+            pages.renderError(ctx, new ErrorReport(status.getCode(), heading(status), message));
+        }
+    }
+
+    private static String heading(HttpStatus status) {
+        return switch (status) {
+            case NOT_FOUND -> "Page not found";
+            case FORBIDDEN -> "Access denied";
+            case INTERNAL_SERVER_ERROR -> "Internal error";
+            default -> status.getMessage();
+        };
+    }
+
+    /**
+     * Returns the message to show on the error page. Javalin's default "Endpoint GET /x not found" is replaced, because
+     * it only repeats the page's heading.
+     */
+    private static String userMessage(Context ctx, HttpResponseException exception) {
+        String noRoute = Problem.isJson(ctx)
+                ? "The API has no route for this method and path. See /api/v1/openapi.yaml."
+                : "There is no page at this URL.";
+        String message = exception.getMessage();
+        return message == null || message.startsWith("Endpoint ") ? noRoute : message;
+    }
+}

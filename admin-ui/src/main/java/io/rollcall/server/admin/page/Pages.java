@@ -1,0 +1,176 @@
+package io.rollcall.server.admin.page;
+
+import gg.jte.Content;
+import gg.jte.ContentType;
+import gg.jte.TemplateEngine;
+import gg.jte.output.StringOutput;
+import io.javalin.http.Context;
+import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.StateFreshness;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.admin.viewer.Viewer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * Renders HTML from precompiled templates. A normal page load returns the whole page. When an open page refreshes
+ * itself, {@link RefreshHandler} returns only the sections ({@link Part}s) that have changed.
+ */
+public final class Pages {
+
+    private final TemplateEngine templates = TemplateEngine.createPrecompiled(
+            null, ContentType.Html, Pages.class.getClassLoader(), "io.rollcall.server.admin.jte");
+    private final Assets assets;
+    private final StateFreshness gateway;
+    private final List<Navigation.Entry> navigation;
+    private final RefreshHandler refreshes;
+
+    /**
+     * @param tick returns a number that increases whenever the pages of users with the given roles need to refresh.
+     *     Each increase invalidates the cached renderings.
+     */
+    public Pages(Assets assets, StateFreshness gateway, boolean isClustered, ToLongFunction<RoleBindings> tick) {
+        this.assets = assets;
+        this.gateway = gateway;
+        this.navigation = Navigation.entries(isClustered);
+        this.refreshes = new RefreshHandler(tick);
+    }
+
+    /**
+     * Renders a page that refreshes automatically. A normal page load gets the whole page, and a refresh request gets
+     * only the sections that have changed.
+     */
+    public void renderLive(Context ctx, Supplier<View> view) {
+        renderLive(ctx, view, output -> {});
+    }
+
+    /**
+     * Like {@link #renderLive(Context, Supplier)}, but adds a private section after the view's first section. Refreshes
+     * are cached and shared between users, so a secret or a CSRF token must be in this section. Only the response to
+     * this request contains it, and a refresh leaves it on screen.
+     */
+    public void renderLive(Context ctx, Supplier<View> view, String privateTemplate, Object privateModel) {
+        renderLive(ctx, view, output -> templates.render(privateTemplate, privateModel, output));
+    }
+
+    private void renderLive(Context ctx, Supplier<View> view, Content privateSection) {
+        if (RefreshHandler.isRefresh(ctx)) {
+            refreshes.respond(ctx, () -> render(Viewer.of(ctx).backend(), view.get()));
+        } else {
+            View page = view.get();
+            RenderedView rendered = render(Viewer.of(ctx).backend(), page);
+            Map<String, Object> parameters = new HashMap<>();
+            parameters.put("layout", layout(ctx, page.title(), page.active(), page.events()));
+            parameters.put("navigation", rendered.navigation().content());
+            parameters.put("banner", rendered.banner().content());
+            parameters.put("revision", rendered.revision().content());
+            parameters.put("api", rendered.api().content());
+            parameters.put("content", rendered.content(privateSection));
+            ctx.html(render("layout.jte", parameters));
+        }
+    }
+
+    /** Renders a page that does not refresh automatically, and highlights "Account" in the navigation bar. */
+    public void renderStatic(Context ctx, String title, String template, Object model) {
+        renderStatic(ctx, title, "account", template, model);
+    }
+
+    /**
+     * Same as {@link #renderStatic(Context, String, String, Object)}, but also shows the "API" menu, which offers a
+     * JSON link or shell command as an alternative to the page.
+     */
+    public void renderStatic(Context ctx, String title, ApiEquivalent api, String template, Object model) {
+        Map<String, Object> parameters = staticPage(ctx, title, "account", template, model);
+        parameters.put("api", api(Viewer.of(ctx).backend(), api).content());
+        ctx.html(render("layout.jte", parameters));
+    }
+
+    /** Renders a page without the navigation bar, for users who are not signed in. */
+    public void renderPlain(Context ctx, String title, String template, Object model) {
+        Content content = output -> templates.render(template, model, output);
+        ctx.html(render(
+                "plain.jte",
+                Map.of("title", title, "assets", assets, "banner", banner().content(), "content", content)));
+    }
+
+    void renderError(Context ctx, ErrorReport report) {
+        if (PageUser.of(ctx).isPresent()) {
+            renderStatic(ctx, report.heading(), "", "error.jte", report);
+        } else {
+            renderPlain(ctx, report.heading(), "error.jte", report);
+        }
+    }
+
+    /**
+     * Renders a page that does not refresh automatically. {@code active} is the key of the navigation entry to
+     * highlight.
+     */
+    public void renderStatic(Context ctx, String title, String active, String template, Object model) {
+        ctx.html(render("layout.jte", staticPage(ctx, title, active, template, model)));
+    }
+
+    /**
+     * Returns a mutable map of the parameters that {@code layout.jte} needs to render a page that does not refresh
+     * automatically.
+     */
+    private Map<String, Object> staticPage(Context ctx, String title, String active, String template, Object model) {
+        Map<String, Object> parameters = new HashMap<>();
+        parameters.put("layout", layout(ctx, title, active, ""));
+        parameters.put(
+                "navigation", navigation(Viewer.of(ctx).backend(), active).content());
+        parameters.put("banner", banner().content());
+        parameters.put("content", (Content) output -> templates.render(template, model, output));
+        return parameters;
+    }
+
+    private RenderedView render(ConsoleBackend backend, View view) {
+        return new RenderedView(
+                navigation(backend, view.active()),
+                banner(),
+                render(new Part("live-revision", "part/revision.jte", view.revision())),
+                api(backend, view.api()),
+                view.parts().stream().map(this::render).toList());
+    }
+
+    private RenderedPart navigation(ConsoleBackend backend, String active) {
+        return render(new Part("nav", "part/nav.jte", NavigationModel.of(navigation, active, backend.namespaces())));
+    }
+
+    /** A gateway that is behind shows only an error page, which needs no banner. */
+    private RenderedPart banner() {
+        return render(new Part("stale", "part/stale.jte", gateway.isBehind() ? Duration.ZERO : gateway.stateAge()));
+    }
+
+    private RenderedPart render(Part part) {
+        StringOutput output = new StringOutput();
+        templates.render(part.template(), part.model(), output);
+        return RenderedPart.of(part.id(), output.toString().strip());
+    }
+
+    private RenderedPart api(ConsoleBackend backend, ApiEquivalent api) {
+        String html = render("part/api.jte", Map.of("api", api, "gateway", backend.gateway()));
+        return RenderedPart.of("api-commands", html.strip());
+    }
+
+    private String render(String template, Map<String, Object> parameters) {
+        StringOutput output = new StringOutput();
+        templates.render(template, parameters, output);
+        return output.toString();
+    }
+
+    private PageLayout layout(Context ctx, String title, String active, String events) {
+        PageUser user = PageUser.of(ctx).orElseThrow();
+        return new PageLayout(
+                assets,
+                title,
+                active,
+                user.displayName(),
+                user.csrf(),
+                events,
+                Viewer.of(ctx).backend().gateway().version());
+    }
+}

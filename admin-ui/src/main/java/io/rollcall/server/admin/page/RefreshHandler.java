@@ -1,0 +1,106 @@
+package io.rollcall.server.admin.page;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.javalin.http.ContentType;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import io.javalin.http.Header;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.admin.viewer.Viewer;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * Responds to refresh requests from open pages. A page consists of sections called parts. The browser sends the hashes
+ * of the parts that it shows, and the response contains only the parts that have changed.
+ *
+ * <pre>
+ *   refresh request ──► rendered page ──────────────────► compressed changed parts ──► response
+ *                       cached by URL, roles and tick     cached by set of parts
+ * </pre>
+ *
+ * <p>The tick is a counter that increases whenever open pages are signaled to refresh. All browsers refresh right after
+ * the same signal, so one rendering per tick serves all users who have the same roles. The cached page cannot miss a
+ * signaled change, because the page is rendered after the tick has increased. Thread-safe.
+ */
+final class RefreshHandler {
+
+    /**
+     * The maximum size of each of the two caches below. Rendered pages are measured in characters, and compressed
+     * responses in bytes.
+     */
+    private static final long MAX_CACHE_WEIGHT = 8L << 20;
+
+    /** The request header with the space-separated hashes of the page sections that the browser currently shows. */
+    private static final String SHOWN_PARTS_HEADER = "Shown-Parts";
+
+    private final Cache<RenderKey, RenderedView> rendered = Caffeine.newBuilder()
+            .maximumWeight(MAX_CACHE_WEIGHT)
+            .weigher((RenderKey renderKey, RenderedView view) -> renderKey.url().length() + view.length())
+            .build();
+    private final Cache<ResponseKey, byte[]> compressed = Caffeine.newBuilder()
+            .maximumWeight(MAX_CACHE_WEIGHT)
+            .weigher((ResponseKey responseKey, byte[] bytes) ->
+                    responseKey.renderKey().url().length() + bytes.length)
+            .build();
+    private final ToLongFunction<RoleBindings> tick;
+
+    /** @param tick returns a number that increases whenever the pages of users with the given roles need to refresh */
+    RefreshHandler(ToLongFunction<RoleBindings> tick) {
+        this.tick = tick;
+    }
+
+    /**
+     * The cache key of a rendered page: the user's roles, the path with its query string, and the tick (the count of
+     * refresh signals so far).
+     */
+    private record RenderKey(RoleBindings access, String url, long tick) {}
+
+    /**
+     * The cache key of a compressed response: the key of the rendered page, and the hashes of the page sections that
+     * the response includes.
+     */
+    private record ResponseKey(RenderKey renderKey, List<String> hashes) {}
+
+    /** Returns whether the request is a refresh of an open page rather than a full page load. */
+    static boolean isRefresh(Context ctx) {
+        return ctx.method().equals(HandlerType.GET) && "true".equals(ctx.header("HX-Request"));
+    }
+
+    void respond(Context ctx, Supplier<RenderedView> view) {
+        RoleBindings access = Viewer.of(ctx).access();
+        RenderKey renderKey = new RenderKey(access, ctx.path() + "?" + ctx.queryString(), tick.applyAsLong(access));
+        String shown = ctx.header(SHOWN_PARTS_HEADER);
+        Set<String> hashes = shown == null ? Set.of() : Set.copyOf(List.of(shown.split(" ")));
+        List<RenderedPart> changed = rendered.get(renderKey, key -> view.get()).without(hashes);
+        ctx.contentType(ContentType.TEXT_HTML);
+        String accepted = ctx.header(Header.ACCEPT_ENCODING);
+        if (accepted != null && accepted.contains("gzip")) {
+            ResponseKey responseKey = new ResponseKey(
+                    renderKey, changed.stream().map(RenderedPart::hash).toList());
+            // Setting this header stops Javalin from compressing the body again.
+            ctx.header(Header.CONTENT_ENCODING, "gzip");
+            ctx.result(compressed.get(responseKey, key -> gzip(RenderedPart.replacements(changed))));
+        } else {
+            ctx.result(RenderedPart.replacements(changed));
+        }
+    }
+
+    private static byte[] gzip(String text) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (GZIPOutputStream gzip = new GZIPOutputStream(bytes)) {
+            gzip.write(text.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException("in-memory compression failed", e);
+        }
+        return bytes.toByteArray();
+    }
+}

@@ -1,0 +1,40 @@
+package io.rollcall.server.admin.page;
+
+import io.rollcall.server.admin.ConsoleBackend.GatewayView;
+
+/**
+ * Formats the shell commands that the "API" menu shows as alternatives to a page. The commands use the relative
+ * credential paths of the identity guide, such as {@code alpha/node-1}.
+ */
+public final class ShellCommand {
+    private ShellCommand() {}
+
+    /**
+     * Returns a command that runs with the credentials of the namespace's operator.
+     *
+     * @param subcommand the subcommand and its arguments
+     * @param gateway the address to which nodes connect, as {@code host:port}
+     */
+    public static String of(String subcommand, String gateway, String namespace) {
+        return format(subcommand, gateway, namespace + "/operator-admin");
+    }
+
+    /** Returns a {@code rollcall} command line that authenticates with the credentials of node {@code id}. */
+    public static String ofNode(String subcommand, String gateway, String namespace, int id) {
+        return format(subcommand, gateway, namespace + "/node-" + id);
+    }
+
+    /**
+     * Returns a curl command that fetches a page's JSON with the API token in {@code $TOKEN}.
+     *
+     * @param path the API path, including its query string
+     */
+    public static String curl(String path, GatewayView gateway) {
+        return "curl --cacert gateway/ca.pem -H \"Authorization: Bearer $TOKEN\" 'https://" + gateway.consoleAddress()
+                + path + "'";
+    }
+
+    private static String format(String subcommand, String gateway, String member) {
+        return "rollcall " + subcommand + " --target " + gateway + " --credentials " + member;
+    }
+}

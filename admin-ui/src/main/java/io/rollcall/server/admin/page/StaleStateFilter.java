@@ -1,0 +1,73 @@
+package io.rollcall.server.admin.page;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import io.javalin.http.Header;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.access.https.MonitoringEndpoint;
+import io.rollcall.server.access.https.Problem;
+import io.rollcall.server.admin.StateFreshness;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Handles requests while the gateway's state is stale (R2). API responses then carry the age of the state in the
+ * {@code Age} header (RFC 9111 §5.1).
+ *
+ * <p>If the gateway is also behind, it may have missed the removal of an account or an API token (I2). This filter
+ * therefore runs before authentication and responds with 503. Only assets and monitoring endpoints stay available.
+ */
+public final class StaleStateFilter {
+    private static final String RETRY_SECONDS = "5";
+    private static final String BEHIND_MESSAGE =
+            "This gateway has lost contact with etcd, and another gateway has newer data. Use the console of another"
+                    + " gateway, or restore this gateway's connection to etcd.";
+
+    private final StateFreshness gateway;
+    private final Pages pages;
+    private final List<MonitoringEndpoint> monitoring;
+
+    public StaleStateFilter(StateFreshness gateway, Pages pages, List<MonitoringEndpoint> monitoring) {
+        this.gateway = gateway;
+        this.pages = pages;
+        this.monitoring = monitoring;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.before(this::check);
+    }
+
+    private void check(Context ctx) {
+        Duration age = gateway.stateAge();
+        if (!age.isZero() && Problem.isJson(ctx)) {
+            ctx.header(Header.AGE, Long.toString(age.toSeconds()));
+        }
+        if (gateway.isBehind() && !ctx.path().startsWith("/assets/") && !isAcceptedByMonitoring(ctx)) {
+            refuse(ctx);
+        }
+    }
+
+    private boolean isAcceptedByMonitoring(Context ctx) {
+        return monitoring.stream()
+                .anyMatch(endpoint -> endpoint.paths().contains(ctx.path())
+                        && endpoint.caller(ctx.header(Header.AUTHORIZATION)).isPresent());
+    }
+
+    private void refuse(Context ctx) {
+        HttpStatus status = HttpStatus.SERVICE_UNAVAILABLE;
+        ctx.status(status).header(Header.RETRY_AFTER, RETRY_SECONDS).skipRemainingHandlers();
+        // Prometheus retries on the same connection, so a load balancer would never send it to another gateway.
+        ctx.header(Header.CONNECTION, "close");
+        if (Problem.isJson(ctx)) {
+            Problem.json(ctx, status, BEHIND_MESSAGE);
+        } else if (RefreshHandler.isRefresh(ctx)) {
+            ctx.header("HX-Refresh", "true"); // The open page reloads, which replaces its old data with the error.
+        } else {
+            if (ctx.method().equals(HandlerType.GET)) {
+                ctx.header("Refresh", RETRY_SECONDS); // The browser returns to the page once the gateway has recovered.
+            }
+            pages.renderError(ctx, new ErrorReport(status.getCode(), "Gateway out of date", BEHIND_MESSAGE));
+        }
+    }
+}

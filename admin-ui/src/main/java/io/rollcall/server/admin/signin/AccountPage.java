@@ -1,0 +1,109 @@
+package io.rollcall.server.admin.signin;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.ConsoleAudit;
+import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
+import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.admin.accounts.Account;
+import io.rollcall.server.admin.accounts.Accounts;
+import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.page.Formats;
+import io.rollcall.server.admin.page.Pages;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Serves {@code /account}, where users see their roles and change their password. Changing the password ends all of the
+ * user's other sessions.
+ */
+public final class AccountPage {
+
+    static final String PATH = "/account";
+
+    private final Accounts accounts;
+    private final Sessions sessions;
+    private final FailureCounter failures;
+    private final Pages pages;
+    private final ConsoleAudit audit;
+    private final AuditedActions actions;
+
+    public AccountPage(
+            Accounts accounts,
+            Sessions sessions,
+            Ticker ticker,
+            Pages pages,
+            ConsoleAudit audit,
+            AuditedActions actions) {
+        this.accounts = accounts;
+        this.sessions = sessions;
+        this.failures = new FailureCounter(ticker, SignInLimiter.FREE_ATTEMPTS_PER_ACCOUNT);
+        this.pages = pages;
+        this.audit = audit;
+        this.actions = actions;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.get(PATH, ctx -> show(ctx, ""));
+        routes.post(PATH, this::change);
+    }
+
+    private void change(Context ctx) {
+        BrowserSession session = BrowserSession.of(ctx);
+        NewPassword newPassword = NewPassword.from(ctx);
+        Optional<String> refusal = newPassword.validate().or(() -> checkCurrentPassword(ctx, session));
+        if (refusal.isPresent()) {
+            ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
+            show(ctx, refusal.get());
+            return;
+        }
+        Account changed = actions.execute(
+                ctx,
+                session.user(),
+                UserAction.CHANGE_PASSWORD,
+                () -> accounts.choosePassword(session.user(), session.version(), newPassword.text()));
+        sessions.begin(changed).ifPresent(cookie -> SessionCookie.set(ctx, cookie, changed));
+        ctx.redirect(PATH, HttpStatus.SEE_OTHER);
+    }
+
+    /**
+     * Verifies the user's current password, so that someone with access to a signed-in browser cannot take over the
+     * account. Returns an error message, or empty if the password is correct.
+     */
+    private Optional<String> checkCurrentPassword(Context ctx, BrowserSession session) {
+        String address = ctx.req().getRemoteAddr();
+        // Rate-limit password attempts per session instead of per IP address, so that an attacker with a stolen session
+        // cannot bypass the limit by using many addresses. A limit per account would let that attacker prevent the
+        // user from changing the password.
+        Optional<Duration> wait = failures.attempt(session.id());
+        if (wait.isPresent()) {
+            audit.actionRefused(session.user(), address, UserAction.CHANGE_PASSWORD, RefusalReason.TOO_MANY_ATTEMPTS);
+            return Optional.of("Too many wrong passwords. Try again in " + Formats.duration(wait.get()) + ".");
+        }
+        String current = Objects.requireNonNullElse(ctx.formParam("password"), "");
+        if (accounts.verify(session.user(), current, true).isEmpty()) {
+            audit.actionRefused(session.user(), address, UserAction.CHANGE_PASSWORD, RefusalReason.WRONG_PASSWORD);
+            return Optional.of("The current password is wrong.");
+        }
+        failures.refund(session.id(), 1);
+        return Optional.empty();
+    }
+
+    private void show(Context ctx, String refusal) {
+        BrowserSession session = BrowserSession.of(ctx);
+        pages.renderStatic(
+                ctx,
+                "Account",
+                "account.jte",
+                new AccountForm(
+                        session.user(),
+                        session.csrf(),
+                        session.access().describe(),
+                        session.access().canManageAccounts(),
+                        session.hasPassword(),
+                        refusal));
+    }
+}

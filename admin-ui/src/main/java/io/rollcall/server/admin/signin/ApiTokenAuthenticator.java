@@ -1,0 +1,86 @@
+package io.rollcall.server.admin.signin;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.javalin.http.Context;
+import io.javalin.http.Header;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.access.https.ClientNetwork;
+import io.rollcall.server.access.https.Problem;
+import io.rollcall.server.admin.ConsoleAudit;
+import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
+import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.accounts.ApiToken;
+import io.rollcall.server.admin.accounts.ApiTokens;
+import io.rollcall.server.admin.viewer.Viewer;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Authenticates requests that carry an API token. Such requests need no CSRF token, because an API token, unlike a
+ * cookie, is never sent automatically by a browser.
+ */
+public final class ApiTokenAuthenticator {
+
+    private final ApiTokens tokens;
+    private final ConsoleBackend gateway;
+    private final ConsoleAudit audit;
+    private final FailureCounter failures;
+
+    public ApiTokenAuthenticator(ApiTokens tokens, ConsoleBackend gateway, ConsoleAudit audit, Ticker ticker) {
+        this.tokens = tokens;
+        this.gateway = gateway;
+        this.audit = audit;
+        this.failures = new FailureCounter(ticker, SignInLimiter.FREE_ATTEMPTS_PER_NETWORK);
+    }
+
+    /**
+     * Verifies the API token and attaches a {@link Viewer} to the request. The viewer has the token's name and roles.
+     * Refuses the request if the token is invalid.
+     */
+    void authenticate(Context ctx, String secret) {
+        Optional<ApiToken> found = tokens.find(secret);
+        if (found.isPresent()) {
+            ApiToken token = found.get();
+            Viewer.of(
+                            token.userName(),
+                            token.access(),
+                            gateway,
+                            // A token loses a role when a namespace is deleted, which must close its event streams.
+                            () -> tokens.find(secret).equals(found),
+                            tokens.conditions(secret))
+                    .attachTo(ctx);
+        } else {
+            ctx.header(Header.WWW_AUTHENTICATE, "Bearer");
+            Problem.json(ctx, recordFailure(ctx), "This API token is unknown or has expired.");
+            ctx.skipRemainingHandlers();
+        }
+    }
+
+    /**
+     * Returns whether the secret is that of a valid API token which has a role in all namespaces. Returns false while
+     * the gateway is behind, because the token may have been removed at another gateway (I2).
+     */
+    public boolean isValidForAllNamespaces(String secret) {
+        return !gateway.isBehind()
+                && tokens.find(secret)
+                        .filter(token -> token.access().canViewAll())
+                        .isPresent();
+    }
+
+    /**
+     * Counts and audits an invalid token, and returns the status for the response: 401, or 429 if the client's network
+     * has presented too many invalid tokens. Valid tokens are never delayed, because one client with an expired token
+     * would otherwise lock out all clients at its address.
+     */
+    public HttpStatus recordFailure(Context ctx) {
+        String address = ctx.req().getRemoteAddr();
+        Optional<Duration> wait = failures.attempt(ClientNetwork.of(address));
+        if (wait.isEmpty()) {
+            audit.signInRefused("", address, RefusalReason.UNKNOWN_TOKEN);
+            return HttpStatus.UNAUTHORIZED;
+        }
+        audit.signInRefused("", address, RefusalReason.TOO_MANY_ATTEMPTS);
+        ctx.header("Retry-After", Long.toString(FailureCounter.seconds(wait.get())));
+        return HttpStatus.TOO_MANY_REQUESTS;
+    }
+}

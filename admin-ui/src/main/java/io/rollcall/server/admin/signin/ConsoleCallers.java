@@ -1,0 +1,45 @@
+package io.rollcall.server.admin.signin;
+
+import io.rollcall.server.access.https.BearerHeader;
+import io.rollcall.server.access.https.CallerIdentifier;
+import io.rollcall.server.access.https.MonitoringEndpoint;
+import io.rollcall.server.admin.accounts.ApiTokens;
+import io.rollcall.server.base.limits.Requester;
+import java.util.List;
+import java.util.Optional;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.server.Request;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines whose limits apply to a console request, before the request is given a thread. {@link AuthFilter} decides
+ * later whether the credentials permit the request.
+ */
+public record ConsoleCallers(Sessions sessions, ApiTokens tokens, List<MonitoringEndpoint> monitoring)
+        implements CallerIdentifier {
+
+    @Override
+    public Requester identify(Request request) {
+        String path = String.valueOf(request.getHttpURI().getPath());
+        String authorization = request.getHeaders().get(HttpHeader.AUTHORIZATION);
+        return monitoring.stream()
+                .filter(endpoint -> endpoint.paths().contains(path))
+                .findFirst()
+                .flatMap(endpoint -> endpoint.caller(authorization))
+                .or(() -> apiToken(authorization))
+                .or(() -> session(request).map(BrowserSession::caller))
+                .orElse(Requester.ANONYMOUS);
+    }
+
+    private Optional<Requester> apiToken(@Nullable String authorization) {
+        return BearerHeader.token(authorization).flatMap(tokens::find).map(token -> token.access()
+                .caller(token.userName()));
+    }
+
+    private Optional<BrowserSession> session(Request request) {
+        return Request.getCookies(request).stream()
+                .filter(cookie -> cookie.getName().equals(SessionCookie.NAME))
+                .findFirst()
+                .flatMap(cookie -> sessions.peek(cookie.getValue()));
+    }
+}

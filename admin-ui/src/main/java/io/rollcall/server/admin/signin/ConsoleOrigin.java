@@ -1,0 +1,48 @@
+package io.rollcall.server.admin.signin;
+
+import io.javalin.http.BadRequestResponse;
+import io.javalin.http.Context;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines the console's own origin. Headers such as {@code X-Forwarded-Host} are ignored, because any client can
+ * send them.
+ *
+ * @param external the value of {@code console-url}, or empty if the origin is taken from each request
+ */
+public record ConsoleOrigin(Optional<URI> external) {
+
+    private static final int HTTPS_PORT = 443;
+
+    /** Returns the absolute URI under which browsers reach a path of the console. */
+    URI resolve(Context ctx, String path) {
+        try {
+            return new URI(external.map(URI::toString).orElseGet(() -> requested(ctx)) + path);
+        } catch (URISyntaxException e) {
+            throw new BadRequestResponse("The request's host name is invalid.");
+        }
+    }
+
+    /**
+     * Returns whether an {@code Origin} header names this console. The requested origin is accepted as well as the
+     * external one, so that administrators can still use the console directly while the proxy is down.
+     */
+    boolean matches(Context ctx, @Nullable String origin) {
+        return requested(ctx).equals(origin)
+                || external.filter(url -> url.toString().equals(origin)).isPresent();
+    }
+
+    /** Returns whether the request names another host than the external URL. A proxy may have replaced the host. */
+    boolean differsFromRequest(Context ctx) {
+        return external.filter(url -> !url.toString().equals(requested(ctx))).isPresent();
+    }
+
+    /** Builds the origin from the server name and port, because HTTP/2 has no Host header. */
+    private static String requested(Context ctx) {
+        int port = ctx.req().getServerPort();
+        return "https://" + ctx.req().getServerName() + (port == HTTPS_PORT ? "" : ":" + port);
+    }
+}

@@ -1,0 +1,77 @@
+package io.rollcall.server.admin.signin;
+
+import io.rollcall.server.admin.accounts.Secrets;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.StoredRecords;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Authenticates cookie values with HMAC-SHA256. The key is kept in the {@link RecordStore}, so a cookie is valid after
+ * a restart and at every gateway of a gateway cluster. Thread-safe.
+ */
+final class CookieSigner {
+
+    private static final String ALGORITHM = "HmacSHA256";
+    private static final String RECORD = "oidc";
+
+    private final StoredRecords<Key> keys;
+    private final SecureRandom random;
+
+    /** This record is stored as JSON, so renaming its component changes the stored format. */
+    private record Key(String secret) {
+        @Override
+        public String toString() {
+            return "Key[hidden]";
+        }
+    }
+
+    /** @throws IOException if the store is unreadable or corrupt */
+    CookieSigner(RecordStore store, SecureRandom random) throws IOException {
+        this.keys = new StoredRecords<>(store, RecordStore.Kind.COOKIE_KEY, Key.class);
+        this.random = random;
+        key();
+    }
+
+    /** Returns the key, and creates it if it is missing, as it is after etcd has been restored from an old snapshot. */
+    private Key key() {
+        if (keys.get(RECORD).isEmpty()) {
+            // This write has no effect if another thread or gateway stores its key first.
+            keys.replaceBestEffort(RECORD, null, new Key(Secrets.generate(random)), List.of());
+        }
+        return keys.get(RECORD).orElseThrow();
+    }
+
+    /** Returns the value that was passed to {@link #sign}, or empty if the signature is missing or wrong. */
+    Optional<String> verify(String signed) {
+        String value = signed.substring(signed.indexOf('.') + 1);
+        return MessageDigest.isEqual(bytes(sign(value)), bytes(signed)) ? Optional.of(value) : Optional.empty();
+    }
+
+    /** Returns the value, preceded by its signature and a dot. */
+    String sign(String value) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(hmac(key().secret(), value)) + "." + value;
+    }
+
+    static byte[] hmac(String key, String value) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(bytes(key), ALGORITHM));
+            return mac.doFinal(bytes(value));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(ALGORITHM + " is not available in this JDK", e);
+        }
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,49 @@
+package io.rollcall.server.admin.signin;
+
+import io.javalin.http.Context;
+import io.javalin.http.Cookie;
+import io.javalin.http.SameSite;
+import io.rollcall.server.admin.accounts.Account;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Optional;
+
+/**
+ * Proves that a browser has signed in to an account before (OWASP, "Slow Down Online Guessing Attacks with Device
+ * Cookies"). Such a browser has its own count of failed sign-ins, so an attacker behind the same proxy or NAT cannot
+ * lock the user out. The cookie grants no access.
+ *
+ * <p>The value is an ID and its HMAC. The key is the account's password hash, so the cookie works at every gateway
+ * until the password changes.
+ */
+final class DeviceCookie {
+    private static final String NAME = "__Host-rollcall-device";
+    private static final int MAX_AGE_SECONDS = (int) Duration.ofDays(365).toSeconds();
+
+    private DeviceCookie() {}
+
+    /** @param id a unique value without dots */
+    static void set(Context ctx, Account account, String id) {
+        ctx.cookie(new Cookie(NAME, sign(account, id), "/", MAX_AGE_SECONDS, true, true, null, SameSite.STRICT));
+    }
+
+    /** Returns the cookie's ID, or empty if the request has no valid cookie for this account. */
+    static Optional<String> read(Context ctx, Account account) {
+        String value = ctx.cookie(NAME);
+        if (value == null) {
+            return Optional.empty();
+        }
+        String id = value.split("\\.", 2)[0];
+        return MessageDigest.isEqual(bytes(value), bytes(sign(account, id))) ? Optional.of(id) : Optional.empty();
+    }
+
+    private static String sign(Account account, String id) {
+        return id + "." + HexFormat.of().formatHex(CookieSigner.hmac(account.password(), id));
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,82 @@
+package io.rollcall.server.admin.signin;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Ticker;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Counts failed attempts by key. After its free attempts, a key must wait 2 s, 4 s, 8 s and so on, up to 15 minutes.
+ * The counts of up to 10,000 keys are kept in memory, each for an hour after the key's last failure. Thread-safe.
+ */
+final class FailureCounter {
+    private static final Duration MAX_DELAY = Duration.ofMinutes(15);
+    private static final Duration RETENTION = Duration.ofHours(1);
+    private static final int MAX_KEYS = 10_000;
+
+    private final Ticker ticker;
+    private final int freeAttempts;
+    private final Cache<String, Failures> failures;
+
+    private record Failures(int count, long blockedUntil) {}
+
+    FailureCounter(Ticker ticker, int freeAttempts) {
+        this.ticker = ticker;
+        this.freeAttempts = freeAttempts;
+        this.failures = Caffeine.newBuilder()
+                .ticker(ticker)
+                .maximumSize(MAX_KEYS)
+                .expireAfterWrite(RETENTION)
+                .build();
+    }
+
+    /**
+     * Returns how long the key must wait, or empty if the attempt is allowed. An allowed attempt counts as a failure
+     * from the moment it starts, so concurrent attempts do not bypass the limit.
+     */
+    synchronized Optional<Duration> attempt(String key) {
+        Optional<Duration> wait = delay(key);
+        if (wait.isEmpty()) {
+            int count = count(key) + 1;
+            failures.put(
+                    key, new Failures(count, ticker.read() + delayAfter(count).toNanos()));
+        }
+        return wait;
+    }
+
+    /** Like {@link #attempt}, but counts nothing. */
+    Optional<Duration> delay(String key) {
+        Failures previous = failures.getIfPresent(key);
+        long wait = previous == null ? 0 : previous.blockedUntil() - ticker.read();
+        return wait > 0 ? Optional.of(Duration.ofNanos(wait)) : Optional.empty();
+    }
+
+    int count(String key) {
+        Failures previous = failures.getIfPresent(key);
+        return previous == null ? 0 : previous.count();
+    }
+
+    /** Subtracts attempts from the key's count, and ends the delay that the last of those attempts started. */
+    synchronized void refund(String key, int attempts) {
+        int remaining = count(key) - attempts;
+        if (remaining > 0) {
+            failures.put(key, new Failures(remaining, ticker.read()));
+        } else {
+            failures.invalidate(key);
+        }
+    }
+
+    private Duration delayAfter(int count) {
+        if (count < freeAttempts) {
+            return Duration.ZERO;
+        }
+        Duration doubled = Duration.ofSeconds(1L << Math.min(count - freeAttempts + 1, 20));
+        return doubled.compareTo(MAX_DELAY) < 0 ? doubled : MAX_DELAY;
+    }
+
+    /** Rounds a delay up to whole seconds, for a {@code Retry-After} header. */
+    static long seconds(Duration wait) {
+        return Math.max(1, wait.plusMillis(999).toSeconds());
+    }
+}

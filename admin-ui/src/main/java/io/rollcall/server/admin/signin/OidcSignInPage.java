@@ -1,0 +1,211 @@
+package io.rollcall.server.admin.signin;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.access.https.ClientNetwork;
+import io.rollcall.server.admin.ConsoleAudit;
+import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
+import io.rollcall.server.admin.oidc.OidcClient;
+import io.rollcall.server.admin.oidc.OidcClient.RedirectUris;
+import io.rollcall.server.admin.oidc.OidcSettings;
+import io.rollcall.server.admin.oidc.OidcSignInException;
+import io.rollcall.server.admin.oidc.OidcUser;
+import io.rollcall.server.admin.oidc.SignInAttempt;
+import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Signs users in through the OIDC provider. {@code /signin/oidc} redirects the browser to the provider. The provider
+ * then redirects the browser back to {@code /signin/oidc/callback}.
+ */
+public final class OidcSignInPage {
+
+    static final String PATH = "/signin/oidc";
+    static final String CALLBACK_PATH = PATH + "/callback";
+
+    /** The paths of the OIDC flow, which do not require a session. */
+    public static final Set<String> PATHS = Set.of(PATH, CALLBACK_PATH);
+
+    private static final Logger log = LoggerFactory.getLogger(OidcSignInPage.class);
+
+    /**
+     * The limit on concurrent OIDC sign-in requests. It prevents an unresponsive provider from tying up all server
+     * threads.
+     */
+    private static final int MAX_CONCURRENT_REQUESTS = 16;
+
+    private final OidcSettings settings;
+    private final OidcClient client;
+    private final ConsoleOrigin origin;
+    private final AttemptCookies attempts;
+    private final Sessions sessions;
+    private final Pages pages;
+    private final ConsoleAudit audit;
+    private final OidcLimiter limiter;
+    private final Semaphore slots = new Semaphore(MAX_CONCURRENT_REQUESTS);
+
+    public OidcSignInPage(
+            OidcSettings settings,
+            ConsoleOrigin origin,
+            AttemptCookies attempts,
+            Sessions sessions,
+            Pages pages,
+            ConsoleAudit audit,
+            Ticker ticker) {
+        this.settings = settings;
+        this.client = new OidcClient(settings);
+        this.origin = origin;
+        this.attempts = attempts;
+        this.sessions = sessions;
+        this.pages = pages;
+        this.audit = audit;
+        this.limiter = new OidcLimiter(ticker);
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.get(PATH, this::start);
+        routes.get(CALLBACK_PATH, this::handleCallback);
+    }
+
+    private void start(Context ctx) {
+        String next = NextPage.sanitize(ctx.queryParam("next"));
+        if (sessions.peek(SessionCookie.read(ctx)).isPresent()) {
+            ctx.redirect(next, HttpStatus.SEE_OTHER); // The user has signed in from another tab in the meantime.
+        } else if (origin.differsFromRequest(ctx) && ctx.queryParam("redirected") == null) {
+            // The attempt's cookie must be set for the host that receives the callback. The parameter prevents a
+            // redirect loop behind a proxy that replaces the Host header.
+            URI external = origin.resolve(ctx, NextPage.withNext(PATH, next) + "&redirected=true");
+            ctx.redirect(external.toString(), HttpStatus.SEE_OTHER);
+        } else {
+            callProvider(ctx, next, () -> redirectToProvider(ctx, next));
+        }
+    }
+
+    private void redirectToProvider(Context ctx, String next) throws IOException {
+        SignInAttempt attempt = attempts.begin(ctx, next);
+        URI authorizationUri = client.authorizationUri(origin.resolve(ctx, CALLBACK_PATH), attempt);
+        limiter.refund(network(ctx));
+        attempts.add(ctx, attempt);
+        ctx.redirect(authorizationUri.toString(), HttpStatus.SEE_OTHER);
+    }
+
+    private void handleCallback(Context ctx) {
+        Optional<SignInAttempt> attempt = attempts.find(ctx);
+        if (attempt.isEmpty()) {
+            audit.signInRefused("", ctx.req().getRemoteAddr(), RefusalReason.OIDC_REFUSED);
+            refuse(
+                    ctx,
+                    HttpStatus.BAD_REQUEST,
+                    "/",
+                    "Sign-in must be completed within ten minutes, in the browser where it started. Try again.");
+            return;
+        }
+        callProvider(ctx, attempt.get().next(), () -> finish(ctx, attempt.get()));
+    }
+
+    private void finish(Context ctx, SignInAttempt attempt) throws IOException, OidcSignInException {
+        attempts.remove(ctx, attempt);
+        RedirectUris uris =
+                new RedirectUris(origin.resolve(ctx, CALLBACK_PATH), origin.resolve(ctx, AuthFilter.SIGN_IN));
+        OidcUser user = client.finish(uris, ctx.queryParam("code"), ctx.queryParam("error"), attempt);
+        String name = Sessions.nameOf(user);
+        String address = ctx.req().getRemoteAddr();
+        Optional<RoleBindings> access = settings.roles().accessFor(user.groups().names());
+        if (access.isEmpty()) {
+            log.atWarn()
+                    .addKeyValue("reason", RefusalReason.NO_ROLE)
+                    .log(
+                            "Refused a console sign-in from {}, because {} (\"{}\") has no role: {}",
+                            address,
+                            name,
+                            user.displayName(),
+                            user.groups().diagnosis());
+            audit.signInRefused(name, address, RefusalReason.NO_ROLE);
+            refuse(
+                    ctx,
+                    HttpStatus.FORBIDDEN,
+                    attempt.next(),
+                    "None of your groups has access to this console. Contact an administrator.");
+            return;
+        }
+        limiter.signedIn(network(ctx));
+        SessionCookie.set(ctx, sessions.begin(user, access.get(), attempt.browser()));
+        log.info("{} (\"{}\") signed in to the console from {}", name, user.displayName(), address);
+        audit.signedInWithOidc(name, user.displayName(), address);
+        // Navigate with a Refresh header instead of a redirect. This request is part of a redirect chain that began at
+        // the provider's site, and browsers do not send the SameSite=Strict session cookie within such a chain.
+        ctx.header("Refresh", "0; url=" + attempt.next());
+        pages.renderPlain(ctx, "Signed in", "signedin.jte", attempt.next());
+    }
+
+    private interface Step {
+        void run() throws IOException, OidcSignInException;
+    }
+
+    /** Runs a step within the limits. Every request to the provider and every log line must pass through here. */
+    private void callProvider(Context ctx, String next, Step step) {
+        String address = ctx.req().getRemoteAddr();
+        if (!slots.tryAcquire()) {
+            refuse(
+                    ctx,
+                    HttpStatus.SERVICE_UNAVAILABLE,
+                    next,
+                    "Too many sign-ins are in progress. Try again in a few seconds.");
+            return;
+        }
+        try {
+            if (limiter.tryAcquire(network(ctx))) {
+                step.run();
+            } else {
+                audit.signInRefused("", address, RefusalReason.TOO_MANY_ATTEMPTS);
+                ctx.header("Retry-After", "1");
+                refuse(
+                        ctx,
+                        HttpStatus.TOO_MANY_REQUESTS,
+                        next,
+                        "Too many failed sign-ins. Try again in a few seconds.");
+            }
+        } catch (OidcSignInException e) {
+            log.atWarn()
+                    .addKeyValue("reason", RefusalReason.OIDC_REFUSED)
+                    .log(
+                            "Refused a sign-in through the OIDC provider {} for the client at {}: {}",
+                            settings.issuer(),
+                            address,
+                            e.getMessage());
+            audit.signInRefused("", address, RefusalReason.OIDC_REFUSED);
+            refuse(
+                    ctx,
+                    HttpStatus.UNAUTHORIZED,
+                    next,
+                    "Single sign-on failed. Try again, or check the gateway's log for the cause.");
+        } catch (IOException e) {
+            log.warn("Sign-in through the OIDC provider {} is unavailable: {}", settings.issuer(), e.getMessage());
+            refuse(
+                    ctx,
+                    HttpStatus.BAD_GATEWAY,
+                    next,
+                    "The OIDC provider is not responding. Try again, or sign in with a password.");
+        } finally {
+            slots.release();
+        }
+    }
+
+    private void refuse(Context ctx, HttpStatus status, String next, String refusal) {
+        ctx.status(status);
+        pages.renderPlain(ctx, "Sign in", "signin.jte", new SignInForm(next, "", refusal, true));
+    }
+
+    private static String network(Context ctx) {
+        return ClientNetwork.of(ctx.req().getRemoteAddr());
+    }
+}

@@ -1,0 +1,273 @@
+package io.rollcall.server.admin.signin;
+
+import io.rollcall.server.admin.accounts.Account;
+import io.rollcall.server.admin.accounts.Accounts;
+import io.rollcall.server.admin.accounts.Secrets;
+import io.rollcall.server.admin.oidc.OidcUser;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.store.records.StoredRecords;
+import java.io.IOException;
+import java.net.URI;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the sessions of signed-in users, at most 20 per user and 1,000 in total. A session ends after 30 minutes
+ * without user activity, 12 hours after sign-in, or when its account changes. Sessions survive a restart. Thread-safe.
+ *
+ * <p>Users can sign in even while the store is unwritable, so that they can investigate the problem. A session created
+ * during that time exists only in memory and is lost on restart.
+ */
+public final class Sessions {
+
+    /**
+     * The prefix that distinguishes the subjects of OIDC users from local account names. Prefixed names are stored in
+     * sessions and in the audit log.
+     */
+    static final String OIDC_USER_PREFIX = "oidc/";
+
+    static final Duration IDLE_TIMEOUT = Duration.ofMinutes(30);
+    static final Duration MAX_LIFETIME = Duration.ofHours(12);
+
+    /** The minimum time between two updates of a session's last-use time. Each update writes to disk. */
+    private static final Duration TOUCH_INTERVAL = Duration.ofMinutes(1);
+
+    private static final int MAX_SESSIONS = 1_000;
+
+    /** The per-user limit prevents one user from evicting the sessions of other users by signing in repeatedly. */
+    private static final int MAX_SESSIONS_PER_USER = 20;
+
+    private static final Comparator<StoredSession> BY_LAST_USE = Comparator.comparing(StoredSession::used);
+
+    private final StoredRecords<StoredSession> sessions;
+    private final Accounts accounts;
+    private final String oidcVersion;
+    private final SecureRandom random;
+    private final Clock clock;
+
+    /**
+     * @param oidcVersion a hash of the OIDC settings, or empty if OIDC is not configured; OIDC sessions that were
+     *     created with a different hash are invalid
+     * @throws IOException if the store is unreadable or corrupt
+     */
+    public Sessions(RecordStore store, Accounts accounts, String oidcVersion, SecureRandom random, Clock clock)
+            throws IOException {
+        this.sessions = new StoredRecords<>(store, RecordStore.Kind.SESSION, StoredSession.class);
+        this.accounts = accounts;
+        this.oidcVersion = oidcVersion;
+        this.random = random;
+        this.clock = clock;
+    }
+
+    /**
+     * A session with its timestamps. This record is stored as JSON, so renaming a component changes the stored format.
+     *
+     * @param used the time of the user's last request, accurate to one minute
+     */
+    private record StoredSession(BrowserSession session, Instant began, Instant used) {}
+
+    /**
+     * Creates a session for an account.
+     *
+     * @return the value of the session cookie, or empty if the account has changed since it was read, for example
+     *     because its password was reset while the old password was being checked
+     */
+    Optional<String> begin(Account account) {
+        return begin(
+                account.name(),
+                (id, csrf) -> new BrowserSession(
+                        id,
+                        account.name(),
+                        csrf,
+                        account.access(),
+                        account.version(),
+                        account.hasOneTimePassword(),
+                        null));
+    }
+
+    /**
+     * Creates a session for an OIDC user, who has no console account. If the user has just signed in from another tab
+     * of the same browser, the new cookie overwrites that tab's cookie. The new session therefore replaces that tab's
+     * session and inherits its CSRF token, so that the forms in both tabs work.
+     *
+     * @return the value of the session cookie
+     */
+    synchronized String begin(OidcUser user, RoleBindings access, String browser) {
+        String name = nameOf(user);
+        Optional<BrowserSession> replaced = sessions.all().stream()
+                .map(StoredSession::session)
+                .filter(session -> session.user().equals(name) && session.isFromBrowser(browser))
+                .findFirst();
+        replaced.ifPresent(this::end);
+        BrowserSession.Oidc oidc = new BrowserSession.Oidc(
+                user.displayName(),
+                browser,
+                user.signOutUri().map(URI::toString).orElse(null));
+        return begin(
+                        name,
+                        (id, csrf) -> new BrowserSession(
+                                id,
+                                name,
+                                replaced.map(BrowserSession::csrf).orElse(csrf),
+                                access,
+                                oidcVersion,
+                                false,
+                                oidc))
+                .orElseThrow();
+    }
+
+    /** Returns whether the name is that of an OIDC user, who has no console account. */
+    public static boolean isOidcUser(String user) {
+        return user.startsWith(OIDC_USER_PREFIX);
+    }
+
+    /** Returns the name that identifies an OIDC user in sessions, limits and the audit log. */
+    static String nameOf(OidcUser user) {
+        return OIDC_USER_PREFIX + user.subject();
+    }
+
+    private Optional<String> begin(String user, BiFunction<String, String, BrowserSession> factory) {
+        evict(user);
+        String cookie = Secrets.generate(random);
+        BrowserSession session = factory.apply(Secrets.fingerprint(cookie), Secrets.generate(random));
+        Instant now = clock.instant();
+        return sessions.replaceBestEffort(session.id(), null, new StoredSession(session, now, now), conditions(session))
+                ? Optional.of(cookie)
+                : Optional.empty();
+    }
+
+    /** Returns the write conditions that hold as long as the user's account is the same as at sign-in. */
+    List<Change> conditions(BrowserSession session) {
+        return session.hasPassword() ? List.of(accounts.hasVersion(session.user(), session.version())) : List.of();
+    }
+
+    /** Returns the session for this cookie and resets its idle timer. */
+    Optional<BrowserSession> use(@Nullable String cookie) {
+        Optional<StoredSession> found = find(cookie);
+        Instant now = clock.instant();
+        found.filter(stored -> !now.isBefore(stored.used().plus(TOUCH_INTERVAL)))
+                .ifPresent(stored -> resetIdleTimer(stored, now));
+        return found.map(StoredSession::session);
+    }
+
+    /** Updates the session's last-use time, unless a concurrent request has updated or ended the session. */
+    private void resetIdleTimer(StoredSession stored, Instant now) {
+        sessions.replaceBestEffort(
+                stored.session().id(), stored, new StoredSession(stored.session(), stored.began(), now), List.of());
+    }
+
+    /**
+     * Returns the session for this cookie without resetting its idle timer. Used for requests that an open page sends
+     * automatically.
+     */
+    Optional<BrowserSession> peek(@Nullable String cookie) {
+        return find(cookie).map(StoredSession::session);
+    }
+
+    /**
+     * Returns whether the session is still valid. A session becomes invalid when it is ended, when it expires, or when
+     * the user's account changes. An OIDC user's session also becomes invalid when the OIDC settings change.
+     */
+    boolean isValid(BrowserSession session) {
+        return sessions.get(session.id()).filter(this::isValid).isPresent();
+    }
+
+    /** Ends a session, even if a concurrent request updates the session's last-use time. */
+    void end(BrowserSession session) {
+        Optional<StoredSession> stored;
+        do {
+            stored = sessions.get(session.id());
+        } while (stored.isPresent() && !remove(stored.get()));
+    }
+
+    /**
+     * Ends the sessions that have a role in a deleted namespace. An OIDC user keeps the roles from the sign-in, and so
+     * has to sign in again with the current groups.
+     */
+    public void endAllIn(String namespace, List<Change> conditions) throws IOException {
+        sessions.removeAll(stored -> stored.session().access().hasRoleIn(namespace), conditions);
+    }
+
+    private boolean remove(StoredSession stored) {
+        return sessions.replaceBestEffort(stored.session().id(), stored, null, List.of());
+    }
+
+    private Optional<StoredSession> find(@Nullable String cookie) {
+        return cookie == null
+                ? Optional.empty()
+                : sessions.get(Secrets.fingerprint(cookie)).filter(this::isValid);
+    }
+
+    private boolean isValid(StoredSession stored) {
+        BrowserSession session = stored.session();
+        return !isExpired(stored) && version(session.user()).equals(session.version());
+    }
+
+    private boolean isExpired(StoredSession stored) {
+        Instant now = clock.instant();
+        return !now.isBefore(stored.used().plus(IDLE_TIMEOUT))
+                || !now.isBefore(stored.began().plus(MAX_LIFETIME));
+    }
+
+    /**
+     * Returns the version that a session of this user must have to be valid. For an OIDC user, this is the hash of the
+     * OIDC settings. For any other user, it is the current version of the user's account. The two kinds of user cannot
+     * be confused, because an OIDC user's name contains a slash and an account name cannot.
+     */
+    private String version(String user) {
+        return isOidcUser(user)
+                ? oidcVersion
+                : accounts.find(user).map(Account::version).orElse("");
+    }
+
+    /**
+     * Frees capacity before a new session is created for {@code user}. Removes all expired sessions, and evicts the
+     * least recently used session if the per-user or total limit has been reached. A session with an unknown account
+     * version is kept, because this gateway may not have received the account's latest change yet.
+     */
+    private synchronized void evict(String user) {
+        sessions.matching(this::isExpired).values().forEach(this::remove);
+        List<StoredSession> own = sessions.all().stream()
+                .filter(stored -> stored.session().user().equals(user))
+                .toList();
+        if (own.size() >= MAX_SESSIONS_PER_USER) {
+            end(Collections.min(own, BY_LAST_USE).session());
+        }
+        List<StoredSession> all = List.copyOf(sessions.all());
+        if (all.size() >= MAX_SESSIONS) {
+            end(Collections.min(all, busiestNamespaceFirst(all).thenComparing(BY_LAST_USE))
+                    .session());
+        }
+    }
+
+    /**
+     * Orders sessions by the number of sessions in their namespace, so that a tenant with many users evicts only its
+     * own sessions (I4). A user with several namespaces is ranked by the namespace that has the fewest sessions.
+     */
+    private static Comparator<StoredSession> busiestNamespaceFirst(List<StoredSession> all) {
+        Map<String, Integer> counts = new HashMap<>();
+        all.forEach(stored -> namespaces(stored).forEach(name -> counts.merge(name, 1, Integer::sum)));
+        return Comparator.comparingInt((StoredSession stored) -> namespaces(stored).stream()
+                        .mapToInt(name -> counts.getOrDefault(name, 0))
+                        .min()
+                        .orElseThrow())
+                .reversed();
+    }
+
+    private static Set<String> namespaces(StoredSession stored) {
+        return stored.session().caller().namespaces();
+    }
+}

@@ -1,0 +1,159 @@
+package io.rollcall.server.admin.signin;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.access.https.ClientNetwork;
+import io.rollcall.server.admin.ConsoleAudit;
+import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
+import io.rollcall.server.admin.accounts.Account;
+import io.rollcall.server.admin.accounts.Accounts;
+import io.rollcall.server.admin.accounts.PasswordHasher;
+import io.rollcall.server.admin.page.Formats;
+import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.signin.SignInLimiter.Client;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Signs users in and out. Each sign-in creates a new session, which prevents session fixation. */
+public final class SignInPage {
+
+    private static final Logger log = LoggerFactory.getLogger(SignInPage.class);
+    private static final int MAX_NAME_LENGTH = 64;
+    private static final String PASSWORD_EXPIRED =
+            "This one-time password has expired. Ask an administrator to reset it."
+                    + " For the user admin, run rollcall-gateway reset-admin-password on the gateway's machine.";
+
+    private final Accounts accounts;
+    private final Sessions sessions;
+    private final SignInLimiter limiter;
+    private final Pages pages;
+    private final ConsoleAudit audit;
+    private final boolean isOidcEnabled;
+
+    public SignInPage(
+            Accounts accounts,
+            Sessions sessions,
+            Ticker ticker,
+            Pages pages,
+            ConsoleAudit audit,
+            boolean isOidcEnabled) {
+        this.accounts = accounts;
+        this.sessions = sessions;
+        this.limiter = new SignInLimiter(ticker);
+        this.pages = pages;
+        this.audit = audit;
+        this.isOidcEnabled = isOidcEnabled;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.get(AuthFilter.SIGN_IN, this::showForm);
+        routes.post(AuthFilter.SIGN_IN, this::signIn);
+        routes.post(AuthFilter.SIGN_OUT, this::signOut);
+    }
+
+    private void showForm(Context ctx) {
+        String next = NextPage.sanitize(ctx.queryParam("next"));
+        if (BrowserSession.isPresent(ctx)) {
+            ctx.redirect(next, HttpStatus.SEE_OTHER);
+            return;
+        }
+        show(ctx, next, "", "");
+    }
+
+    private void signIn(Context ctx) {
+        String user = normalizeName(Parameters.formValue(ctx, "user"));
+        String password = Objects.requireNonNullElse(ctx.formParam("password"), "");
+        String next = NextPage.sanitize(ctx.formParam("next"));
+        // Use the socket's address, because clients can forge headers such as X-Forwarded-For.
+        String address = ctx.req().getRemoteAddr();
+
+        Optional<String> device = accounts.find(user).flatMap(named -> DeviceCookie.read(ctx, named));
+        Client client = new Client(ClientNetwork.of(address), user, device);
+        // A one-time password is too long to guess, so it needs no limit. This lets a reset lift a lockout.
+        boolean hasOneTimePassword = accounts.isOneTimePassword(user, password)
+                && accounts.find(user).filter(accounts::isPasswordExpired).isEmpty();
+        Optional<Duration> wait = hasOneTimePassword ? Optional.empty() : limiter.attempt(client);
+        if (wait.isPresent()) {
+            audit.signInRefused(nameForAudit(user), address, RefusalReason.TOO_MANY_ATTEMPTS);
+            long seconds = FailureCounter.seconds(wait.get());
+            ctx.status(HttpStatus.TOO_MANY_REQUESTS).header("Retry-After", Long.toString(seconds));
+            String delay = Formats.duration(Duration.ofSeconds(seconds));
+            show(ctx, next, user, "Too many failed sign-ins. Try again in " + delay + ".");
+            return;
+        }
+        Optional<Account> account;
+        try {
+            // The queue for unknown clients depends on the limiter, so an exempt attempt uses its account's own share.
+            account = accounts.verify(user, password, hasOneTimePassword || limiter.isKnown(client));
+        } catch (PasswordHasher.BusyException e) {
+            if (!hasOneTimePassword) {
+                limiter.refund(client);
+            }
+            audit.signInRefused(nameForAudit(user), address, RefusalReason.TOO_BUSY);
+            ctx.status(HttpStatus.SERVICE_UNAVAILABLE).header("Retry-After", "5");
+            show(ctx, next, user, "Too many sign-ins are in progress. Try again in a few seconds.");
+            return;
+        }
+        if (account.filter(accounts::isPasswordExpired).isPresent()) {
+            audit.signInRefused(user, address, RefusalReason.PASSWORD_EXPIRED);
+            ctx.status(HttpStatus.UNAUTHORIZED);
+            show(ctx, next, user, PASSWORD_EXPIRED);
+            return;
+        }
+        Optional<String> cookie = account.flatMap(sessions::begin);
+        if (account.isEmpty() || cookie.isEmpty()) {
+            log.atWarn()
+                    .addKeyValue("reason", RefusalReason.WRONG_PASSWORD)
+                    .log("Refused a console sign-in from {}: wrong user name or password", address);
+            audit.signInRefused(nameForAudit(user), address, RefusalReason.WRONG_PASSWORD);
+            ctx.status(HttpStatus.UNAUTHORIZED);
+            show(ctx, next, user, "User name or password is wrong.");
+            return;
+        }
+        limiter.succeeded(client);
+        sessions.peek(SessionCookie.read(ctx)).ifPresent(sessions::end);
+        SessionCookie.set(ctx, cookie.get(), account.get());
+        log.info("{} signed in to the console from {}", user, address);
+        audit.signedIn(user, address);
+        ctx.redirect(
+                account.get().hasOneTimePassword() ? NextPage.withNext(PasswordPage.PATH, next) : next,
+                HttpStatus.SEE_OTHER);
+    }
+
+    private void signOut(Context ctx) {
+        BrowserSession session = BrowserSession.of(ctx);
+        sessions.end(session);
+        audit.signedOut(session.user(), ctx.req().getRemoteAddr());
+        SessionCookie.clear(ctx);
+        // Link to the provider instead of redirecting. The user may want to stay signed in to other applications, and
+        // browsers apply the policy "form-action 'self'" to the redirects that follow a form submission.
+        session.providerSignOutUrl()
+                .ifPresentOrElse(
+                        url -> pages.renderPlain(ctx, "Signed out", "signedout.jte", url),
+                        () -> ctx.redirect(AuthFilter.SIGN_IN, HttpStatus.SEE_OTHER));
+    }
+
+    private void show(Context ctx, String next, String user, String refusal) {
+        pages.renderPlain(ctx, "Sign in", "signin.jte", new SignInForm(next, user, refusal, isOidcEnabled));
+    }
+
+    /**
+     * Returns the user name to record in the audit log, or an empty string if there is no such account. Unknown names
+     * are not recorded, because they may be passwords typed into the wrong field.
+     */
+    private String nameForAudit(String user) {
+        return accounts.find(user).map(Account::name).orElse("");
+    }
+
+    private static String normalizeName(String name) {
+        String value = name.toLowerCase(Locale.ROOT);
+        return value.substring(0, Math.min(value.length(), MAX_NAME_LENGTH));
+    }
+}

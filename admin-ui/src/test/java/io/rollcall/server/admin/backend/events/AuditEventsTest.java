@@ -1,0 +1,286 @@
+package io.rollcall.server.admin.backend.events;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.rollcall.server.access.cert.HandshakeFailure;
+import io.rollcall.server.access.cert.PresentedCertificate;
+import io.rollcall.server.admin.AccountChange;
+import io.rollcall.server.admin.ConsoleReports.EventKind;
+import io.rollcall.server.admin.ConsoleReports.EventOrigin;
+import io.rollcall.server.admin.ConsoleReports.EventPage;
+import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
+import io.rollcall.server.admin.EventQuery;
+import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.Registrations;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.RegistryStore.NamespaceChanges;
+import io.rollcall.server.store.audit.Audit;
+import io.rollcall.server.store.audit.AuditEvent;
+import io.rollcall.server.store.audit.AuditEvent.Kind;
+import io.rollcall.server.store.audit.AuditTrailFixture;
+import io.rollcall.server.store.audit.TestLog;
+import io.rollcall.server.testing.FakeRegistryStore;
+import io.rollcall.server.testing.ForwardingStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the events that the console reads from the audit log. */
+class AuditEventsTest extends AuditTrailFixture {
+    private static final NamespaceName ALPHA = new NamespaceName("alpha");
+    private static final EventQuery CHANGES = EventQuery.newest(100).ofKind(EventKind.CHANGE);
+
+    private final List<EventPage> shownAtCommit = new ArrayList<>();
+    private final Map<String, Instant> deletedUntil = new HashMap<>();
+    private boolean isDiskFull;
+
+    private EventPage find(EventQuery query) {
+        return standalone(log.audit).find(query);
+    }
+
+    private AuditEvents standalone(Audit audit) {
+        return new AuditEvents(
+                audit,
+                new ReplicatedEvents(audit, Optional::empty, namespace -> {}, clock),
+                name -> Optional.ofNullable(deletedUntil.get(name.value())));
+    }
+
+    private void restart() throws IOException {
+        log.close();
+        log = TestLog.open(temp, clock, () -> 0);
+        trail = log.audit.trail();
+    }
+
+    /** A store that records, just before each commit, which change events the console would display at that moment. */
+    private final class ObservingStore extends ForwardingStore {
+        ObservingStore() {
+            super(new FakeRegistryStore());
+        }
+
+        @Override
+        public void commit(List<NamespaceChanges> batch) throws IOException {
+            shownAtCommit.add(find(CHANGES));
+            if (isDiskFull) {
+                throw new IOException("no space left");
+            }
+            super.commit(batch);
+        }
+    }
+
+    @Test
+    void d2_aChange_isVisibleOnlyAfterItIsCommitted_alsoAfterARestart() throws Exception {
+        Audit audit = log.audit;
+        try (Registry registry = Registry.open(
+                new ObservingStore(),
+                audit.changes(),
+                List.of(ALPHA),
+                List.of(audit.namespaces()),
+                clock,
+                System::nanoTime)) {
+            Registrations.register(registry.of(ALPHA), NODE_1, 1, 11);
+            assertThat(shownAtCommit.get(0).events()).isEmpty();
+            assertThat(find(CHANGES.aboutNode(1)).events()).singleElement().satisfies(event -> {
+                assertThat(event.descriptions())
+                        .containsExactly(
+                                "node 1 registered",
+                                "node 1 was chosen as the bootstrap node for epoch 1",
+                                "node 1 became the leader");
+                assertThat(event.summary())
+                        .isEqualTo(
+                                "Node 1 registered, was chosen as the bootstrap node for epoch 1 and became the leader");
+                assertThat(event.address()).isEqualTo("127.0.0.1:4711");
+            });
+            isDiskFull = true;
+            assertThatThrownBy(() -> Registrations.register(registry.of(ALPHA), NODE_1, 2, 22))
+                    .hasMessageContaining("could not be written to the store");
+            assertThat(find(CHANGES).events()).hasSize(1);
+        }
+        restart();
+        assertThat(find(CHANGES).events())
+                .map(event -> event.descriptions().get(0))
+                .containsExactly("changes were written to the audit log, but were not committed", "node 1 registered");
+    }
+
+    @Test
+    void i1_theEventsOfADeletedNamespace_areVisibleOnlyToUsersOfAllNamespaces() throws Exception {
+        trail.record(refusal("beta", 1));
+        trail.record(refusal("alpha", 2));
+        deletedUntil.put("alpha", clock.instant());
+        EventQuery refusals = EventQuery.newest(9).ofKind(EventKind.REFUSAL);
+        assertThat(find(refusals.within(Set.of("alpha")))).isEqualTo(new EventPage(List.of(), false, Optional.empty()));
+
+        clock.advance(Duration.ofMillis(1));
+        trail.record(refusal("alpha", 3));
+        assertThat(find(refusals.within(Set.of("alpha", "beta"))).events())
+                .map(GatewayEvent::message)
+                .containsExactly("3", "1");
+        assertThat(find(refusals.inNamespace("alpha")).events())
+                .map(GatewayEvent::message)
+                .containsExactly("3", "2");
+    }
+
+    @Test
+    void aStandaloneGateway_labelsNoEventAsLocal() throws Exception {
+        trail.record(refusal("alpha", 1));
+        assertThat(find(EventQuery.newest(9)).events())
+                .extracting(GatewayEvent::origin)
+                .containsOnly(EventOrigin.AUDIT_LOG);
+    }
+
+    @Test
+    void events_keepTheirIdsAndRecordNumbersAcrossARestart() throws Exception {
+        trail.enqueue(refusal("alpha", 1));
+        trail.record(refusal("alpha", 2));
+        EventQuery query = EventQuery.newest(9).inNamespace("alpha");
+        List<GatewayEvent> before = find(query).events();
+        restart();
+        trail.record(refusal("alpha", 3));
+        List<GatewayEvent> after = find(query).events();
+        assertThat(after).map(GatewayEvent::message).containsExactly("3", "2", "1");
+        assertThat(after).map(event -> event.line().orElseThrow()).containsExactly(3L, 2L, 1L);
+        assertThat(after.subList(1, 3)).isEqualTo(before);
+    }
+
+    private void refuseCertificate(HandshakeFailure.Reason reason) throws IOException {
+        PresentedCertificate certificate = new PresentedCertificate(
+                "spiffe://x/ns/alpha/node/7", new Caller.NodeCaller(ALPHA, NodeId.of(7)), "CN=x", "CN=y", "ab");
+        log.audit.access().handshakeFailed(new HandshakeFailure(reason, "203.0.113.7:4000", "refused", certificate));
+        log.flush();
+    }
+
+    @Test
+    void anUntrustedCertificate_hasNoNamespace_andHasARemedy() throws Exception {
+        refuseCertificate(HandshakeFailure.Reason.CERTIFICATE_UNTRUSTED);
+        GatewayEvent event = find(EventQuery.newest(1)).events().get(0);
+        assertThat(event.namespace()).isEmpty();
+        assertThat(event.node()).isEmpty();
+        assertThat(event.caller()).isEqualTo("spiffe://x/ns/alpha/node/7");
+        assertThat(event.remedy()).contains("trust bundle");
+    }
+
+    @Test
+    void anExpiredCertificateFromTheNamespacesCa_isVisibleToTheNamespace_butIsNotInItsChain() throws Exception {
+        refuseCertificate(HandshakeFailure.Reason.CERTIFICATE_EXPIRED);
+        assertThat(find(EventQuery.newest(9).within(Set.of("alpha")).aboutNode(7))
+                        .events())
+                .singleElement()
+                .satisfies(event -> {
+                    assertThat(event.remedy()).contains("renew");
+                    assertThat(event.isCallerUnverified()).isTrue();
+                });
+        assertThat(log.with("chain", "alpha")).isEmpty();
+    }
+
+    private static EventQuery search(String text) {
+        return new EventQuery(
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                OptionalInt.empty(),
+                "",
+                text,
+                Optional.empty(),
+                9);
+    }
+
+    @Test
+    void aSearch_isBounded_butAFloodHidesNoOtherNamespaceOrAccountChange() throws Exception {
+        new ConsoleActionAudit(log.audit, clock).recordAction("admin", "", AccountChange.ADD_ACCOUNT.action("needle"));
+        trail.record(refusal("beta", 1).with("message", "needle"));
+        clock.advance(Duration.ofSeconds(1));
+        for (int i = 0; i <= AuditEvents.MAX_SEARCHED; i++) {
+            trail.enqueue(refusal("alpha", i));
+            trail.enqueue(AuditEvent.of(clock.instant(), Kind.SIGN_IN).accepted());
+        }
+        log.flush();
+        EventPage page = find(search("needle"));
+        assertThat(page.events()).map(GatewayEvent::method).containsExactly("add-account");
+        assertThat(page.since()).as("where the search stopped").hasValue(clock.instant());
+        assertThat(find(search("needle").inNamespace("beta")).events()).hasSize(1);
+    }
+
+    @Test
+    void pagination_hasNoGapsOrDuplicates_evenIfNamespacesShareTimestamps() throws Exception {
+        for (int i = 0; i < 25; i++) {
+            trail.enqueue(refusal("tenant-" + i % 3, i));
+        }
+        log.flush();
+        EventQuery query = EventQuery.newest(4);
+        EventPage page = find(query);
+        List<GatewayEvent> seen = new ArrayList<>(page.events());
+        while (page.hasOlder()) {
+            page = find(query.olderThan(seen.get(seen.size() - 1).id()));
+            seen.addAll(page.events());
+        }
+        assertThat(seen)
+                .map(event -> 24 - Integer.parseInt(event.message()))
+                .isEqualTo(IntStream.range(0, 25).boxed().toList());
+    }
+
+    @Test
+    void controlCharacters_reachNeitherTheAuditLogNorTheConsole() throws Exception {
+        trail.record(refusal("alpha", 1).with("message", "a\u001B\u007F\u009B\u2028\u202Eé"));
+        assertThat(log.all().get(0).get("message").asText()).isEqualTo("a?????é");
+        assertThat(find(EventQuery.newest(1)).events().get(0).message()).isEqualTo("a?????é");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'{'", "'null'", "replace(text, '-01-', '-13-')", "replace(text, 'refusal', 'token')"})
+    void aCorruptedRecord_isListedAsDamage(String corrupted) throws Exception {
+        trail.record(refusal("alpha", 1));
+        log.sql("UPDATE audit_record SET text = " + corrupted);
+        assertThat(find(EventQuery.newest(1)).events().get(0).summary()).contains("modified or corrupted");
+    }
+
+    @Test
+    void i1_aTenantsEvents_areTheSame_whateverOtherTenantsDo(@TempDir Path other) throws Exception {
+        try (TestLog quiet = TestLog.open(other, clock, () -> 0)) {
+            trail.record(AuditEvent.of(clock.instant().minusSeconds(60), Kind.REFUSAL)
+                    .in(new NamespaceName("beta")));
+            for (int i = 1; i <= 3; i++) {
+                quiet.audit.trail().record(refusal("alpha", i));
+                trail.enqueue(refusal("beta", i));
+                trail.record(refusal("alpha", i));
+            }
+            EventQuery query = EventQuery.newest(2).within(Set.of("alpha"));
+            assertThat(find(query)).isEqualTo(standalone(quiet.audit).find(query));
+            assertThat(find(query).events()).hasSize(2);
+            assertThat(find(query.inNamespace("beta"))).isEqualTo(find(query.inNamespace("unknown")));
+        }
+    }
+
+    @Test
+    void i1_theAddressOfAConsoleUser_isHiddenFromTenants_alsoInARegistryChange() throws Exception {
+        trail.record(AuditEvent.of(clock.instant(), Kind.CHANGE)
+                .in(ALPHA)
+                .with("caller", "console/admin")
+                .with("from", "10.9.8.7"));
+        GatewayEvent event = find(CHANGES).events().get(0);
+        assertThat(event.address()).isEqualTo("10.9.8.7");
+        assertThat(event.redacted().address()).isEmpty();
+    }
+
+    private AuditEvent refusal(String namespace, int number) {
+        return AuditEvent.of(clock.instant(), Kind.REFUSAL)
+                .in(new NamespaceName(namespace))
+                .with("caller", "spiffe://x/ns/" + namespace + "/node/1")
+                .refused("TOKEN_EXPIRED")
+                .with("message", Integer.toString(number));
+    }
+}

@@ -1,0 +1,47 @@
+package io.rollcall.server.admin.backend.events;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ChangeDescriberTest {
+
+    @Test
+    void changesOfOneNode_shareTheirSubject() {
+        assertThat(summary("RegisterNode", List.of(node(3, "active"), Map.of("term", 0, "leader", 3))))
+                .isEqualTo("node 3 registered and became the leader");
+    }
+
+    @Test
+    void nodesWithTheSameChange_areNamedTogether() {
+        assertThat(summary("", List.of(node(1, "failed"), Map.of("term", 4), node(2, "failed"), node(5, "failed"))))
+                .isEqualTo("nodes 1, 2 and 5 failed (lease expired); the cluster was left without a leader in term 4");
+    }
+
+    @Test
+    void manyNodesWithTheSameChange_areCounted() {
+        assertThat(summary(
+                        "",
+                        IntStream.rangeClosed(1, 40)
+                                .mapToObj(id -> node(id, "suspected"))
+                                .toList()))
+                .isEqualTo("40 nodes were suspected (missed heartbeats)");
+    }
+
+    @Test
+    void aNewEpochOfAnEmptyCluster_namesItsCause() {
+        assertThat(summary("OpenEpochIfEmpty", List.of(Map.of("epoch", 2, "confirmed", false))))
+                .isEqualTo("the cluster had no ready member left and began waiting for a bootstrap node in epoch 2");
+    }
+
+    private static String summary(String method, List<?> changes) {
+        return new ChangeDescriber(method, changes).summary();
+    }
+
+    private static Map<String, Object> node(int id, String status) {
+        return Map.of("node", id, "status", status);
+    }
+}

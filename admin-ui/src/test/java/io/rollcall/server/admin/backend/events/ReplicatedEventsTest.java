@@ -1,0 +1,258 @@
+package io.rollcall.server.admin.backend.events;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import com.google.common.collect.Lists;
+import io.rollcall.net.HostPort;
+import io.rollcall.server.admin.ConsoleReports.EventKind;
+import io.rollcall.server.admin.ConsoleReports.EventOrigin;
+import io.rollcall.server.admin.ConsoleReports.EventPage;
+import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
+import io.rollcall.server.admin.EventQuery;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.cluster.ClusterStatus;
+import io.rollcall.server.cluster.membership.Fitness;
+import io.rollcall.server.cluster.membership.Member;
+import io.rollcall.server.cluster.membership.Reachability;
+import io.rollcall.server.registry.ClearConflict;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.NodeRole;
+import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.registry.ReportLeader;
+import io.rollcall.server.registry.ReportReady;
+import io.rollcall.server.registry.SynchronousNamespace;
+import io.rollcall.server.store.audit.AuditEvent;
+import io.rollcall.server.store.audit.AuditTrailFixture;
+import io.rollcall.server.store.audit.ChangeFields;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests how the console merges other gateways' changes with the events of its own audit log. */
+class ReplicatedEventsTest extends AuditTrailFixture {
+    private static final NamespaceName ALPHA = new NamespaceName("alpha");
+    private static final NamespaceName BETA = new NamespaceName("beta");
+    private static final EventQuery CHANGES = EventQuery.newest(10_000).ofKind(EventKind.CHANGE);
+
+    private final SynchronousNamespace owner = new SynchronousNamespace();
+    private ClusterStatus status = ownedBy("");
+    private ReplicatedEvents replicated;
+    private AuditEvents events;
+
+    @BeforeEach
+    void joinCluster() {
+        replicated = new ReplicatedEvents(log.audit, () -> Optional.of(status), namespace -> {}, clock);
+        events = new AuditEvents(log.audit, replicated, name -> Optional.empty());
+    }
+
+    @Test
+    void eachChange_isDescribed_andPagesSkipNothing() throws IOException {
+        owner.register(1, 11);
+        owner.suspect(1);
+        owner.expire(1);
+        owner.forget(1);
+        logChange(owner.history().size() - 1);
+        replicated.begin(ALPHA, owner.state(), history());
+
+        List<GatewayEvent> all = events.find(CHANGES).events();
+        assertThat(all)
+                .extracting(GatewayEvent::summary)
+                .containsExactlyInAnyOrder(
+                        "Node 1 registered",
+                        "Node 1 was chosen as the bootstrap node for epoch 1",
+                        "Node 1 became the leader",
+                        "Node 1 was suspected (missed heartbeats)",
+                        "Node 1 failed (lease expired)",
+                        "The cluster was left without a leader",
+                        "Node 1 was dropped from the node list");
+        EventQuery query = EventQuery.newest(2).ofKind(EventKind.CHANGE);
+        EventPage page = events.find(query);
+        List<GatewayEvent> paged = new ArrayList<>(page.events());
+        while (page.hasOlder()) {
+            page = events.find(query.olderThan(paged.get(paged.size() - 1).id()));
+            paged.addAll(page.events());
+        }
+        assertThat(paged).isEqualTo(all);
+    }
+
+    @Test
+    void readyReportsAdoptionsAndConflicts_areDescribed_withoutTheOwnersAuditLog() {
+        owner.registerAs(NodeRole.JOINING, 1, 0);
+        owner.registerAs(NodeRole.JOINING, 2, 0);
+        int truncated = owner.history().size();
+        replicated.begin(ALPHA, owner.state(), List.of());
+        Instant now = clock.instant();
+
+        owner.registerAs(NodeRole.MEMBER, 3, 1);
+        owner.decide(new ReportReady(NodeId.of(2), 2, 1, false, now));
+        owner.report(2, 2, 2, 0);
+        assertThat(owner.decide(new ReportLeader(NodeId.of(3), 3, NodeId.of(3), 0, now, true))
+                        .accepted())
+                .isFalse();
+        assertThat(owner.decide(new ClearConflict(owner.state().leader()))).isTrue();
+        owner.registerAs(NodeRole.JOINING_INELIGIBLE, 4, 0);
+        replicated.committed(
+                ALPHA, owner.state(), history().subList(truncated, history().size()));
+
+        assertThat(Lists.reverse(events.find(CHANGES).events()))
+                .extracting(GatewayEvent::summary)
+                .containsExactly(
+                        "Node 3 registered",
+                        "The cluster was adopted from a returning member of epoch 1, which voided any bootstrap grant",
+                        "Node 1 was dropped and had to register again",
+                        "Node 2 became ready",
+                        "Node 2 became the leader",
+                        "Node 3 was reported as a second leader",
+                        "Node 2 remained the leader when the conflict ended",
+                        "Node 4 registered as joining (not leader-eligible)");
+    }
+
+    @Test
+    void changedDetails_areNotDescribedAsARegistration_butANewSessionIs() {
+        owner.registerAs(NodeRole.MEMBER, 1, 0);
+        replicated.begin(ALPHA, owner.state(), List.of());
+        int truncated = owner.history().size();
+
+        owner.register(1, 1); // adds a capability
+        owner.register(1, 2);
+        replicated.committed(
+                ALPHA, owner.state(), history().subList(truncated, history().size()));
+
+        assertThat(Lists.reverse(events.find(CHANGES).events()))
+                .extracting(GatewayEvent::summary)
+                .startsWith("Node 1 updated its registration")
+                .containsOnlyOnce("Node 1 registered");
+    }
+
+    @Test
+    void changedDetails_areAlsoRecognized_inTheHistoryThatIsLoadedAtStartup() {
+        owner.registerAs(NodeRole.MEMBER, 1, 0);
+        owner.register(1, 1);
+
+        replicated.begin(ALPHA, owner.state(), history());
+
+        assertThat(events.find(CHANGES).events().get(0).summary()).isEqualTo("Node 1 updated its registration");
+    }
+
+    @Test
+    void aChangeThatWasLoggedButLostInACrash_doesNotHideTheNextOwnersChange() throws IOException {
+        SynchronousNamespace next = new SynchronousNamespace();
+        owner.register(1, 11);
+        logChange(0);
+        next.register(2, 22);
+        replicated.begin(
+                ALPHA, next.state(), List.of(new LogEntry(next.history().get(0), 1)));
+        assertThat(events.find(CHANGES.aboutNode(2)).events()).hasSize(1);
+    }
+
+    @Test
+    void aChangeThatThisGatewayCommits_isListedOnce_andOnlyOtherEventsAreLocal() throws IOException {
+        replicated.begin(ALPHA, owner.state(), List.of());
+        replicated.promoted(ALPHA, owner.state().startedAs(7), Ownership.PERMANENT);
+        trail.record(AuditEvent.of(clock.instant(), AuditEvent.Kind.NAMESPACE_OPENED)
+                .in(ALPHA)
+                .with("revision", 0));
+        owner.startBranch(7);
+        owner.register(1, 11);
+        logChange(0);
+        replicated.committed(ALPHA, owner.state(), history());
+
+        trail.record(
+                AuditEvent.of(clock.instant(), AuditEvent.Kind.NAMESPACE_CLOSED).in(ALPHA));
+        owner.startBranch(8);
+        owner.register(2, 22);
+        replicated.committed(ALPHA, owner.state(), history().subList(3, 4));
+
+        assertThat(events.find(EventQuery.newest(10).inNamespace("alpha")).events())
+                .extracting(GatewayEvent::origin, GatewayEvent::summary)
+                .containsExactlyInAnyOrder(
+                        tuple(EventOrigin.LOCAL, "This gateway became the owner of the namespace at revision 0"),
+                        tuple(EventOrigin.AUDIT_LOG, "Node 1 registered"),
+                        tuple(
+                                EventOrigin.LOCAL,
+                                "This gateway gave up the namespace, so that another gateway can take it over"),
+                        tuple(EventOrigin.REPLICATED, "Node 2 registered"));
+    }
+
+    @Test
+    void aTakeover_namesBothGateways_evenIfTheNamespaceHadNoOwnerInBetween() {
+        replicated.begin(ALPHA, owner.state(), List.of());
+        for (String id : List.of("other", "other", "", "self", "", "self", "other")) {
+            status = ownedBy(id);
+            replicated.checkOwners();
+        }
+        assertThat(events.find(EventQuery.newest(10).inNamespace("alpha")).events())
+                .extracting(GatewayEvent::summary)
+                .containsExactly(
+                        "Gateway other:8090 took over the namespace from this gateway",
+                        "This gateway took over the namespace from gateway other:8090");
+    }
+
+    @Test
+    void i1_aFloodOfChanges_isBounded_andInvisibleToAnotherTenant() {
+        owner.register(1, 11);
+        replicated.begin(BETA, owner.state(), history());
+        EventQuery asBeta = CHANGES.within(Set.of("beta"));
+        EventPage before = events.find(asBeta);
+        assertThat(before.events()).hasSize(3);
+
+        for (int i = 0; i < RegistryStore.RETAINED_ENTRIES / 2; i++) {
+            owner.suspect(1);
+            owner.recover(1);
+        }
+        List<LogEntry> flood = history();
+        for (String name : List.of("gamma", "delta", "omega")) {
+            replicated.begin(new NamespaceName(name), NamespaceState.empty(clock.instant()), List.of());
+            replicated.committed(new NamespaceName(name), owner.state(), flood);
+        }
+        assertThat(events.find(CHANGES.inNamespace("gamma")).events()).hasSize(RegistryStore.RETAINED_ENTRIES);
+        assertThat(events.find(asBeta)).isEqualTo(before);
+        assertThat(events.find(asBeta.inNamespace("gamma")).events()).isEmpty();
+    }
+
+    /** @param id the owner of the namespace alpha, or an empty string if it has none */
+    private static ClusterStatus ownedBy(String id) {
+        return new ClusterStatus(
+                "self", List.of(member("self"), member("other")), List.of(), Map.of(id, List.of("alpha")), "");
+    }
+
+    private static Member member(String id) {
+        return new Member(
+                id,
+                id + ":8090",
+                "",
+                new HostPort(id, 8092),
+                id,
+                "1",
+                1,
+                Instant.EPOCH,
+                Map.of(),
+                Fitness.UNKNOWN,
+                Reachability.FULL,
+                false,
+                false,
+                0,
+                Instant.EPOCH);
+    }
+
+    private List<LogEntry> history() {
+        return owner.history().stream().map(change -> new LogEntry(change, 1)).toList();
+    }
+
+    private void logChange(int index) throws IOException {
+        trail.record(AuditEvent.of(clock.instant(), AuditEvent.Kind.CHANGE)
+                .in(ALPHA)
+                .with("method", "RegisterNode")
+                .with("changes", List.of(ChangeFields.of(history().get(index)))));
+    }
+}

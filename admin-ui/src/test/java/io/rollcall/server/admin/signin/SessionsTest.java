@@ -1,0 +1,49 @@
+package io.rollcall.server.admin.signin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.server.admin.FakeRecordStore;
+import io.rollcall.server.admin.accounts.Accounts;
+import io.rollcall.server.admin.oidc.Groups;
+import io.rollcall.server.admin.oidc.OidcUser;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests which session is evicted when the total limit is reached. */
+class SessionsTest {
+    @Test
+    void i4_manyUsersOfOneNamespace_evictOnlyTheirOwnSessions(@TempDir Path directory) throws IOException {
+        FakeRecordStore store = new FakeRecordStore();
+        SecureRandom random = new SecureRandom();
+        Clock clock = Clock.systemUTC();
+        Sessions sessions = new Sessions(
+                store,
+                Accounts.open(store, directory, "localhost", Optional.empty(), random, clock),
+                "1",
+                random,
+                clock);
+        List<String> others = List.of(
+                begin(sessions, "admin", RoleBindings.everywhere(Role.ADMINISTRATOR)),
+                begin(sessions, "bob", RoleBindings.in(List.of("beta"), Role.VIEWER)),
+                begin(sessions, "both", RoleBindings.in(List.of("alpha", "beta"), Role.VIEWER)));
+        List<String> alpha = new ArrayList<>();
+        for (int user = 0; user < 1_000; user++) {
+            alpha.add(begin(sessions, "user" + user, RoleBindings.in(List.of("alpha"), Role.VIEWER)));
+        }
+        assertThat(others).allMatch(cookie -> sessions.peek(cookie).isPresent());
+        assertThat(alpha).filteredOn(cookie -> sessions.peek(cookie).isEmpty()).hasSize(others.size());
+    }
+
+    private static String begin(Sessions sessions, String user, RoleBindings access) {
+        return sessions.begin(new OidcUser(user, user, new Groups(List.of(), ""), Optional.empty()), access, user);
+    }
+}

@@ -1,0 +1,164 @@
+package io.rollcall.server.app.check;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.access.cert.CertificateInfo;
+import io.rollcall.server.access.expiry.ExpiringFile;
+import io.rollcall.server.access.expiry.FileExpiry;
+import io.rollcall.server.access.transport.ServerCertificate;
+import io.rollcall.server.access.transport.ServerTls;
+import io.rollcall.server.access.transport.TlsLibrary;
+import io.rollcall.server.access.transport.TransportSettings;
+import io.rollcall.server.access.trust.ClientTrustManager;
+import io.rollcall.server.access.trust.TrustPolicies;
+import io.rollcall.server.admin.backend.ConsoleServer;
+import io.rollcall.server.api.health.ServingState;
+import io.rollcall.server.api.health.StartupChecks;
+import io.rollcall.server.api.xds.XdsApi;
+import io.rollcall.server.api.xds.XdsContext;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.logging.WarningCapture;
+import io.rollcall.server.base.system.Problems;
+import io.rollcall.server.base.threads.SharedTimer;
+import io.rollcall.server.cluster.Cluster;
+import io.rollcall.server.cluster.peer.PeerTls;
+import io.rollcall.server.cluster.peer.PeerTrust;
+import io.rollcall.server.cluster.pki.OwnCertificates;
+import io.rollcall.server.registry.watch.Feed;
+import io.rollcall.server.store.DataDirectory;
+import io.rollcall.server.store.sqlite.SqliteLibrary;
+import io.rollcall.server.tenant.enroll.Enrollment;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.ServiceConfigurationError;
+import java.util.SortedMap;
+import java.util.concurrent.ThreadPoolExecutor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks a configuration by running the code with which a start loads the configured files. The check binds no port,
+ * opens no connection and changes nothing in the data directory, so it can run beside a gateway.
+ */
+public final class ConfigCheck {
+    private static final Logger log = LoggerFactory.getLogger(ConfigCheck.class);
+
+    private final GatewayConfig config;
+    private final Clock clock;
+    private final Problems problems = new Problems();
+
+    /** Each alarm is logged as a warning, and thereby becomes part of the report. */
+    private final Alarms alarms;
+
+    /** Discards all tasks, so that the loaded components do nothing in the background, such as fetching keys. */
+    private final SharedTimer idle = new SharedTimer("check-config");
+
+    // These two lists stay empty if their files cannot be loaded.
+    private List<CertificateInfo> serverChain = List.of();
+    private List<ExpiringFile> peerFiles = List.of();
+
+    private ConfigCheck(GatewayConfig config, Clock clock) {
+        this.config = config;
+        this.clock = clock;
+        this.alarms = new Alarms(clock, namespace -> {});
+        idle.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        idle.shutdown();
+    }
+
+    /** @throws IOException if the native TLS library, which the checks need, cannot be loaded */
+    public static CheckReport run(GatewayConfig config, Clock clock) throws IOException {
+        return new ConfigCheck(config, clock).run();
+    }
+
+    private CheckReport run() throws IOException {
+        try (WarningCapture capture = WarningCapture.begin()) {
+            checkProcess();
+            TrustPolicies policies = new TrustPolicies((namespace, certificate) -> false);
+            checkServerCertificate(policies);
+            Enrollment.checkCredentials(config, problems);
+            ConsoleServer.checkCredentials(config, problems);
+            checkCluster();
+            boolean hasXds = checkXds();
+            SortedMap<NamespaceName, List<String>> namespaces = new NamespaceCheck(policies, alarms, idle, clock)
+                    .run(config.identity(), config.get(Setting.MASTER_KEY).isPresent());
+            // The constructor raises the alarms about files that will soon expire.
+            new FileExpiry(config, policies, () -> serverChain, () -> peerFiles, alarms, clock);
+            return new CheckReport(problems.all(), namespaces, capture.warnings(), hasXds, notChecked());
+        }
+    }
+
+    private void checkProcess() throws IOException {
+        // Whether this process ignores SIGHUP does not depend on the configuration.
+        StartupChecks.applyLimits(config, false).forEach(log::warn);
+        new ServingState(alarms).checkExitOnOutOfMemory();
+        TlsLibrary.require();
+        problems.check(SqliteLibrary::require);
+        Path dataDir = config.get(Setting.DATA_DIR);
+        problems.check(() -> DataDirectory.requireNotRootForOtherUser(dataDir));
+        problems.check(() -> DataDirectory.check(dataDir));
+    }
+
+    private void checkServerCertificate(TrustPolicies policies) {
+        OwnCertificates.check(config, clock, problems);
+        if (config.issuesServerCertificate()) {
+            return;
+        }
+        TransportSettings settings = TransportSettings.from(config.settings());
+        ServerCertificate.check(settings.tlsCertificate(), settings.tlsKey(), clock.instant(), problems);
+        // The node port has the strictest checks, so the other ports accept what it accepts.
+        problems.check(() -> {
+            ServerCertificate loaded =
+                    ServerCertificate.load(settings.tlsCertificate(), settings.tlsKey(), clock.instant());
+            ServerTls.context(loaded, new ClientTrustManager(policies, clock), settings);
+            serverChain = loaded.chainInfo();
+        });
+    }
+
+    private void checkCluster() {
+        Cluster.checkCredentials(config, clock, problems);
+        if (Cluster.hasPeerPort(config)) {
+            problems.check(() -> {
+                PeerTls.requireConfigured(config);
+                PeerTrust trust = new PeerTrust(config, clock);
+                trust.updateAlarms(alarms);
+                if (!config.issuesPeerCertificate()) {
+                    peerFiles = new PeerTls(config, trust, clock).expiringFiles();
+                }
+            });
+        }
+    }
+
+    /** Returns whether the xDS server is installed and can be loaded. */
+    private boolean checkXds() {
+        Ticker ticker = Ticker.disabledTicker();
+        Feed feed = new Feed(namespace -> 0, idle, ticker);
+        try {
+            return !XdsApi.find(new XdsContext(feed, namespace -> {}, nack -> {}, namespace -> 0, idle, clock, ticker))
+                    .services()
+                    .isEmpty();
+        } catch (ServiceConfigurationError | LinkageError e) {
+            problems.add("the xDS server cannot be loaded (" + e + "); install all jars from the same release");
+            return false;
+        }
+    }
+
+    private List<String> notChecked() {
+        List<String> subjects = new ArrayList<>(List.of(
+                "whether the gateway can listen on its host and ports",
+                "the stored data, and whether another gateway is using data-dir"));
+        config.get(Setting.MASTER_KEY)
+                .ifPresent(key -> subjects.add(
+                        "the managed namespaces, their memory needs, and whether master-key decrypts their CAs"));
+        subjects.addAll(Cluster.describeOnlineChecks(config));
+        config.get(Setting.OIDC_ISSUER).ifPresent(issuer -> subjects.add("the OIDC provider at " + issuer));
+        config.namespaces().stream()
+                .filter(namespace -> namespace.jwks().isFetched())
+                .forEach(namespace -> subjects.add("the signing keys at the JWKS URL of " + namespace.name()));
+        return subjects;
+    }
+}

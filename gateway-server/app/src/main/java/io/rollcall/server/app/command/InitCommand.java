@@ -1,0 +1,144 @@
+package io.rollcall.server.app.command;
+
+import io.rollcall.net.BadAddressException;
+import io.rollcall.net.Host;
+import io.rollcall.server.access.cert.GatewayCa;
+import io.rollcall.server.admin.backend.AdminToken;
+import io.rollcall.server.app.init.Installation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "init",
+        description = {
+            "Writes the configuration and the keys of a new gateway.",
+            "",
+            "The command creates gateway.yaml, the gateway's CA, the master key, and the credentials with which"
+                    + " 'rollcall' administers the gateway. It never overwrites a file. Run it once for a gateway"
+                    + " cluster, and copy the files to the other gateways."
+        },
+        exitCodeList = {"0:success", "1:a file already exists or cannot be written", "2:the arguments are invalid"},
+        footer = {
+            "  rollcall-gateway init --dns-name gateway.example.org",
+            "  rollcall-gateway init --dns-name gw1.example.org --dns-name gw2.example.org --dir ./rollcall"
+        })
+final class InitCommand extends Subcommand {
+    private static final Pattern TRUST_DOMAIN = Pattern.compile("[a-z0-9][a-z0-9._-]{0,254}");
+
+    @Option(
+            names = "--dns-name",
+            paramLabel = "NAME",
+            required = true,
+            description = "A DNS name or IP address at which nodes reach the gateway, without a port. Repeat the option"
+                    + " for further names. 'rollcall' connects to the first one.")
+    private List<String> names = new ArrayList<>();
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "The directory to write to. Default: /etc/rollcall for root, otherwise ~/.config/rollcall.")
+    private @Nullable Path directory;
+
+    @Option(
+            names = "--data-dir",
+            paramLabel = "DIR",
+            description = "The gateway's data directory. Default: /var/lib/rollcall for root, otherwise"
+                    + " ~/.local/state/rollcall.")
+    private @Nullable Path dataDir;
+
+    @Option(
+            names = "--trust-domain",
+            paramLabel = "NAME",
+            description = "The trust domain in the SPIFFE IDs of the nodes. Default: the first DNS name.")
+    private @Nullable String trustDomain;
+
+    @Override
+    void run() throws IOException {
+        DefaultPaths defaults = Main.defaultPaths(spec()).orElseGet(DefaultPaths::ofThisProcess);
+        List<String> hosts = names.stream().map(this::host).distinct().toList();
+        Installation installation = new Installation(
+                Objects.requireNonNullElse(directory, defaults.configDir())
+                        .toAbsolutePath()
+                        .normalize(),
+                hosts,
+                trustDomain(hosts),
+                Objects.requireNonNullElse(dataDir, defaults.dataDir())
+                        .toAbsolutePath()
+                        .normalize());
+        installation.write(Clock.systemUTC(), new SecureRandom());
+        printFiles(installation);
+        printNextSteps(installation, installation.directory().equals(defaults.configDir()));
+    }
+
+    private String host(String name) {
+        try {
+            return Host.advertisable(name).toLowerCase(Locale.ROOT);
+        } catch (BadAddressException e) {
+            throw usageError("--dns-name: " + e.getMessage());
+        }
+    }
+
+    private String trustDomain(List<String> hosts) {
+        if (trustDomain == null) {
+            return hosts.stream()
+                    .filter(host -> !Host.isIpAddress(host))
+                    .findFirst()
+                    .orElse("rollcall");
+        }
+        if (!TRUST_DOMAIN.matcher(trustDomain).matches()) {
+            throw usageError("--trust-domain: '" + trustDomain + "' (expected: a lowercase name such as example.org)");
+        }
+        return trustDomain;
+    }
+
+    private void printFiles(Installation installation) {
+        out().printf(
+                        Locale.ROOT,
+                        """
+                Wrote these files to %s:
+                  gateway.yaml  the configuration
+                  ca.pem        the gateway's CA, which is valid for %d years
+                  ca-key.pem    secret: the key of that CA
+                  master.key    secret: the key that encrypts the CAs of the namespaces
+                  admin.json    secret: the administrator's credentials for 'rollcall', valid for %d days
+
+                Keep a copy of this directory in a safe place, apart from your backups. Backups do not contain
+                these files. If you lose them, every node has to enroll again.
+
+                """,
+                        installation.directory(),
+                        GatewayCa.LIFETIME_YEARS,
+                        AdminToken.LIFETIME.toDays());
+    }
+
+    private void printNextSteps(Installation installation, boolean isDefaultDirectory) throws IOException {
+        Path written = installation.directory();
+        String start = !isDefaultDirectory
+                ? "rollcall-gateway serve --config " + written.resolve(Installation.CONFIG)
+                : installation.isForService() ? "systemctl enable --now rollcall-gateway" : "rollcall-gateway serve";
+        String admin = isDefaultDirectory ? "" : " --admin " + written.resolve(Installation.ADMIN);
+        out().printf("""
+                Next, start the gateway, and create a namespace and a join token:
+                  %s
+                  rollcall namespace create alpha%s
+                  rollcall token create alpha%s
+                Then, on the node:
+                  rollcall enroll JOIN-TOKEN --credentials DIR
+                """, start, admin, admin);
+    }
+
+    @Override
+    String failureMessage(String reason) {
+        return "Nothing was written: " + reason;
+    }
+}

@@ -1,0 +1,61 @@
+package io.rollcall.server.app.command;
+
+import io.rollcall.server.store.UnfinishedException;
+import io.rollcall.server.store.backup.Backups;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "restore",
+        description = {
+            "Restores a backup into an empty store.",
+            "",
+            "Stop all gateways first, and select a new data directory (SQLite) or a new etcd prefix, regardless of"
+                    + " where the backup was made. With SQLite, --data-dir is enough instead of --config. If the"
+                    + " restore is interrupted, gateways refuse the store until you repeat it.",
+            "",
+            "Everything after the backup's time is undone, including revocations. To find those changes, run"
+                    + " 'rollcall-gateway audit export OLD_DATA_DIR --since TIME' for each old gateway."
+        },
+        exitCodeList = {
+            "0:success",
+            "1:the restore failed; the message states whether it may have taken effect",
+            "2:the arguments or the configuration are invalid"
+        },
+        footer = {
+            "  rollcall-gateway restore --config /etc/rollcall/gateway.yaml backup.zip",
+            "  rollcall-gateway restore --data-dir /var/lib/rollcall/restored - < backup.zip"
+        })
+final class RestoreCommand extends Subcommand {
+    @Mixin
+    private ConfigOptions config = new ConfigOptions();
+
+    @Parameters(paramLabel = "FILE", description = "The backup to restore, or - for standard input.")
+    private Path file = Path.of("");
+
+    @Override
+    void run() throws IOException, InterruptedException {
+        boolean isStreamed = StandardStream.isSelectedBy(file);
+        if (isStreamed && StandardStream.INPUT.isTerminal()) {
+            throw usageError("standard input is a terminal; redirect it from a backup, and run kubectl without -t");
+        }
+        if (config.isEmpty()) {
+            // The default data directory would be created, and the gateway's real store would remain unchanged.
+            throw usageError("specify the store with --config FILE, or with --data-dir DIR for SQLite");
+        }
+        try (Backups backups = BackupCommand.open(config)) {
+            out().println(isStreamed ? backups.restore(System.in) : backups.restore(file.toAbsolutePath()));
+        } catch (UnfinishedException e) {
+            // The usual prefix would wrongly state that the store is unchanged.
+            throw new CommandFailure(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    @Override
+    String failureMessage(String reason) {
+        return "Nothing was restored: " + reason;
+    }
+}

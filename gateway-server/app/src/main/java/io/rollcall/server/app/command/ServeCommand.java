@@ -1,0 +1,165 @@
+package io.rollcall.server.app.command;
+
+import io.rollcall.server.api.health.StartupChecks;
+import io.rollcall.server.app.Gateway;
+import io.rollcall.server.base.config.ConfigSource;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.logging.LogFormat;
+import io.rollcall.server.base.logging.LogLevel;
+import io.rollcall.server.base.reload.HangUpSignal;
+import io.rollcall.server.base.threads.Lifecycle;
+import io.rollcall.server.base.threads.OutOfMemory;
+import io.rollcall.server.store.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Starts a gateway, and runs it until the process is terminated. */
+@Command(
+        name = "serve",
+        customSynopsis = "rollcall-gateway serve [--config=FILE] [OPTIONS]",
+        description = {
+            "Runs the gateway.",
+            "",
+            "The gateway logs to standard error. When it accepts nodes, it prints a line that starts with 'Gateway"
+                    + " ready:' to standard output. SIGHUP reloads the configuration file and the files that it names."
+                    + " SIGTERM and Ctrl-C stop the gateway gracefully.",
+            "",
+            "The keys of the configuration file are the option names without the leading dashes. Write a DURATION like"
+                    + " 500ms, 30s, 5m, 1h or 30d, and a SIZE like 64KiB or 2GiB."
+        },
+        exitCodeList = {
+            "0:the gateway was stopped by a signal",
+            "1:the gateway cannot start, stopped making progress, or did not shut down cleanly",
+            "2:the arguments or the configuration are invalid",
+            "3:the gateway ran out of memory"
+        },
+        footer = {"  rollcall-gateway serve", "  rollcall-gateway serve --config gateway.yaml --log-level debug"})
+final class ServeCommand extends Subcommand {
+    private static final Logger log = LoggerFactory.getLogger(ServeCommand.class);
+
+    /**
+     * The time after which a shutdown is aborted and the process is halted. This timeout is longer than any normal
+     * shutdown, but shorter than the 30 seconds after which supervisors typically send SIGKILL.
+     */
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(20);
+
+    @Mixin
+    private ConfigOptions options = ConfigOptions.listingAllSettings();
+
+    private Starter starter = Gateway::start;
+    private @Nullable HangUpSignal hangUpSignal;
+
+    /** Starts a gateway with the given configuration. */
+    interface Starter {
+        Gateway start(GatewayConfig config) throws IOException;
+    }
+
+    /**
+     * Installs the process's handlers for SIGHUP and for out-of-memory errors, and returns a command that can be run.
+     * An instance that picocli creates can only describe the command.
+     */
+    static ServeCommand prepare(Starter starter) {
+        HangUpSignal hangUp = HangUpSignal.listen();
+        OutOfMemory.arm();
+        ServeCommand command = new ServeCommand();
+        command.starter = starter;
+        command.hangUpSignal = hangUp;
+        return command;
+    }
+
+    @Override
+    void run() throws IOException, InterruptedException {
+        start(options.source(), Objects.requireNonNull(hangUpSignal, "the command was not prepared"));
+        new CountDownLatch(1).await(); // The shutdown hook halts the process.
+    }
+
+    @Override
+    String failureMessage(String reason) {
+        return "The gateway cannot start:"
+                + (LogFormat.isJson() ? " " + reason : "\n" + reason.indent(2).stripTrailing());
+    }
+
+    private void start(ConfigSource source, HangUpSignal hangUp) throws IOException {
+        source.logFormat().ifPresent(LogFormat::set);
+        GatewayConfig config = ConfigOptions.read(source);
+        DataDirectory.requireNotRootForOtherUser(config.get(Setting.DATA_DIR));
+        LogLevel.set(config.get(Setting.LOG_LEVEL));
+        if (source.file() != null) {
+            log.info("using the configuration in {}", source.file().toAbsolutePath());
+        }
+        StartupChecks.applyLimits(config, hangUp.isIgnored()).forEach(log::warn);
+        // The startup can wait for etcd indefinitely. No node is connected yet, so SIGTERM halts the process.
+        AtomicReference<Runnable> onExit =
+                new AtomicReference<>(() -> Runtime.getRuntime().halt(0));
+        Runtime.getRuntime()
+                .addShutdownHook(
+                        new Thread(() -> Objects.requireNonNull(onExit.get()).run(), "shutdown"));
+        Lifecycle lifecycle = new Lifecycle();
+        try {
+            Gateway gateway = lifecycle.register(starter.start(config));
+            StartupChecks.checkMemory(config, gateway.managedNamespaceCount()).forEach(log::warn);
+            gateway.watchConfig(source, hangUp);
+            Optional<Path> password = gateway.consolePasswordFile();
+            onExit.set(() -> shutDown(gateway));
+            password.ifPresent(file -> out().println("Console sign-in: user admin, password in " + file));
+            out().println(readyLine(gateway));
+        } catch (IOException | RuntimeException | Error e) {
+            onExit.set(() -> {}); // keeps the exit code of the failure
+            lifecycle.closeAfter(e);
+            throw e;
+        }
+    }
+
+    /**
+     * Returns the line that announces readiness. Scripts and supervisors wait for this line, so its format must not
+     * change.
+     */
+    static String readyLine(Gateway gateway) {
+        return "Gateway ready: nodes " + gateway.address() + ", console " + gateway.consoleUrl()
+                + gateway.enrollAddress()
+                        .map(address -> ", enrollment " + address)
+                        .orElse("");
+    }
+
+    private static void shutDown(Gateway gateway) {
+        haltAfter(SHUTDOWN_TIMEOUT);
+        int code = 0;
+        try {
+            gateway.close();
+        } catch (IOException | RuntimeException | Error e) {
+            OutOfMemory.exitIfOutOfMemory(e);
+            log.error("the gateway did not shut down cleanly", e);
+            code = ExitCode.FAILED;
+        }
+        // Halt with an explicit exit code. By default, the JVM exits with code 143 after SIGTERM, which supervisors
+        // treat as a failure.
+        Runtime.getRuntime().halt(code);
+    }
+
+    private static void haltAfter(Duration limit) {
+        Thread watchdog = new Thread(
+                () -> {
+                    try {
+                        Thread.sleep(limit.toMillis());
+                    } catch (InterruptedException e) {
+                        return; // unreachable in practice, because no code interrupts this thread
+                    }
+                    log.error("the gateway did not shut down within {}; halting the process", limit);
+                    Runtime.getRuntime().halt(ExitCode.FAILED);
+                },
+                "shutdown-limit");
+        watchdog.setDaemon(true);
+        watchdog.start();
+    }
+}

@@ -1,0 +1,106 @@
+package io.rollcall.server.app.command;
+
+import io.rollcall.server.base.config.ConfigException;
+import io.rollcall.server.base.logging.LogFormat;
+import io.rollcall.server.base.threads.OutOfMemory;
+import io.rollcall.server.base.threads.Program;
+import io.rollcall.text.Printable;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.concurrent.Callable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * The base class of the subcommands. A subcommand reports a failure by throwing, and never exits the process itself.
+ *
+ * <pre>
+ *   thrown by run()   printed to standard error   exit code
+ *   CommandFailure    its message                 its exit code
+ *   ConfigException   failureMessage(…)           2
+ *   anything else     failureMessage(…)           failureCode()
+ * </pre>
+ *
+ * The stack trace is logged at level debug.
+ */
+@Command(
+        sortOptions = false,
+        sortSynopsis = false,
+        descriptionHeading = "%n",
+        parameterListHeading = "%nArguments:%n",
+        optionListHeading = "%nOptions:%n",
+        exitCodeListHeading = "%nExit codes:%n",
+        footerHeading = "%nExamples:%n")
+abstract class Subcommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            order = Integer.MAX_VALUE,
+            description = "Shows this help.")
+    boolean isHelpRequested;
+
+    /** Does the subcommand's work. Returning normally means success. */
+    abstract void run() throws IOException, InterruptedException;
+
+    /** Returns the text to print if the subcommand fails for the given reason, which may have several lines. */
+    String failureMessage(String reason) {
+        return spec.qualifiedName() + ": " + reason;
+    }
+
+    /** Returns the exit code for a failure that is not caused by invalid arguments. */
+    int failureCode() {
+        return ExitCode.FAILED;
+    }
+
+    final CommandSpec spec() {
+        return spec;
+    }
+
+    /** Returns standard output. A failed write leads to exit code 74. */
+    final PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+
+    final PrintWriter err() {
+        return spec.commandLine().getErr();
+    }
+
+    /** Returns an exception that reports invalid arguments, with exit code 2. */
+    final CommandFailure usageError(String reason) {
+        return new CommandFailure(ExitCode.USAGE, failureMessage(reason), null);
+    }
+
+    @Override
+    public final Integer call() {
+        try {
+            run();
+            return ExitCode.OK;
+        } catch (CommandFailure e) {
+            return fail(e, String.valueOf(e.getMessage()), e.exitCode());
+        } catch (ConfigException e) {
+            return fail(e, failureMessage(String.valueOf(e.getMessage())), ExitCode.USAGE);
+        } catch (IOException | InterruptedException | RuntimeException | Error e) {
+            OutOfMemory.exitIfOutOfMemory(e);
+            return fail(e, failureMessage(Program.describe(e)), failureCode());
+        }
+    }
+
+    private int fail(Throwable failure, String message, int exitCode) {
+        // The logger is not a constant, because initializing the logging library would slow down --help.
+        Logger log = LoggerFactory.getLogger(getClass());
+        log.debug("{} failed", spec.name(), failure);
+        if (LogFormat.isJson()) {
+            log.error(message);
+        } else {
+            err().println(Printable.lines(message));
+        }
+        return exitCode;
+    }
+}

@@ -1,0 +1,77 @@
+package io.rollcall.server.app.command;
+
+import io.rollcall.server.base.config.NearestName;
+import io.rollcall.text.Printable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import picocli.CommandLine;
+import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** Reports an invalid command line briefly, and suggests a correction. */
+final class UsageErrorHandler implements IParameterExceptionHandler {
+    /** Corrections for likely guesses. */
+    private static final Map<String, String> REPLACEMENTS = Map.of("help", "--help", "run", "serve", "start", "serve");
+
+    @Override
+    public int handleParseException(ParameterException error, String[] arguments) {
+        CommandLine line = error.getCommandLine();
+        CommandSpec spec = line.getCommandSpec();
+        List<String> unmatched =
+                error instanceof UnmatchedArgumentException unknown ? unknown.getUnmatched() : List.of();
+        String message;
+        if (spec.userObject() instanceof Subcommand command) {
+            message = command.failureMessage(unmatched.isEmpty() ? describe(error) : describeUnknown(unmatched, spec));
+        } else {
+            message = spec.qualifiedName() + ": " + describeMissingCommand(unmatched, spec) + "\nThe commands are "
+                    + String.join(", ", spec.subcommands().keySet()) + ". See '" + spec.qualifiedName() + " --help'.";
+        }
+        line.getErr().println(Printable.lines(message));
+        return ExitCode.USAGE;
+    }
+
+    private static String describe(ParameterException error) {
+        // picocli's own message would call an argument a "positional parameter at index 0..*".
+        return error.getArgSpec() != null
+                        && error.getArgSpec().isPositional()
+                        && error.getCause() instanceof TypeConversionException cause
+                ? error.getArgSpec().paramLabel() + ": " + cause.getMessage()
+                : String.valueOf(error.getMessage());
+    }
+
+    private static String describeMissingCommand(List<String> unmatched, CommandSpec group) {
+        if (unmatched.isEmpty() || unmatched.get(0).startsWith("-")) {
+            return "the first argument must be a command"
+                    + (group.parent() == null ? "; to start a gateway, run '" + Main.NAME + " serve [OPTIONS]'" : "");
+        }
+        String name = unmatched.get(0);
+        if (group.parent() == null && REPLACEMENTS.containsKey(name)) {
+            return name + ": unknown command; use '" + REPLACEMENTS.get(name) + "' instead";
+        }
+        return name + ": unknown command"
+                + NearestName.hint(name, group.subcommands().keySet());
+    }
+
+    private static String describeUnknown(List<String> arguments, CommandSpec command) {
+        Set<String> options = command.optionsMap().keySet();
+        List<String> problems = new ArrayList<>();
+        boolean mayBeValue = false;
+        for (String argument : arguments) {
+            if (argument.startsWith("-")) {
+                String option = argument.split("=", 2)[0];
+                problems.add(option + ": unknown option" + NearestName.hint(option, options));
+            } else if (!mayBeValue) {
+                problems.add(argument + ": unexpected argument; options start with two dashes");
+            }
+            // The argument after an unknown option is probably that option's value, so do not report the argument as a
+            // separate error.
+            mayBeValue = argument.startsWith("-") && !argument.contains("=");
+        }
+        return String.join("\n", problems);
+    }
+}

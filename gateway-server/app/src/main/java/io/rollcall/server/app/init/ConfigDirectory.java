@@ -1,0 +1,120 @@
+package io.rollcall.server.app.init;
+
+import io.rollcall.server.base.system.FileFailure;
+import io.rollcall.server.base.system.OwnerOnly;
+import io.rollcall.server.store.DurableFiles;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** Creates files in a configuration directory, with permissions that do not depend on the umask. */
+record ConfigDirectory(Path path) {
+    /** The Debian package gives its configuration directory to root and to this group. */
+    private static final String SERVICE_GROUP = "rollcall";
+
+    /** The users who may read a file. */
+    enum Readers {
+        OWNER,
+        /** The owner and, if the directory has one, the {@link #serviceGroup}. */
+        GATEWAY,
+        EVERYONE
+    }
+
+    record NewFile(String name, String content, Readers readers) {
+        /** Omits the content, which may be a secret. */
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    /** Creates the files in order, and the directory if necessary. If one fails, removes what it has created. */
+    void create(List<NewFile> files) throws IOException {
+        List<String> existing = files.stream()
+                .map(NewFile::name)
+                .filter(name -> Files.exists(path.resolve(name), LinkOption.NOFOLLOW_LINKS))
+                .toList();
+        if (!existing.isEmpty()) {
+            throw new IOException(path + " already contains " + String.join(", ", existing)
+                    + ". Use the existing installation, or choose another directory with --dir");
+        }
+        Deque<Path> created = new ArrayDeque<>();
+        try {
+            createDirectory(path, created);
+            for (NewFile file : files) {
+                create(file, created);
+            }
+            DurableFiles.forceParentDirectory(created.getFirst());
+        } catch (IOException e) {
+            String remedy = "choose a directory that you can write to with --dir" + remove(created);
+            throw new IOException(path + " " + FileFailure.describe("cannot be written", e, remedy), e);
+        }
+    }
+
+    private void createDirectory(Path directory, Deque<Path> created) throws IOException {
+        if (Files.isDirectory(directory)) {
+            return;
+        }
+        createDirectory(Objects.requireNonNull(directory.getParent()), created);
+        if (directory.equals(path)) {
+            OwnerOnly.createDirectory(directory);
+        } else {
+            Files.createDirectory(directory);
+        }
+        created.push(directory);
+    }
+
+    private void create(NewFile file, Deque<Path> created) throws IOException {
+        Path target = path.resolve(file.name());
+        try (FileChannel channel = FileChannel.open(
+                target, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OwnerOnly.file())) {
+            created.push(target);
+            Channels.newOutputStream(channel).write(file.content().getBytes(StandardCharsets.UTF_8));
+            channel.force(true);
+        }
+        Optional<GroupPrincipal> group = serviceGroup();
+        if (file.readers() == Readers.EVERYONE) {
+            Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rw-r--r--"));
+        } else if (file.readers() == Readers.GATEWAY && group.isPresent()) {
+            Files.getFileAttributeView(target, PosixFileAttributeView.class).setGroup(group.get());
+            Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rw-r-----"));
+        }
+    }
+
+    /** Returns a clause for the error message that names the paths that remain, or an empty string. */
+    private static String remove(Deque<Path> created) {
+        List<String> remaining = new ArrayList<>();
+        for (Path path : created) {
+            try {
+                Files.delete(path);
+            } catch (IOException e) {
+                remaining.add(path.toString());
+            }
+        }
+        return remaining.isEmpty() ? "" : ", and delete " + String.join(", ", remaining);
+    }
+
+    /** Returns the group through which a gateway that does not own the directory reads its secrets. */
+    Optional<GroupPrincipal> serviceGroup() throws IOException {
+        PosixFileAttributes directory = Files.readAttributes(path, PosixFileAttributes.class);
+        return Optional.of(directory.group())
+                .filter(group -> group.getName().equals(SERVICE_GROUP)
+                        && directory.owner().getName().equals("root"));
+    }
+}

@@ -1,0 +1,270 @@
+package io.rollcall.server.app;
+
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameStartingWith;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchCondition;
+import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.ConditionEvents;
+import com.tngtech.archunit.lang.SimpleConditionEvent;
+import com.tngtech.archunit.library.dependencies.Slice;
+import io.grpc.ServerInterceptors;
+import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.server.registry.Command;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.testing.Checkout;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Enforces the allowed dependencies between the server's packages. */
+@AnalyzeClasses(packages = "io.rollcall.server", importOptions = ImportOption.DoNotIncludeTests.class)
+class ArchitectureTest {
+    /** Classes that read method options from the protobuf descriptors but never handle messages. */
+    private static final Set<String> DESCRIPTOR_READERS =
+            Set.of("MethodPermissions", "MethodTraffic", "PermissionCheck");
+
+    /** The parts, highest first. Each is a package directly under {@code io.rollcall.server}. */
+    private static final List<String> PARTS =
+            List.of("app", "admin", "api", "tenant", "cluster", "store", "access", "registry", "base");
+
+    @ArchTest
+    static final ArchRule parts_dependOnlyOnLowerParts = classes().should(new ArchCondition<>("use lower parts") {
+        @Override
+        public void check(JavaClass type, ConditionEvents events) {
+            type.getDirectDependenciesFromSelf().stream()
+                    .filter(dependency -> depth(dependency.getTargetClass()) < depth(type))
+                    .forEach(dependency ->
+                            events.add(SimpleConditionEvent.violated(dependency, dependency.getDescription())));
+        }
+    });
+
+    @ArchTest
+    static final ArchRule corePackages_haveNoCycles = slices().matching("io.rollcall.server.(**)")
+            .that(DescribedPredicate.describe(
+                    "belong to the core", (Slice slice) -> !slice.getNamePart(1).startsWith("admin")))
+            .should()
+            .beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule consolePackages_haveNoCycles =
+            slices().matching("io.rollcall.server.admin.(*)..").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule registry_usesNoWireProtocolAndNoStorage = noClasses()
+            .that()
+            .resideInAPackage("..server.registry..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.grpc..",
+                    "io.netty..",
+                    "com.google.protobuf..",
+                    "io.rollcall.v1..",
+                    "io.rollcall.peer..",
+                    "java.nio.file..",
+                    "java.sql..");
+
+    /** The commands work on the store directly, without a gateway. */
+    @ArchTest
+    static final ArchRule onlyTheCluster_checksTheKindOfStore = noClasses()
+            .that()
+            .resideOutsideOfPackages("..server.cluster", "..store.backup", "..app.command")
+            .should()
+            .callMethod(GatewayConfig.class, "isShared")
+            .orShould()
+            .callMethod(GatewayConfig.class, "isEmbedded");
+
+    @ArchTest
+    static final ArchRule onlyTheCluster_usesTheEtcdStore = noClasses()
+            .that()
+            .resideOutsideOfPackages("..server.cluster..", "..store.etcd", "..store.backup", "..app.command")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("..store.etcd");
+
+    @ArchTest
+    static final ArchRule onlyInterceptors_addsInterceptorsToAService = noClasses()
+            .that()
+            .doNotHaveSimpleName("Interceptors")
+            .should()
+            .callMethodWhere(target(owner(type(ServerInterceptors.class))).and(target(nameStartingWith("intercept"))));
+
+    /** An orchestrator must be able to probe a gateway without credentials. */
+    @ArchTest
+    static final ArchRule healthChecks_doNotAuthenticate = noClasses()
+            .that()
+            .resideInAPackage("..api.health")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("..access.auth", "..access.cert", "..access.token", "..access.trust", "..access.grpc");
+
+    @ArchTest
+    static final ArchRule onlyAuthAndEnrollment_useTheJwtLibrary = noClasses()
+            .that()
+            .resideOutsideOfPackages("..access..", "..tenant..", "..admin.oidc")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("com.nimbusds..");
+
+    @ArchTest
+    static final ArchRule theStoreAndTheServices_doNotUseTls = noClasses()
+            .that()
+            .resideOutsideOfPackages("..access..", "..base.identity", "..tenant..", "..admin..", "..cluster.peer")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("javax.net.ssl..", "java.security.cert..", "io.netty.handler.ssl..");
+
+    /** Authentication must not depend on gRPC, so that other APIs can use the same authentication code. */
+    @ArchTest
+    static final ArchRule auth_doesNotDependOnGrpc = noClasses()
+            .that()
+            .resideInAPackage("io.rollcall.server.access.auth")
+            .should()
+            .transitivelyDependOnClassesThat()
+            .resideInAnyPackage("io.grpc..", "io.rollcall.v1..", "com.google.protobuf..", "com.google.rpc..");
+
+    @ArchTest
+    static final ArchRule onlyHttpEndpoints_dependOnTheWebServer = noClasses()
+            .that()
+            .resideOutsideOfPackages("..access.https", "..admin..", "..api.enroll", "..api.health", "..api.metrics")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.javalin..", "org.eclipse.jetty..", "gg.jte..");
+
+    @ArchTest
+    static final ArchRule onlyApiClasses_useProtobufMessages = noClasses()
+            .that(are("not a service, an interceptor or a message mapper", ArchitectureTest::isNotApiClass))
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.rollcall.v1..");
+
+    /**
+     * Registry commands must not depend on gRPC. This lets any API submit a command, and makes retrying a command safe.
+     */
+    @ArchTest
+    static final ArchRule registry_doesNotDependOnGrpc = noClasses()
+            .that()
+            .resideInAPackage("io.rollcall.server.registry")
+            .should()
+            .transitivelyDependOnClassesThat()
+            .resideInAnyPackage("io.grpc..", "io.rollcall.v1..", "com.google.protobuf..", "com.google.rpc..");
+
+    /**
+     * Services must submit each registry command with the caller's identity. Without that identity, the audit log would
+     * attribute the request to the gateway itself.
+     */
+    @ArchTest
+    static final ArchRule services_submitCommandsWithTheCallerIdentity = noClasses()
+            .that()
+            .haveSimpleNameEndingWith("Service")
+            .should()
+            .callMethod(NamespaceRegistry.class, "submit", Command.class)
+            .orShould()
+            .accessField(CallIdentity.class, "GATEWAY");
+
+    /**
+     * Forbids {@code PrintStream.printf} and {@code PrintStream.format} without a locale, because they format digits in
+     * the default locale. Error Prone's DefaultLocale check misses these two methods.
+     */
+    @ArchTest
+    static final ArchRule noClass_printsInTheDefaultLocale = noClasses()
+            .should()
+            .callMethod(PrintStream.class, "printf", String.class, Object[].class)
+            .orShould()
+            .callMethod(PrintStream.class, "format", String.class, Object[].class);
+
+    @ArchTest
+    static final ArchRule registryAndLeader_haveNoClock = noClasses()
+            .that()
+            .resideInAnyPackage("..server.registry", "..registry.leader")
+            .should()
+            .callMethod(System.class, "nanoTime")
+            .orShould()
+            .callMethod(System.class, "currentTimeMillis")
+            .orShould()
+            .callMethod(Instant.class, "now");
+
+    /**
+     * A page that kept the unrestricted {@link ConsoleBackend} in a field could show one tenant's data to another.
+     * Pages must instead use {@code Viewer.backend()}, which is restricted to the user who sent the request.
+     */
+    @ArchTest
+    static final ArchRule pages_readTheGatewayPerViewer = noClasses()
+            .that()
+            .resideOutsideOfPackages(
+                    "..admin.backend..", "io.rollcall.server.admin", "..viewer..", "..signin..", "..live..")
+            .should(new ArchCondition<JavaClass>("keep a ConsoleBackend") {
+                @Override
+                public void check(JavaClass type, ConditionEvents events) {
+                    type.getFields().stream()
+                            .filter(field -> field.getRawType().isAssignableTo(ConsoleBackend.class))
+                            .forEach(
+                                    field -> events.add(SimpleConditionEvent.satisfied(field, field.getDescription())));
+                }
+            });
+
+    @ArchTest
+    static void architecturePage_listsExactlyThePartsThatExist(JavaClasses classes) throws IOException {
+        String page = Files.readString(Checkout.path("docs/architecture.md"));
+        Stream<String> listed = Pattern.compile("^\\| `([a-z]+)` \\|", Pattern.MULTILINE)
+                .matcher(page.substring(page.indexOf("## The nine parts"), page.indexOf("## The core")))
+                .results()
+                .map(row -> row.group(1));
+
+        assertThat(classes.stream().map(ArchitectureTest::depth).distinct()).hasSameSizeAs(PARTS);
+        assertThat(listed).containsExactlyElementsOf(PARTS);
+    }
+
+    @ArchTest
+    static void eachClassName_hasOneMeaning(JavaClasses classes) {
+        assertThat(classes.stream()
+                        .filter(type ->
+                                type.isTopLevelClass() && !type.getPackageName().contains(".jte"))
+                        .map(JavaClass::getSimpleName)
+                        .filter(name -> !name.equals("package-info")))
+                .doesNotHaveDuplicates();
+    }
+
+    /** Returns the position of the class's part in {@link #PARTS}. A library is below all parts. */
+    private static int depth(JavaClass type) {
+        if (!type.getPackageName().startsWith("io.rollcall.server")) {
+            return PARTS.size();
+        }
+        String part = type.getBaseComponentType().getName().split("\\.")[3];
+        assertThat(PARTS).as("the list of parts").contains(part);
+        return PARTS.indexOf(part);
+    }
+
+    private static boolean isNotApiClass(JavaClass type) {
+        String name = type.getSimpleName();
+        JavaClass outer = type.getEnclosingClass().orElse(type);
+        return !(outer.getSimpleName().matches(".*(Service|Interceptor|Messages)")
+                || DESCRIPTOR_READERS.contains(outer.getSimpleName())
+                || name.equals("GatewayService"));
+    }
+
+    private static DescribedPredicate<JavaClass> are(String description, Predicate<JavaClass> test) {
+        return DescribedPredicate.describe(description, test);
+    }
+}

@@ -1,0 +1,163 @@
+package io.rollcall.server.app.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.hash.Hashing;
+import io.rollcall.server.access.cert.PemFile;
+import io.rollcall.server.base.config.ConfigReader;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.PublicAddress;
+import io.rollcall.server.base.config.Setting;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class InitCommandTest {
+    private static final String HOST = "--dns-name=gateway.example.org";
+
+    @TempDir
+    private Path root;
+
+    private DefaultPaths defaults;
+    private Path dir;
+
+    @BeforeEach
+    void chooseDirectories() {
+        dir = root.resolve("home/.config/rollcall");
+        defaults = new DefaultPaths(dir, root.resolve("etc"), root.resolve("state: #1"));
+    }
+
+    private CommandResult run(Object... arguments) {
+        return CommandResult.runWith(Optional.of(defaults), arguments);
+    }
+
+    private GatewayConfig config() {
+        return ConfigReader.read(dir.resolve("gateway.yaml"), Map.of());
+    }
+
+    @Test
+    void writesAProductionConfiguration_andPrintsNoSecret() throws IOException {
+        CommandResult result = run("init", "--dns-name=2001:DB8::1", "--dns-name=Gateway.example.org", HOST);
+
+        GatewayConfig config = config();
+        assertThat(config.get(Setting.DEV)).isFalse();
+        assertThat(config.get(Setting.HOST)).isEqualTo("0.0.0.0");
+        assertThat(config.get(Setting.DATA_DIR)).isEqualTo(defaults.dataDir());
+        assertThat(config.get(Setting.TRUST_DOMAIN)).isEqualTo("gateway.example.org");
+        assertThat(config.get(Setting.PUBLIC_ADDRESSES))
+                .extracting(PublicAddress::host)
+                .containsExactly("2001:db8::1", "gateway.example.org");
+        JsonNode admin = new ObjectMapper().readTree(dir.resolve("admin.json").toFile());
+        String token = admin.path("token").asText();
+        assertThat(admin.path("url").asText()).isEqualTo("https://[2001:db8::1]:8443");
+        assertThat(dir.resolve("ca.pem")).hasContent(admin.path("ca").asText());
+        assertThat(config.get(Setting.ADMIN_TOKEN_SHA256))
+                .hasValue(Hashing.sha256()
+                        .hashString(token, StandardCharsets.UTF_8)
+                        .toString());
+        assertThat(PemFile.certificates("CA", dir.resolve("ca.pem")).get(0).getNotAfter())
+                .isAfter(Instant.now().plus(Duration.ofDays(3650)));
+        assertThat(result.out())
+                .contains(dir.toString(), "  rollcall-gateway serve\n")
+                .doesNotContain(token);
+        assertThat(Files.getPosixFilePermissions(dir)).isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        for (String secret : List.of("ca-key.pem", "master.key", "admin.json")) {
+            assertThat(Files.getPosixFilePermissions(dir.resolve(secret)))
+                    .as(secret)
+                    .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"gateway.yaml", "ca.pem", "ca-key.pem", "master.key", "admin.json"})
+    void writesNothingIfOneOfTheFilesExists_evenAsADanglingLink(String name) throws IOException {
+        Path link = Files.createSymbolicLink(Files.createDirectories(dir).resolve(name), root.resolve("elsewhere"));
+
+        CommandResult result = run("init", HOST);
+
+        assertThat(result.exit()).isEqualTo(1);
+        assertThat(result.err()).startsWith("Nothing was written: " + dir + " already contains " + name + ".");
+        assertThat(dir.toFile().list()).containsExactly(name);
+        assertThat(link).isSymbolicLink();
+        assertThat(root.resolve("elsewhere")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--dns-name=gateway:8090",
+                "--dns-name=0.0.0.0",
+                "--dns-name=*.example.org",
+                "--dns-name=",
+                "--trust-domain=Example/org"
+            })
+    void refusesAnInvalidName(String option) {
+        CommandResult result = run("init", HOST, option);
+
+        assertThat(result.exit()).isEqualTo(2);
+        assertThat(result.err()).contains(option.split("=", -1)[0] + ": ", "expected");
+        assertThat(root).isEmptyDirectory();
+    }
+
+    @Test
+    void anotherDirectory_isNamedInTheNextCommands() {
+        CommandResult result = run("init", HOST, "--dir", root);
+
+        assertThat(result.out())
+                .contains("serve --config " + root.resolve("gateway.yaml"), "--admin " + root.resolve("admin.json"));
+    }
+
+    @Test
+    void otherCommands_preferTheUsersConfigurationToTheSystems() {
+        assertThat(run("adopt-restore").err())
+                .contains("create one with 'rollcall-gateway init'")
+                .doesNotContain("missing");
+
+        run("init", HOST, "--dir", defaults.systemConfigDir());
+        assertThat(run("adopt-restore").err())
+                .contains("Using the configuration in " + root.resolve("etc/gateway.yaml"), "store is sqlite");
+
+        run("init", HOST);
+        assertThat(run("adopt-restore", "--store=memory").err())
+                .contains("Using the configuration in " + dir.resolve("gateway.yaml"), "store is memory");
+        assertThat(run("reset-admin-password").err()).contains("no gateway has run in " + defaults.dataDir());
+    }
+
+    @Test
+    void optionsThatAreCompleteWithoutAFile_areNotCombinedWithTheDefaultFile() {
+        run("init", HOST, "--data-dir", root.resolve("data"));
+
+        assertThat(run("reset-admin-password", "--data-dir", root).err()).doesNotContain("gateway.yaml");
+        assertThat(run("adopt-restore", "--trust-domain=example.org").err())
+                .contains("tls-certificate: missing")
+                .doesNotContain("gateway.yaml");
+    }
+
+    @Test
+    void theDefaultPaths_followTheXdgVariablesExceptForRoot() {
+        Path etc = Path.of("/etc/rollcall");
+        Map<String, String> xdg = Map.of("HOME", "/h", "XDG_CONFIG_HOME", "/c", "XDG_STATE_HOME", "/s");
+
+        assertThat(DefaultPaths.of("root", xdg, "/root"))
+                .isEqualTo(new DefaultPaths(etc, etc, Path.of("/var/lib/rollcall")));
+        assertThat(DefaultPaths.of("ana", xdg, "/a"))
+                .isEqualTo(new DefaultPaths(Path.of("/c/rollcall"), etc, Path.of("/s/rollcall")));
+        assertThat(DefaultPaths.of("ana", Map.of("HOME", "/h", "XDG_CONFIG_HOME", "relative"), "/a"))
+                .isEqualTo(new DefaultPaths(Path.of("/h/.config/rollcall"), etc, Path.of("/h/.local/state/rollcall")));
+        assertThat(DefaultPaths.of("ana", Map.of(), "/a").configDir()).isEqualTo(Path.of("/a/.config/rollcall"));
+    }
+}

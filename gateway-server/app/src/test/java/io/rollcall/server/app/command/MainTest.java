@@ -1,0 +1,147 @@
+package io.rollcall.server.app.command;
+
+import static io.rollcall.server.app.command.CommandResult.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.system.Version;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+class MainTest {
+    @Test
+    void unknownOptions_areReportedWithAHint_butWithoutTheirValues() {
+        CommandResult result = run("serve", "--key", "a.pem", "--quota-reads=7", "--prot", "1", "stray");
+        assertThat(result.exit()).isEqualTo(2);
+        assertThat(result.err())
+                .startsWith("The gateway cannot start:")
+                .contains("--key: unknown option")
+                .contains("--quota-reads: unknown option")
+                .contains("--prot: unknown option; did you mean '--port'?")
+                .contains("stray: unexpected argument")
+                .doesNotContain("a.pem");
+    }
+
+    @Test
+    void anArgumentThatStartsWithAnAtSign_isNotReadAsAFile(@TempDir Path directory) throws IOException {
+        String argument = "@" + Files.writeString(directory.resolve("arguments"), "--port 1");
+
+        assertThat(run("serve", argument).err()).contains(argument + ": unexpected argument");
+    }
+
+    @Test
+    void help_listsEverySettingWithItsDefault_groupedByTopic() {
+        String help = run("serve", "--help").out().replaceAll("\\s+", " ");
+        assertThat(help)
+                .containsSubsequence(
+                        " Listeners: --host=HOST", "--port=N", " Failure detection: --heartbeat-interval=DURATION");
+        assertThat(Setting.all()).allSatisfy(setting -> {
+            String defaultValue = setting.defaultValue();
+            boolean hasDefault = defaultValue != null && !defaultValue.isEmpty();
+
+            assertThat(help)
+                    .contains("--" + setting.name())
+                    .contains(setting.help() + (hasDefault ? " Default: " + defaultValue + "." : ""));
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            ""                              | to start a gateway, run 'rollcall-gateway serve
+            --config gateway.yaml           | to start a gateway, run 'rollcall-gateway serve
+            --config gateway.yaml serve     | the first argument must be a command
+            bakup x                         | bakup: unknown command; did you mean 'backup'?
+            start                           | start: unknown command; use 'serve' instead
+            audit                           | The commands are verify, export. See 'rollcall-gateway audit --help'.
+            audit verfy                     | did you mean 'verify'?
+            audit verify                    | rollcall-gateway audit verify: Missing required parameter: 'LOG'
+            audit verify nowhere            | LOG: 'nowhere' (the path does not exist
+            audit verify . --head 1:a       | 1:a is not a valid value for --head
+            audit export . --since tuesday  | --since: tuesday (expected: a time like
+            restore x                       | specify the store with --config FILE
+            adopt-restore --confg x         | --confg: unknown option; did you mean '--config'?
+            adopt-restore --config nowhere  | nowhere
+            """)
+    void invalidArguments_getAShortError(String arguments, String expected) {
+        CommandResult result = run((Object[]) (arguments.isEmpty() ? new String[0] : arguments.split(" ")));
+
+        assertThat(result.exit()).isEqualTo(2);
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err()).contains(expected);
+        assertThat(result.err().lines()).hasSizeLessThan(4);
+    }
+
+    @Test
+    void theVersion_isACommandAndAnOption() {
+        assertThat(run("version"))
+                .isEqualTo(run("--version"))
+                .isEqualTo(new CommandResult(0, "rollcall-gateway " + Version.current() + "\n", ""));
+    }
+
+    @Test
+    void everyCommand_hasTheSectionsOfAManPage() {
+        assertThat(withSubcommands(Main.commandLine())).hasSizeGreaterThan(10).allSatisfy(command -> {
+            List<String> arguments = new ArrayList<>(
+                    List.of(command.getCommandSpec().qualifiedName().split(" ")));
+            arguments.add("--help");
+            CommandResult help = run(arguments.subList(1, arguments.size()).toArray());
+
+            assertThat(help.exit()).isZero();
+            assertThat(help.out())
+                    .contains("Usage: " + command.getCommandSpec().qualifiedName(), "Exit codes:", "Examples:");
+            assertThat(command.getCommandSpec().usageMessage().description()).isNotEmpty();
+        });
+    }
+
+    private static List<CommandLine> withSubcommands(CommandLine command) {
+        List<CommandLine> all = new ArrayList<>(List.of(command));
+        command.getSubcommands().values().forEach(subcommand -> all.addAll(withSubcommands(subcommand)));
+        return all;
+    }
+
+    @Test
+    void otherCommands_acceptAllSettings_butListOnlyTheDataDirectory() {
+        assertThat(run("adopt-restore", "--help").out())
+                .contains("--config", "--data-dir=")
+                .doesNotContain("--etcd-endpoints");
+        assertThat(run("adopt-restore", "--node-timeout", "soon").err()).contains("node-timeout: ", "soon");
+    }
+
+    @Test
+    void theCompletionScript_completesCommandsAndSettingsInBash(@TempDir Path directory) throws Exception {
+        Path script = Files.writeString(
+                directory.resolve("completion"), run("completion").out());
+
+        assertThat(complete(script, "res")).containsExactly("restore", "reset-admin-password");
+        assertThat(complete(script, "audit v")).containsExactly("verify");
+        assertThat(complete(script, "audit verify --hea")).containsExactly("--head");
+        assertThat(complete(script, "serve --node-t")).containsExactly("--node-timeout");
+    }
+
+    private static List<String> complete(Path script, String typed) throws IOException {
+        String commands = """
+                source "$0"
+                compopt() { :; } # The built-in command fails unless a user has pressed Tab.
+                COMP_WORDS=(rollcall-gateway $1) COMP_LINE="rollcall-gateway $1"
+                COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
+                $(complete -p rollcall-gateway | sed 's/.*-F \\([^ ]*\\).*/\\1/')
+                printf '%s\\n' "${COMPREPLY[@]}"
+                """;
+        Process bash = new ProcessBuilder("bash", "-c", commands, script.toString(), typed)
+                .redirectErrorStream(true)
+                .start();
+        try (BufferedReader output = bash.inputReader(StandardCharsets.UTF_8)) {
+            return output.lines().toList();
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.rollcall.server.access.admission;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.InternalMetadata;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.rollcall.server.access.grpc.CurrentCall;
+import io.rollcall.server.access.limits.NamespaceQuotas;
+import io.rollcall.server.access.limits.Quotas;
+import io.rollcall.server.base.error.DeferredRefusal;
+import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.v1.Traffic;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.random.RandomGenerator;
+
+/**
+ * Limits each namespace's request rates, and the memory that the namespace's open calls may hold. Heartbeats are exempt
+ * from the rate limits. This interceptor runs after authentication and authorization, so that no caller can consume
+ * another namespace's quota. A call that exceeds a limit is refused before the service does any work.
+ *
+ * <p>Calls are intercepted on the event loops. Replies may be sent from any thread.
+ */
+public final class AdmissionInterceptor implements ServerInterceptor {
+    private final MethodTraffic traffic;
+    private final NamespaceQuotas quotas;
+    private final Ticker ticker;
+    private final RandomGenerator random;
+    private final int maxHeaderBytes;
+    private final Map<NamespaceName, NamespaceRateLimiter> rateLimiters = new ConcurrentHashMap<>();
+    private final Map<NamespaceName, OpenCalls> openCalls = new ConcurrentHashMap<>();
+
+    /**
+     * @param random the source of jitter for retry delays; must be thread-safe
+     * @param maxHeaderBytes the maximum size of a call's headers
+     */
+    public AdmissionInterceptor(
+            MethodTraffic traffic, NamespaceQuotas quotas, Ticker ticker, RandomGenerator random, int maxHeaderBytes) {
+        this.traffic = traffic;
+        this.quotas = quotas;
+        this.ticker = ticker;
+        this.random = random;
+        this.maxHeaderBytes = maxHeaderBytes;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        Caller caller = CurrentCall.caller();
+        NamespaceName namespace = caller.namespace();
+        Quotas limits = quotas.of(namespace);
+        Traffic kind = traffic.of(call.getMethodDescriptor());
+        NamespaceRateLimiter limiter = kind == Traffic.HEARTBEAT ? null : rateLimiterOf(namespace, limits);
+        Context context = Context.current();
+        if (limiter != null && kind == Traffic.CHANGE) {
+            // If the node is over its own write rate limit, store the refusal in the gRPC context instead of throwing
+            // it. The write is refused later, unless the write turns out to change little or nothing (see
+            // DeferredRefusal).
+            context = limiter.admitWrite(caller)
+                    .map(refusal -> Context.current().withValue(DeferredRefusal.KEY, refusal))
+                    .orElse(context);
+        } else if (limiter != null) {
+            limiter.admitRead();
+        }
+        OpenCalls calls = openCallsOf(namespace);
+        if (limiter == null) {
+            return start(countHeartbeat(call, headers, calls, limits), headers, next);
+        }
+        ReadCost cost = new ReadCost(limiter);
+        Context contextWithCost = context.withValue(ReadCost.KEY, cost);
+        if (isUnary(call)) {
+            return start(
+                    new CountedUnary<>(call, headerSize(call, headers), calls, limits, cost),
+                    headers,
+                    withContext(contextWithCost, next));
+        }
+        CountedStream<Q, R> stream = CountedStream.of(call, headerSize(call, headers), calls, limits);
+        return start(
+                stream,
+                headers,
+                withContext(contextWithCost.withValue(CallMemory.KEY, stream::setRetainedBytes), next));
+    }
+
+    private static <Q, R> ServerCallHandler<Q, R> withContext(Context context, ServerCallHandler<Q, R> next) {
+        return (call, headers) -> Contexts.interceptCall(context, call, headers, next);
+    }
+
+    /**
+     * Starts counting a heartbeat call or stream against the quotas. For a unary heartbeat, the headers are assumed to
+     * have the maximum allowed size, because measuring them would slow the call down by about 10%.
+     */
+    private <Q, R> CountedCall<Q, R> countHeartbeat(
+            ServerCall<Q, R> call, Metadata headers, OpenCalls calls, Quotas limits) {
+        return isUnary(call)
+                ? new CountedUnary<>(call, maxHeaderBytes, calls, limits, null)
+                : CountedStream.ofHeartbeats(call, headerSize(call, headers), calls, limits);
+    }
+
+    private static boolean isUnary(ServerCall<?, ?> call) {
+        return call.getMethodDescriptor().getType() == MethodType.UNARY;
+    }
+
+    /**
+     * Returns the size in bytes of a call's headers, including the HTTP/2 {@code :authority} header. While the call is
+     * open, gRPC keeps at least the bearer token, the authority and the accepted encodings in memory. It may keep other
+     * headers as well, so all headers are counted.
+     */
+    private static int headerSize(ServerCall<?, ?> call, Metadata headers) {
+        String authority = call.getAuthority();
+        int bytes = authority == null ? 0 : authority.length();
+        for (byte[] nameOrValue : InternalMetadata.serialize(headers)) {
+            bytes += nameOrValue.length;
+        }
+        return bytes;
+    }
+
+    private static <Q, R> ServerCall.Listener<Q> start(
+            CountedCall<Q, R> counted, Metadata headers, ServerCallHandler<Q, R> next) {
+        try {
+            return counted.wrapListener(next.startCall(counted, headers));
+        } catch (RuntimeException | Error e) {
+            counted.onClosed();
+            throw e;
+        }
+    }
+
+    /** Returns the namespace's rate limiters. Creates new limiters if the namespace's quotas have changed. */
+    private NamespaceRateLimiter rateLimiterOf(NamespaceName namespace, Quotas limits) {
+        NamespaceRateLimiter existing = rateLimiters.get(namespace);
+        return existing != null && existing.quotas().equals(limits)
+                ? existing
+                : rateLimiters.compute(
+                        namespace,
+                        (name, old) -> old != null && old.quotas().equals(limits)
+                                ? old
+                                : new NamespaceRateLimiter(limits, ticker, random));
+    }
+
+    /** Discards the rate limiters of a deleted namespace. Its calls have ended, so nothing else is counted. */
+    public void forget(NamespaceName namespace) {
+        rateLimiters.remove(namespace);
+    }
+
+    /** Returns the current resource usage of a namespace's open calls. */
+    public OpenCalls.Usage usage(NamespaceName namespace) {
+        return openCallsOf(namespace).usage();
+    }
+
+    private OpenCalls openCallsOf(NamespaceName namespace) {
+        OpenCalls existing = openCalls.get(namespace);
+        return existing != null ? existing : openCalls.computeIfAbsent(namespace, name -> new OpenCalls());
+    }
+}

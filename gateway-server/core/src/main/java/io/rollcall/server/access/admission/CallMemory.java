@@ -1,0 +1,28 @@
+package io.rollcall.server.access.admission;
+
+import io.grpc.Context;
+
+/**
+ * Accounts for the memory that a service retains for a stream, such as the resource names that an xDS client subscribed
+ * to. Until the stream closes, this memory counts against {@code quota-call-memory}, in addition to the fixed amount
+ * that is charged for every open call.
+ */
+@FunctionalInterface
+public interface CallMemory {
+    Context.Key<CallMemory> KEY = Context.keyWithDefault("rollcall-call-memory", bytes -> {});
+
+    /**
+     * Returns the {@code CallMemory} of the current gRPC stream. If there is no current stream, or the stream is not
+     * subject to quotas, returns a no-op implementation.
+     */
+    static CallMemory current() {
+        return KEY.get();
+    }
+
+    /**
+     * Sets the number of bytes that the service retains, replacing the previous value. May be called from any thread.
+     *
+     * @throws io.rollcall.server.base.error.RefusedException if the namespace would exceed its call memory quota
+     */
+    void setRetainedBytes(long bytes);
+}

@@ -1,0 +1,91 @@
+package io.rollcall.server.access.admission;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.github.bucket4j.Bucket;
+import io.github.bucket4j.ConsumptionProbe;
+import io.rollcall.server.access.limits.Quotas;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.base.limits.TokenBuckets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * The rate limiters of one namespace. Each is a token bucket that holds {@value #BURST_SECONDS} seconds' worth of
+ * requests, to allow for bursts such as a cluster starting up. Thread-safe.
+ */
+final class NamespaceRateLimiter {
+    static final int BURST_SECONDS = 5;
+
+    private final Quotas quotas;
+    private final Bucket writes;
+    private final Bucket reads;
+    private final NodeRateLimiter nodeLimiter;
+    private final RandomGenerator random;
+
+    NamespaceRateLimiter(Quotas quotas, Ticker ticker, RandomGenerator random) {
+        this.quotas = quotas;
+        this.writes = bucket(quotas.writeRate(), ticker);
+        this.reads = bucket(quotas.readRate(), ticker);
+        this.nodeLimiter = new NodeRateLimiter(quotas.nodeWriteRate(), ticker);
+        this.random = random;
+    }
+
+    private static Bucket bucket(int perSecond, Ticker ticker) {
+        return TokenBuckets.of((long) perSecond * BURST_SECONDS, perSecond, Duration.ofSeconds(1), ticker);
+    }
+
+    Quotas quotas() {
+        return quotas;
+    }
+
+    /**
+     * Counts a write against the rates of its node and of the namespace. A node that has exceeded its own rate may use
+     * only the upper half of the namespace's bursts, so the other nodes keep the whole rate (I4). That includes the
+     * burst of reads, because the reply to a registration is a list.
+     *
+     * @return the refusal to defer if the node has exceeded its own rate (see {@code DeferredRefusal})
+     * @throws RefusedException if the namespace has no capacity for this write
+     */
+    Optional<RefusedException> admitWrite(Caller caller) {
+        Optional<RefusedException> nodeRefusal = nodeLimiter.tryAcquire(caller);
+        if (nodeRefusal.isPresent()
+                && (isHalfEmpty(writes, quotas.writeRate()) || isHalfEmpty(reads, quotas.readRate()))) {
+            throw nodeRefusal.get();
+        }
+        admit(writes, "write", quotas.writeRate());
+        return nodeRefusal;
+    }
+
+    private static boolean isHalfEmpty(Bucket bucket, int perSecond) {
+        return bucket.getAvailableTokens() <= (long) perSecond * BURST_SECONDS / 2;
+    }
+
+    /** @throws RefusedException if the namespace has exceeded its read rate limit */
+    void admitRead() {
+        admit(reads, "read", quotas.readRate());
+    }
+
+    /**
+     * Takes additional tokens from the read bucket for an expensive read that was already admitted. The bucket's
+     * balance may become negative, in which case later reads are refused until it has refilled.
+     */
+    void chargeReads(long count) {
+        reads.consumeIgnoringRateLimits(count);
+    }
+
+    private void admit(Bucket bucket, String kind, int perSecond) {
+        ConsumptionProbe probe = bucket.tryConsumeAndReturnRemaining(1);
+        if (!probe.isConsumed()) {
+            // Add up to a second of jitter, so that the refused callers do not all retry at the same time.
+            Duration delay = Duration.ofNanos(probe.getNanosToWaitForRefill())
+                    .plusMillis(random.nextInt((int) Duration.ofSeconds(1).toMillis()));
+            throw Refusal.RATE_EXCEEDED
+                    .because("this namespace exceeded its " + kind + " rate limit of " + perSecond
+                            + " per second; try again later")
+                    .retryAfter(delay);
+        }
+    }
+}

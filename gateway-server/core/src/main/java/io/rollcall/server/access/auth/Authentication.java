@@ -1,0 +1,44 @@
+package io.rollcall.server.access.auth;
+
+import io.rollcall.server.access.token.VerifiedToken;
+import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.server.base.identity.Caller;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An authenticated caller and its credentials. Each connection has one instance for the calls that need only the client
+ * certificate. Another instance is created each time a new token is accepted on the connection. Instances are immutable
+ * and shared between calls.
+ */
+public final class Authentication {
+    private final Connection connection;
+    private final @Nullable VerifiedToken token;
+    private final CallIdentity identity;
+
+    /** @param token the verified token, or null if the caller was authenticated by its certificate only */
+    Authentication(Connection connection, @Nullable VerifiedToken token, CallIdentity identity) {
+        this.connection = connection;
+        this.token = token;
+        this.identity = identity;
+    }
+
+    /** Returns the identity that is passed to services and written to the audit log. */
+    public CallIdentity identity() {
+        return identity;
+    }
+
+    /** Returns the authenticated node, operator or reader. */
+    public Caller caller() {
+        return Objects.requireNonNull(identity.caller(), "an authenticated connection must have a caller");
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    @Nullable
+    VerifiedToken token() {
+        return token;
+    }
+}

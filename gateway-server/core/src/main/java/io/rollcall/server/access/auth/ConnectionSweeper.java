@@ -1,0 +1,90 @@
+package io.rollcall.server.access.auth;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.threads.CatchAll;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Closes the connections and streams whose credentials are no longer valid (I2).
+ *
+ * <p>Namespaces take turns, and each turn is a separate task. A namespace with many or expensive connections therefore
+ * delays neither the revocations of other namespaces nor the thread's watchdog heartbeat (I4). A namespace's next sweep
+ * starts on schedule, even if other namespaces are still being swept.
+ */
+public final class ConnectionSweeper {
+    private static final Logger log = LoggerFactory.getLogger(ConnectionSweeper.class);
+    private static final long TURN_NANOS = Duration.ofMillis(5).toNanos();
+
+    private final Connections connections;
+    private final Executor thread;
+    private final Ticker ticker;
+    private final AtomicBoolean isSweepDue = new AtomicBoolean();
+    private final Set<NamespaceName> inProgress = new HashSet<>();
+
+    /** @param thread a single thread that runs tasks in the order of their submission */
+    public ConnectionSweeper(Connections connections, Executor thread, Ticker ticker) {
+        this.connections = connections;
+        this.thread = thread;
+        this.ticker = ticker;
+    }
+
+    /** Schedules a {@link #sweep}, unless one is already waiting to start. Any thread may call this method. */
+    public void sweepSoon() {
+        if (isSweepDue.compareAndSet(false, true)) {
+            thread.execute(() -> {
+                isSweepDue.set(false);
+                sweep();
+            });
+        }
+    }
+
+    /**
+     * Starts to sweep each namespace that is not already being swept. Call this method every second, on the sweeper's
+     * thread.
+     */
+    public void sweep() {
+        connections.byNamespace().forEach((namespace, open) -> {
+            if (inProgress.add(namespace)) {
+                scheduleTurn(namespace, open.iterator());
+            }
+        });
+    }
+
+    private void scheduleTurn(NamespaceName namespace, Iterator<Connection> remaining) {
+        try {
+            thread.execute(() -> runTurn(namespace, remaining));
+        } catch (RejectedExecutionException shuttingDown) {
+            inProgress.remove(namespace);
+        }
+    }
+
+    private void runTurn(NamespaceName namespace, Iterator<Connection> remaining) {
+        long start = ticker.read();
+        while (remaining.hasNext()) {
+            check(remaining.next());
+            if (remaining.hasNext() && ticker.read() - start >= TURN_NANOS) {
+                scheduleTurn(namespace, remaining);
+                return;
+            }
+        }
+        inProgress.remove(namespace);
+    }
+
+    private void check(Connection connection) {
+        // One failure must not prevent the remaining connections from being checked.
+        CatchAll.failureOf(() -> connections.sweep(connection)).ifPresent(e -> connection
+                .caller()
+                .addTo(log.atError())
+                .setCause(e)
+                .log("Failed to check a connection of {}; the next periodic check will retry", connection.caller()));
+    }
+}

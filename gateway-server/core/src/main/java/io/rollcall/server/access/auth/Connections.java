@@ -1,0 +1,319 @@
+package io.rollcall.server.access.auth;
+
+import io.rollcall.server.access.cert.CertificateRefusedException;
+import io.rollcall.server.access.cert.HandshakeFailure.Reason;
+import io.rollcall.server.access.token.TokenCache;
+import io.rollcall.server.access.token.VerifiedToken;
+import io.rollcall.server.access.trust.ClientTrustManager;
+import io.rollcall.server.access.trust.TrustPolicies;
+import io.rollcall.server.access.trust.TrustPolicy;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.RequiredCredentials;
+import io.rollcall.server.registry.Freshness;
+import java.security.cert.CertificateException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks open connections and checks that their credentials are still valid. A connection is checked on each of its
+ * calls. Because connections and streams may be idle for hours, all of them are also checked periodically; this check
+ * is called a sweep (see {@link ConnectionSweeper}). A client certificate is validated again only if its namespace's
+ * trust policy has a new generation (version number). For example, suppose that a connection was validated under
+ * generation 7. The next check does the following:
+ *
+ * <pre>
+ *   current generation   client certificate    action
+ *   7                    not validated again   none (the check takes about 20 ns)
+ *   8                    still valid           record generation 8 for the connection
+ *   8                    no longer valid       refuse its calls and close the connection
+ * </pre>
+ *
+ * This class is thread-safe, but only one thread may run sweeps.
+ */
+public final class Connections {
+    private static final Logger log = LoggerFactory.getLogger(Connections.class);
+
+    /**
+     * The retry delay suggested to a client whose namespace has too many connections. Refused connections count against
+     * the quota until the gateway closes them. The delay is long enough for the gateway to close those connections, and
+     * other clients may also disconnect in the meantime.
+     */
+    private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
+
+    private final TrustPolicies policies;
+    private final ToIntFunction<NamespaceName> maxConnections;
+    private final ClientTrustManager trust;
+    private final TokenCache tokens;
+    private final IdentityListener listener;
+    private final Freshness freshness;
+    private final Clock clock;
+    private final Map<NamespaceName, Set<Connection>> open = new ConcurrentHashMap<>();
+    /** The open connections of each caller, oldest first. Most callers have a single connection. */
+    private final Map<Caller, List<Connection>> byCaller = new ConcurrentHashMap<>();
+
+    private volatile BiConsumer<Caller, CredentialUse> onClosed = (caller, use) -> {};
+
+    /**
+     * @param maxConnections provides the connection limit of each namespace
+     * @param listener notified when a connection is refused or closed by the gateway
+     * @param freshness reports whether this gateway may have missed a revocation
+     * @param clock used to detect certificates and tokens that expire while a connection is open
+     */
+    public Connections(
+            TrustPolicies policies,
+            ToIntFunction<NamespaceName> maxConnections,
+            ClientTrustManager trust,
+            TokenCache tokens,
+            IdentityListener listener,
+            Freshness freshness,
+            Clock clock) {
+        this.policies = policies;
+        this.maxConnections = maxConnections;
+        this.trust = trust;
+        this.tokens = tokens;
+        this.listener = listener;
+        this.freshness = freshness;
+        this.clock = clock;
+    }
+
+    /**
+     * Registers a connection. If the namespace now exceeds its connection quota, all calls on the new connection are
+     * refused. To give the client time to receive the refusal, the next sweep (periodic check) leaves the connection
+     * open, and the following sweep closes it.
+     */
+    void opened(Connection connection) {
+        byCaller.merge(connection.caller(), List.of(connection), Connections::concat);
+        NamespaceName namespace = connection.caller().namespace();
+        int limit = maxConnections.applyAsInt(namespace);
+        if (add(namespace, connection) > limit) {
+            RefusedException full = Refusal.TOO_MANY_CONNECTIONS
+                    .because("this namespace has too many open connections (expected: at most " + limit + ")")
+                    .retryAfter(RETRY_WHEN_FULL);
+            connection.refuse(full);
+            listener.disconnected(connection.identity(), full);
+        }
+    }
+
+    /** Adds a connection, and returns the number of connections that the namespace had at that moment. */
+    private int add(NamespaceName namespace, Connection connection) {
+        AtomicInteger count = new AtomicInteger();
+        open.compute(namespace, (name, before) -> {
+            Set<Connection> all = before == null ? ConcurrentHashMap.newKeySet() : before;
+            all.add(connection);
+            count.set(all.size());
+            return all;
+        });
+        return count.get();
+    }
+
+    /**
+     * @param listener receives the credentials of each connection that closes, if a token was accepted on that
+     *     connection. The listener runs on an event loop, so it must not block.
+     */
+    public void onClosed(BiConsumer<Caller, CredentialUse> listener) {
+        onClosed = listener;
+    }
+
+    void closed(Connection connection) {
+        connection.credentialUse().ifPresent(use -> onClosed.accept(connection.caller(), use));
+        NamespaceName namespace = connection.caller().namespace();
+        Set<Connection> sameNamespace = open.get(namespace);
+        if (sameNamespace != null && sameNamespace.remove(connection)) {
+            byCaller.computeIfPresent(connection.caller(), (caller, all) -> without(connection, all));
+            open.computeIfPresent(namespace, (name, all) -> all.isEmpty() ? null : all);
+        }
+    }
+
+    private static List<Connection> concat(List<Connection> before, List<Connection> opened) {
+        return Stream.concat(before.stream(), opened.stream()).toList();
+    }
+
+    private static @Nullable List<Connection> without(Connection closed, List<Connection> all) {
+        List<Connection> rest =
+                all.stream().filter(candidate -> candidate != closed).toList();
+        return rest.isEmpty() ? null : rest;
+    }
+
+    /** Returns a summary of each of the caller's open connections that still accept calls, oldest first. */
+    public List<ConnectionInfo> of(Caller caller) {
+        return byCaller.getOrDefault(caller, List.of()).stream()
+                .filter(connection -> connection.refusal() == null)
+                .map(ConnectionInfo::of)
+                .toList();
+    }
+
+    /** Returns the credentials of each of the caller's open connections on which a token has been accepted. */
+    public List<CredentialUse> credentialsOf(Caller caller) {
+        List<CredentialUse> uses = new ArrayList<>(1);
+        byCaller.getOrDefault(caller, List.of())
+                .forEach(connection -> connection.credentialUse().ifPresent(uses::add));
+        return uses;
+    }
+
+    /** Returns the number of open connections in a namespace, including those that are about to be closed. */
+    public int count(NamespaceName namespace) {
+        return open.getOrDefault(namespace, Set.of()).size();
+    }
+
+    /** Returns the total number of open connections. */
+    public int size() {
+        return open.values().stream().mapToInt(Set::size).sum();
+    }
+
+    /** Closes all open streams with the given refusal. Their connections stay open. */
+    public void closeStreams(RefusedException reason) {
+        open.values().stream()
+                .flatMap(Set::stream)
+                .forEach(connection -> connection.streams().forEach(stream -> stream.abort(reason)));
+    }
+
+    long now() {
+        return clock.millis();
+    }
+
+    /**
+     * Checks that the connection's certificate is still valid, and returns the trust policy of its namespace.
+     *
+     * @throws RefusedException if the connection exceeded the namespace's connection quota or its certificate is no
+     *     longer valid. If the certificate is no longer valid, this method also closes the connection.
+     */
+    TrustPolicy requireValid(Connection connection, long now) {
+        RefusedException refusal = connection.refusal();
+        if (refusal != null) {
+            throw refusal;
+        }
+        if (now > connection.validation().path().validUntilMillis()) {
+            throw close(
+                    connection,
+                    Refusal.CERTIFICATE_REQUIRED
+                            .because("this connection's certificate has expired; get a new certificate")
+                            .diagnosedAs(
+                                    Reason.CERTIFICATE_EXPIRED, "the certificate or a CA in its path has expired"));
+        }
+        TrustPolicy policy = policies.find(connection.caller().namespace());
+        if (policy == null) {
+            throw close(connection, RefusedException.namespaceNotServed());
+        }
+        if (policy.generation() != connection.validation().generation()) {
+            try {
+                connection.setValidation(trust.validate(
+                        connection.chain(), connection.validation().path()));
+            } catch (CertificateException e) {
+                Reason cause = e instanceof CertificateRefusedException refused ? refused.reason() : Reason.OTHER;
+                connection
+                        .caller()
+                        .addTo(log.atInfo())
+                        .addKeyValue("reason", cause.label())
+                        .log(
+                                "Disconnecting {} because its certificate is no longer valid: {}",
+                                connection.caller(),
+                                e.getMessage());
+                throw close(connection, RefusedException.certificateRevoked().diagnosedAs(cause, e.getMessage()));
+            }
+        }
+        return policy;
+    }
+
+    /**
+     * Refuses a call while this gateway is behind, because the change that the gateway lacks may have revoked the
+     * caller's credentials (I2). Health checks are exempt, so that they can report this condition.
+     *
+     * @param required the credentials that the call's method requires
+     */
+    void requireNotBehind(Connection connection, RequiredCredentials required) {
+        if (required != RequiredCredentials.CERTIFICATE && freshness.isBehind()) {
+            if (required == RequiredCredentials.DISCOVERY) {
+                // xDS clients retry on the same connection, so they would never reach another gateway.
+                connection.disconnect();
+            }
+            throw RefusedException.gatewayBehind();
+        }
+    }
+
+    /**
+     * Checks that a connection is still valid, along with a token that was previously accepted on that connection.
+     *
+     * @param token the token, or null if the call needed none
+     * @throws RefusedException if the connection's certificate or the token is no longer valid, or if the call needed a
+     *     token and this gateway is behind
+     */
+    void requireStillValid(Connection connection, @Nullable VerifiedToken token) {
+        long now = now();
+        TrustPolicy policy = requireValid(connection, now);
+        if (token != null) {
+            requireNotBehind(connection, RequiredCredentials.CERTIFICATE_AND_TOKEN);
+            try {
+                tokens.verify(connection.presenter(), policy, token.header(), token, now);
+            } catch (RefusedException e) {
+                closeIfRevoked(connection, e);
+                throw e;
+            }
+        }
+    }
+
+    /** Returns a live view of the open connections of each namespace that has any. */
+    Map<NamespaceName, Set<Connection>> byNamespace() {
+        return Collections.unmodifiableMap(open);
+    }
+
+    /** Closes the connection, or some of its streams, if their credentials are no longer valid. */
+    void sweep(Connection connection) {
+        if (connection.consumeSweepSkip()) {
+            return;
+        }
+        long now = now();
+        for (OpenStream stream : connection.streams()) {
+            if (!stream.isAborted() && stream.required() == RequiredCredentials.CERTIFICATE_AND_TOKEN) {
+                connection.recordStreamOpen(now);
+            }
+        }
+        try {
+            TrustPolicy policy = requireValid(connection, now);
+            connection.streams().forEach(stream -> sweep(connection, policy, stream, now));
+        } catch (RefusedException e) {
+            // Call close() even if it was called before, because the client may have opened another stream while the
+            // connection was closing.
+            connection.close(e);
+        }
+    }
+
+    private void sweep(Connection connection, TrustPolicy policy, OpenStream stream, long now) {
+        try {
+            stream.requireValid(tokens, policy, now);
+            requireNotBehind(connection, stream.required());
+        } catch (RefusedException e) {
+            stream.abort(e);
+            closeIfRevoked(connection, e);
+        }
+    }
+
+    /** Closes the connection if the reason for the refusal is CREDENTIAL_REVOKED. */
+    void closeIfRevoked(Connection connection, RefusedException refused) {
+        if (refused.refusal() == Refusal.CREDENTIAL_REVOKED) {
+            close(connection, refused);
+        }
+    }
+
+    private RefusedException close(Connection connection, RefusedException reason) {
+        if (connection.close(reason)) {
+            listener.disconnected(connection.identity(), reason);
+        }
+        return reason;
+    }
+}

@@ -1,0 +1,69 @@
+package io.rollcall.server.access.auth;
+
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.text.Printable;
+import java.time.Instant;
+
+/**
+ * A refusal that keeps a node from working.
+ *
+ * @param cause a {@link Refusal}, or the reason for a failed handshake or a refused enrollment
+ * @param address the caller's address, or empty if the namespace's users may not see it
+ * @param serial the serial number of the caller's certificate in hex, or empty if it is unknown
+ */
+public record LastRefusal(
+        Stage stage, Enum<?> cause, String message, Evidence evidence, String address, String serial, Instant at) {
+    private static final int MAX_MESSAGE_LENGTH = 500;
+
+    /** The stages at which the gateway can refuse a node, in the order in which a node passes them. */
+    public enum Stage {
+        ENROLLMENT,
+        CERTIFICATE,
+        TOKEN,
+        REGISTRATION
+    }
+
+    /** What shows that the refused caller was the node, strongest first. */
+    public enum Evidence {
+        /** The caller has proved that it has the node's key or the join token's secret. */
+        VERIFIED,
+        /** A CA of the namespace has signed the certificate, but anyone who has a copy can present it. */
+        SIGNED,
+        /** The certificate names the node, but anyone can create such a certificate. */
+        CLAIMED
+    }
+
+    public LastRefusal {
+        message = Printable.line(message, MAX_MESSAGE_LENGTH);
+    }
+
+    /** Describes the refusal of a caller that has completed its handshake. */
+    public static LastRefusal of(CallIdentity caller, RefusedException refused, Instant at) {
+        RefusedException.Diagnosis specific = refused.diagnosis()
+                .orElseGet(
+                        () -> new RefusedException.Diagnosis(refused.refusal(), String.valueOf(refused.getMessage())));
+        Enum<?> cause = specific.cause();
+        return new LastRefusal(
+                stageOf(cause), cause, specific.detail(), Evidence.VERIFIED, caller.address(), caller.serial(), at);
+    }
+
+    /** Returns the stage at which the node port refuses a node for the given cause. */
+    public static Stage stageOf(Enum<?> cause) {
+        if (!(cause instanceof Refusal refusal)) {
+            return Stage.CERTIFICATE;
+        }
+        boolean isAboutToken = refusal.code() == Refusal.Code.UNAUTHENTICATED || refusal == Refusal.KEYS_UNAVAILABLE;
+        return isAboutToken ? Stage.TOKEN : Stage.REGISTRATION;
+    }
+
+    public boolean isVerified() {
+        return evidence == Evidence.VERIFIED;
+    }
+
+    /** Returns whether the gateway has refused the certificate or the token of the node itself. */
+    public boolean isLockout() {
+        return isVerified() && (stage == Stage.CERTIFICATE || stage == Stage.TOKEN);
+    }
+}

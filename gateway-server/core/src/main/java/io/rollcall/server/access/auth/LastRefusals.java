@@ -1,0 +1,138 @@
+package io.rollcall.server.access.auth;
+
+import io.rollcall.server.access.auth.LastRefusal.Evidence;
+import io.rollcall.server.access.auth.LastRefusal.Stage;
+import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.base.identity.Caller.NodeCaller;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.RegistryListener;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps this gateway's last refusal of each node and join token in memory. A refusal ends when the node passes its
+ * stage or is removed, when the namespace is no longer served, or after {@link #MAX_AGE}.
+ *
+ * <p>Each namespace has one bounded table for each kind of {@link Evidence}, so a refusal can neither replace nor evict
+ * one that has stronger evidence or belongs to another tenant (I1). Thread-safe; no method waits for I/O.
+ */
+public final class LastRefusals implements RegistryListener {
+    /** A node that keeps retrying renews its refusal, and the audit log has the older ones. */
+    static final Duration MAX_AGE = Duration.ofMinutes(15);
+
+    /** A table has room for this many refusals, and for one more per listed node, which the quotas limit. */
+    static final int SPARE_CAPACITY = 256;
+
+    private final Clock clock;
+    private final Map<NamespaceName, Tables> namespaces = new ConcurrentHashMap<>();
+
+    public LastRefusals(Clock clock) {
+        this.clock = clock;
+    }
+
+    /** Does nothing unless the caller is a node of a served namespace. */
+    public void put(@Nullable Caller caller, LastRefusal refusal) {
+        if (caller instanceof NodeCaller node) {
+            tables(node.namespace()).ifPresent(tables -> tables.put(node.node(), refusal));
+        }
+    }
+
+    public void put(NamespaceName namespace, String joinTokenId, LastRefusal refusal) {
+        tables(namespace).ifPresent(tables -> tables.put(joinTokenId, refusal));
+    }
+
+    /** Forgets the caller's refusals at this stage and at the earlier ones. */
+    public void passed(@Nullable Caller caller, Stage stage) {
+        if (caller instanceof NodeCaller node) {
+            tables(node.namespace()).ifPresent(tables -> tables.passed(node.node(), stage));
+        }
+    }
+
+    /** Returns the node's last refusal for each kind of evidence, strongest first. */
+    public Stream<LastRefusal> of(NamespaceName namespace, NodeId node) {
+        return find(namespace, node);
+    }
+
+    public Optional<LastRefusal> ofJoinToken(NamespaceName namespace, String id) {
+        return find(namespace, id).findFirst();
+    }
+
+    private Stream<LastRefusal> find(NamespaceName namespace, Object subject) {
+        return tables(namespace).stream()
+                .flatMap(tables -> tables.get(subject).stream())
+                .filter(refusal -> refusal.at().plus(MAX_AGE).isAfter(clock.instant()));
+    }
+
+    private Optional<Tables> tables(NamespaceName namespace) {
+        return Optional.ofNullable(namespaces.get(namespace));
+    }
+
+    @Override
+    public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
+        namespaces.put(namespace, new Tables());
+        committed(namespace, state, List.of());
+    }
+
+    @Override
+    public void end(NamespaceName namespace) {
+        namespaces.remove(namespace);
+    }
+
+    /** Every gateway receives the commits, so a registration at one gateway ends the refusals at the others too. */
+    @Override
+    public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
+        tables(namespace).ifPresent(tables -> tables.listedNodes = after.nodes().size());
+        for (LogEntry entry : entries) {
+            if (entry.change() instanceof Change.NodeChanged changed
+                    && changed.node().status() == NodeStatus.ACTIVE) {
+                passed(new NodeCaller(namespace, changed.node().id()), Stage.REGISTRATION);
+            } else if (entry.change() instanceof Change.NodeRemoved removed) {
+                // Without the node's heartbeats, a refusal from which it had recovered would seem current again.
+                passed(new NodeCaller(namespace, removed.node()), Stage.REGISTRATION);
+            }
+        }
+    }
+
+    /** The refusals of one namespace, oldest first. A subject is a {@link NodeId} or the ID of a join token. */
+    private static final class Tables {
+        private final Map<Evidence, Map<Object, LastRefusal>> byEvidence = new EnumMap<>(Evidence.class);
+        private volatile int listedNodes;
+
+        synchronized void put(Object subject, LastRefusal refusal) {
+            Map<Object, LastRefusal> table =
+                    byEvidence.computeIfAbsent(refusal.evidence(), first -> new LinkedHashMap<>());
+            table.remove(subject); // A replaced entry would keep its position.
+            table.put(subject, refusal);
+            while (table.size() > SPARE_CAPACITY + listedNodes) {
+                table.remove(table.keySet().iterator().next());
+            }
+        }
+
+        synchronized void passed(NodeId node, Stage stage) {
+            for (Map<Object, LastRefusal> table : byEvidence.values()) {
+                table.computeIfPresent(node, (id, refusal) -> refusal.stage().compareTo(stage) > 0 ? refusal : null);
+            }
+        }
+
+        synchronized List<LastRefusal> get(Object subject) {
+            return byEvidence.values().stream()
+                    .map(table -> table.get(subject))
+                    .filter(Objects::nonNull)
+                    .toList();
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.rollcall.server.access.cert;
+
+import io.rollcall.pem.Pem;
+import io.rollcall.pem.PemException;
+import io.rollcall.server.base.system.FileFailure;
+import io.rollcall.server.base.system.SmallFile;
+import io.rollcall.tls.ServerTrust;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.util.List;
+
+/** Reads PEM files. Every error message includes the file's purpose, its path and the expected content. */
+public final class PemFile {
+    // One thread parses the files of all tenants, so their sizes are limited (I4).
+    private static final int MAX_BYTES = 1 << 20;
+    private static final int MAX_CRL_BYTES = 4 << 20; // about 80,000 entries in PEM
+
+    private PemFile() {}
+
+    /** Parses one type of PEM object. */
+    private interface Reader<T> {
+        T read(byte[] content) throws PemException;
+    }
+
+    /**
+     * Returns all certificates in file order. The result is never empty.
+     *
+     * @param purpose a description of the file for error messages, such as "trust bundle of alpha"
+     * @throws IllegalArgumentException if the file cannot be read or contains no certificate
+     */
+    public static List<X509Certificate> certificates(String purpose, Path file) {
+        return read(purpose, file, MAX_BYTES, Pem::certificates);
+    }
+
+    /**
+     * Returns a TLS client configuration that accepts an HTTPS server only if its certificate chains to a CA in the
+     * file.
+     *
+     * @param purpose a description of the file for error messages
+     * @throws IllegalArgumentException if the file cannot be read or contains no usable CA
+     */
+    public static ServerTrust serverTrust(String purpose, Path file) {
+        try {
+            return ServerTrust.in(file.toString(), certificates(purpose, file));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalArgumentException(purpose + ": " + file + " cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Returns all CRLs in a PEM or DER file. The result is never empty.
+     *
+     * @throws IllegalArgumentException if the file cannot be read or contains no CRL
+     */
+    static List<X509CRL> revocationLists(String purpose, Path file) {
+        return read(purpose, file, MAX_CRL_BYTES, Pem::revocationLists);
+    }
+
+    /**
+     * Returns the unencrypted private key in the file. RSA, EC and Ed25519 keys are supported, in PKCS#8, PKCS#1 or
+     * SEC1 format.
+     *
+     * @throws IllegalArgumentException if the file contains no such key. The message never includes file content.
+     */
+    public static PrivateKey privateKey(String purpose, Path file) {
+        return read(purpose, file, MAX_BYTES, Pem::privateKey);
+    }
+
+    private static <T> T read(String purpose, Path file, int maxBytes, Reader<T> reader) {
+        try {
+            byte[] content = SmallFile.bytes(file);
+            if (content.length > maxBytes) {
+                throw new IllegalArgumentException(purpose + ": " + file + " has " + content.length
+                        + " bytes (expected: at most " + maxBytes + "); remove the entries that are no longer needed");
+            }
+            return reader.read(content);
+        } catch (PemException e) {
+            throw new IllegalArgumentException(purpose + ": " + file + " " + e.getMessage(), e);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    purpose + ": " + file + " "
+                            + FileFailure.describe(
+                                    "cannot be read",
+                                    e,
+                                    "check that the file exists and that the gateway's user can read it"),
+                    e);
+        }
+    }
+}

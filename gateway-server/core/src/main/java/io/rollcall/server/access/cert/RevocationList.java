@@ -1,0 +1,230 @@
+package io.rollcall.server.access.cert;
+
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509CRL;
+import java.security.cert.X509CRLEntry;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
+
+/**
+ * The certificates that the CAs of one namespace have revoked, merged from all CRLs in the namespace's CRL file (RFC
+ * 5280 §5). A certificate on hold counts as revoked. This class is immutable and thread-safe.
+ *
+ * <p>A CRL that is past its {@code nextUpdate} time is accepted, but an alarm is raised. Rejecting the overdue CRL
+ * would only keep an even older CRL active. The rejection would also block the other changes in the same reload, such
+ * as the revocation of a signing key.
+ *
+ * <p>For the same reason, a CRL that no CA in the trust bundle has signed only raises an alarm. Such a CRL is typically
+ * left over after its CA was removed. Its entries stay in effect, because a removed intermediate CA may still be
+ * trusted through its root. If another CA in the bundle has the same name, the entries do not apply to the certificates
+ * of that CA, because it may reuse the serial numbers.
+ *
+ * @param source the purpose and path of the file, for error messages
+ * @param crls the versions of the CRLs that CAs in the trust bundle have signed
+ * @param unverified the issuers of the other CRLs in the file
+ * @param serials the serial numbers of revoked certificates, by issuer
+ * @param namesakeSerials like {@code serials}, but from unverified CRLs whose issuer has the name of a CA in the bundle
+ * @param lifetime the period from {@code thisUpdate} to {@code nextUpdate} of the verified CRL that is due first
+ */
+public record RevocationList(
+        String source,
+        List<CrlVersion> crls,
+        List<X500Principal> unverified,
+        Map<X500Principal, Set<BigInteger>> serials,
+        Map<X500Principal, Set<BigInteger>> namesakeSerials,
+        Optional<Lifetime> lifetime) {
+    static final RevocationList NONE =
+            new RevocationList("", List.of(), List.of(), Map.of(), Map.of(), Optional.empty());
+
+    private static final int MAX_CRLS = TrustBundle.MAX_CAS;
+    private static final int CRL_SIGN = 6; // index of the cRLSign bit in KeyUsage (RFC 5280 §4.2.1.3)
+
+    public RevocationList {
+        crls = List.copyOf(crls);
+        unverified = List.copyOf(unverified);
+        serials = Map.copyOf(serials);
+        namesakeSerials = Map.copyOf(namesakeSerials);
+    }
+
+    /**
+     * Loads and validates the CRLs in a file.
+     *
+     * @param purpose a description of the file for error messages, such as "revocation list of alpha" for namespace
+     *     alpha
+     * @throws IllegalArgumentException if the file exceeds a limit or contains an invalid CRL. The message identifies
+     *     the CRL.
+     */
+    static RevocationList load(String purpose, Path file, TrustBundle bundle, Instant now) {
+        String source = purpose + ": " + file;
+        List<X509CRL> all = PemFile.revocationLists(purpose, file);
+        if (all.size() > MAX_CRLS) {
+            throw new IllegalArgumentException(source + " contains " + all.size() + " CRLs (expected: at most "
+                    + MAX_CRLS + "); keep only the latest CRL of each CA");
+        }
+        List<CrlVersion> crls = new ArrayList<>();
+        List<X500Principal> unverified = new ArrayList<>();
+        Map<X500Principal, Set<BigInteger>> serials = new HashMap<>();
+        Map<X500Principal, Set<BigInteger>> namesakeSerials = new HashMap<>();
+        Stream.Builder<Lifetime> lifetimes = Stream.builder();
+        for (X509CRL crl : all) {
+            X500Principal issuer = crl.getIssuerX500Principal();
+            Optional<X509Certificate> signer = signer(crl, bundle, name(source, issuer));
+            if (signer.isPresent()) {
+                check(crl, name(source, issuer), now);
+                crls.add(CrlVersion.of(crl, signer.get()));
+                Optional.ofNullable(crl.getNextUpdate())
+                        .ifPresent(date ->
+                                lifetimes.add(new Lifetime(crl.getThisUpdate().toInstant(), date.toInstant())));
+            } else {
+                unverified.add(issuer);
+            }
+            boolean isNamesake = signer.isEmpty()
+                    && !bundle.possibleIssuers(issuer, Optional.empty()).isEmpty();
+            Set<BigInteger> issuerSerials =
+                    (isNamesake ? namesakeSerials : serials).computeIfAbsent(issuer, any -> new HashSet<>());
+            entries(crl).forEach(entry -> issuerSerials.add(entry.getSerialNumber()));
+        }
+        return new RevocationList(
+                source,
+                crls,
+                unverified,
+                serials,
+                namesakeSerials,
+                lifetimes.build().min(Comparator.comparing(Lifetime::end)));
+    }
+
+    /** Returns the earliest {@code nextUpdate} time of the verified CRLs. */
+    public Optional<Instant> nextUpdate() {
+        return lifetime.map(Lifetime::end);
+    }
+
+    private static String name(String source, X500Principal issuer) {
+        return source + ": the CRL issued by '" + issuer + "' ";
+    }
+
+    private static Optional<X509Certificate> signer(X509CRL crl, TrustBundle bundle, String name) {
+        Optional<String> keyId = Extensions.authorityKeyId(crl);
+        List<TrustedCa> candidates = bundle.possibleIssuers(crl.getIssuerX500Principal(), keyId);
+        if (candidates.size() > TrustBundle.MAX_AMBIGUOUS_CAS) {
+            throw new IllegalArgumentException(
+                    name + "matches " + candidates.size() + " CAs by name (expected: at most "
+                            + TrustBundle.MAX_AMBIGUOUS_CAS + "); issue the CRL with an authority key identifier");
+        }
+        Optional<X509Certificate> signer = candidates.stream()
+                .map(TrustedCa::certificate)
+                .filter(ca -> isSignedBy(ca, crl))
+                .findFirst();
+        // This CRL is not left over from a removed CA, so tolerating it would undo the revocations of a trusted CA.
+        if (signer.isEmpty()
+                && keyId.isPresent()
+                && candidates.stream().anyMatch(ca -> ca.keyId().equals(keyId))) {
+            throw new IllegalArgumentException(
+                    name + "names the key of a CA in the trust bundle, but its signature is"
+                            + " invalid or that CA lacks the key usage cRLSign; install an intact CRL, or renew the CA with that usage");
+        }
+        return signer;
+    }
+
+    private static void check(X509CRL crl, String name, Instant now) {
+        if (crl.getThisUpdate().toInstant().isAfter(now.plus(CertificateLimits.MAX_CLOCK_SKEW))) {
+            throw new IllegalArgumentException(name + "is dated in the future ("
+                    + crl.getThisUpdate().toInstant() + "); check the clocks of the CA and the gateway");
+        }
+        try {
+            Extensions.crlNumber(crl);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(name + "has a malformed cRLNumber; issue a new CRL", e);
+        }
+        Set<String> critical = crl.getCriticalExtensionOIDs();
+        boolean isDelta = critical != null
+                && critical.stream().anyMatch(oid -> !oid.equals(Extensions.ISSUING_DISTRIBUTION_POINT));
+        boolean isIndirect = entries(crl).stream().anyMatch(entry -> entry.getCertificateIssuer() != null);
+        if (isDelta || isIndirect) {
+            throw new IllegalArgumentException(
+                    name + "is a delta or indirect CRL, which is not supported; use the CA's complete CRL");
+        }
+    }
+
+    /**
+     * Refuses to undo revocations by replacing the active CRL of a trusted CA with an older or unverified CRL, or with
+     * the CRLs of only other CAs. An older CRL is tolerated if the file also contains a CRL that is at least as recent
+     * as the active CRL.
+     *
+     * @param bundle the trust bundle that these CRLs were loaded with
+     */
+    void requireCanReplace(RevocationList active, TrustBundle bundle) {
+        for (CrlVersion previous : active.crls) {
+            List<CrlVersion> successors =
+                    crls.stream().filter(previous::hasSameScope).toList();
+            if (successors.isEmpty() && !unverified.isEmpty() && previous.isSignerIn(bundle)) {
+                throw new IllegalArgumentException(name(source, unverified.get(0))
+                        + "is not signed by a CA in the trust bundle, and the CRL of '" + previous.issuer()
+                        + "' is missing; use a CRL from that CA");
+            }
+            boolean isOmitted = !crls.isEmpty()
+                    && crls.stream().noneMatch(crl -> crl.signer().equals(previous.signer()));
+            boolean hasRevoked =
+                    !active.serials.getOrDefault(previous.issuer(), Set.of()).isEmpty();
+            if (isOmitted && hasRevoked && previous.isSignerIn(bundle)) {
+                throw new IllegalArgumentException(source + " lacks the CRL of '" + previous.issuer()
+                        + "', whose revoked certificates would be accepted again; add that CRL, or remove the CA");
+            }
+            if (!successors.isEmpty() && successors.stream().allMatch(crl -> crl.isOlderThan(previous))) {
+                throw new IllegalArgumentException(name(source, previous.issuer()) + "is older ("
+                        + successors.get(0).describe() + ") than the active CRL (" + previous.describe()
+                        + "); install the latest CRL");
+            }
+        }
+    }
+
+    private static Set<? extends X509CRLEntry> entries(X509CRL crl) {
+        Set<? extends X509CRLEntry> entries = crl.getRevokedCertificates();
+        return entries == null ? Set.of() : entries;
+    }
+
+    private static boolean isSignedBy(X509Certificate ca, X509CRL crl) {
+        boolean[] usage = ca.getKeyUsage();
+        if (usage != null && !usage[CRL_SIGN]) {
+            return false;
+        }
+        try {
+            crl.verify(ca.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false; // The CRL was signed by another CA of the same name, or was modified.
+        }
+    }
+
+    /**
+     * Returns the first revoked certificate on a path, or empty if there is none.
+     *
+     * @param path a certification path, from the leaf to the trust anchor
+     */
+    public Optional<X509Certificate> firstRevoked(List<X509Certificate> path) {
+        for (int i = 0; i < path.size(); i++) {
+            X509Certificate certificate = path.get(i);
+            boolean isIssuedByIntermediate = i < path.size() - 2;
+            if (isListed(serials, certificate) || (isIssuedByIntermediate && isListed(namesakeSerials, certificate))) {
+                return Optional.of(certificate);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isListed(Map<X500Principal, Set<BigInteger>> byIssuer, X509Certificate certificate) {
+        return byIssuer.getOrDefault(certificate.getIssuerX500Principal(), Set.of())
+                .contains(certificate.getSerialNumber());
+    }
+}

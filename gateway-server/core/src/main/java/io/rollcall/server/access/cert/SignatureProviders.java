@@ -1,0 +1,83 @@
+package io.rollcall.server.access.cert;
+
+import java.security.Provider;
+import java.security.Security;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.conscrypt.Conscrypt;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Selects the JCA provider for signature verification: Conscrypt if it is available and supports the algorithm, and the
+ * JDK otherwise. JDK 17 takes about 1 ms to verify an ES256 signature, and Conscrypt is about 20 times faster. The
+ * speed matters after a gateway restart, when all nodes reconnect concurrently.
+ */
+public final class SignatureProviders {
+    private static final Logger log = LoggerFactory.getLogger(SignatureProviders.class);
+    private static final @Nullable Provider CONSCRYPT = load();
+
+    private SignatureProviders() {}
+
+    /** Returns the provider for token signatures, or empty to use the JDK's default. */
+    public static Optional<Provider> forTokens() {
+        return Optional.ofNullable(CONSCRYPT);
+    }
+
+    /**
+     * Returns the name of a JCA provider that supports every signature algorithm in the certificate chain, or null to
+     * use the JDK's default.
+     */
+    static @Nullable String forChain(List<X509Certificate> chain) {
+        boolean isSupported = chain.stream()
+                .allMatch(certificate -> CertificateSignatureProvider.ALGORITHMS.contains(certificate.getSigAlgName()));
+        return CONSCRYPT != null && isSupported ? CertificateSignatureProvider.NAME : null;
+    }
+
+    private static @Nullable Provider load() {
+        try {
+            Conscrypt.checkAvailability();
+            Provider provider =
+                    Conscrypt.newProviderBuilder().provideTrustManager(false).build();
+            Security.addProvider(new CertificateSignatureProvider(provider));
+            return provider;
+        } catch (LinkageError | RuntimeException e) {
+            log.warn("Conscrypt is unavailable; using the JDK's slower signature verification: {}", e.toString());
+            return null;
+        }
+    }
+
+    /**
+     * A provider that exposes only six of Conscrypt's signature algorithms. The JDK's PKIX validator looks up a
+     * provider by name, which requires registering the provider for the whole process. This wrapper is registered
+     * instead of Conscrypt so that unrelated code does not start using Conscrypt for other algorithms.
+     */
+    private static final class CertificateSignatureProvider extends Provider {
+        private static final long serialVersionUID = 1;
+        static final String NAME = "RollcallSignatures";
+
+        /**
+         * The algorithms that Conscrypt verifies. RSASSA-PSS is excluded because it has a different name in Conscrypt.
+         * The JDK also verifies Ed25519.
+         */
+        static final Set<String> ALGORITHMS = Set.of(
+                "SHA256withECDSA",
+                "SHA384withECDSA",
+                "SHA512withECDSA",
+                "SHA256withRSA",
+                "SHA384withRSA",
+                "SHA512withRSA");
+
+        CertificateSignatureProvider(Provider conscrypt) {
+            super(NAME, "1", "Certificate signature verification backed by Conscrypt");
+            for (String algorithm : ALGORITHMS) {
+                put(
+                        "Signature." + algorithm,
+                        conscrypt.getService("Signature", algorithm).getClassName());
+            }
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.rollcall.server.access.cert;
+
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.IdentityConfig;
+import io.rollcall.server.base.config.NamespaceConfig;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.identity.NamespaceName;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The CAs and CRLs of a namespace, or of the peer gateways. Immutable.
+ *
+ * <p>Loading depends only on the files and the time, never on the material that is active. A reload additionally calls
+ * {@link #requireCanReplace}, which can only refuse. A restart therefore accepts whatever a reload has accepted (I3).
+ *
+ * <p>The factory methods throw {@link IllegalArgumentException} if a file is invalid, and {@code StartRefusedException}
+ * if the bundle contains a development CA outside development mode. The message names the file and suggests a fix.
+ */
+public record TrustMaterial(TrustBundle bundle, RevocationList revocations) {
+    /** Loads a namespace's trust bundle and CRLs from their files. */
+    public static TrustMaterial ofNamespace(IdentityConfig config, NamespaceConfig namespace, Instant now) {
+        TrustBundle bundle =
+                TrustBundle.load("trust bundle of " + namespace.name(), namespace.trustBundle(), config.dev());
+        return withCrls(bundle, "revocation list of " + namespace.name(), namespace.crl(), now);
+    }
+
+    /** Returns the material of a managed namespace, which revokes by key instead of with CRLs. */
+    public static TrustMaterial ofManaged(NamespaceName namespace, List<X509Certificate> authorities) {
+        return new TrustMaterial(TrustBundle.of("CAs of " + namespace, authorities), RevocationList.NONE);
+    }
+
+    /** Loads {@code peer-ca}, which must be set, and {@code peer-crl}. */
+    public static TrustMaterial ofPeers(GatewayConfig config, Instant now) {
+        TrustBundle bundle =
+                TrustBundle.load("peer-ca", config.get(Setting.PEER_CA).orElseThrow(), config.get(Setting.DEV));
+        return withCrls(bundle, "peer-crl", config.get(Setting.PEER_CRL), now);
+    }
+
+    private static TrustMaterial withCrls(TrustBundle bundle, String purpose, Optional<Path> crl, Instant now) {
+        return new TrustMaterial(
+                bundle,
+                crl.map(file -> RevocationList.load(purpose, file, bundle, now)).orElse(RevocationList.NONE));
+    }
+
+    /** @throws IllegalArgumentException if the change would undo revocations, or would install only expired CAs */
+    public void requireCanReplace(TrustMaterial active, Instant now) {
+        bundle.requireCanReplace(active.bundle, now);
+        revocations.requireCanReplace(active.revocations, bundle);
+    }
+
+    /** Validates a certificate chain; see {@link ChainValidator#validate}. */
+    public ValidPath validate(X509Certificate[] sent, Instant now) throws CertificateRefusedException {
+        return ChainValidator.validate(bundle, revocations, sent, now);
+    }
+}

@@ -1,0 +1,51 @@
+package io.rollcall.server.access.cert;
+
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A certification path that has been validated. Signatures and constraints never change, so after a trust update the
+ * path can be checked again without verifying them. Otherwise, each update by one tenant would repeat the validation of
+ * all its connections on shared threads (I4).
+ *
+ * @param positions the indexes of the path's certificates in the chain that the client sent. Keeping the parsed
+ *     certificates instead would cost about 5 kB per connection.
+ * @param validFromMillis the start of the validity period of the certificate that expires first
+ * @param validUntilMillis the earliest expiry time of any certificate on the path, including the trust anchor, in
+ *     milliseconds since the epoch
+ */
+public record ValidPath(X509Certificate anchor, List<Integer> positions, long validFromMillis, long validUntilMillis) {
+    public ValidPath {
+        positions = List.copyOf(positions);
+    }
+
+    /** @param path the validated path, from the leaf to the trust anchor */
+    static ValidPath of(List<X509Certificate> path, X509Certificate[] sent) {
+        int anchor = path.size() - 1;
+        X509Certificate firstToExpire = Collections.min(path, Comparator.comparing(X509Certificate::getNotAfter));
+        return new ValidPath(
+                path.get(anchor),
+                path.subList(0, anchor).stream().map(List.of(sent)::indexOf).toList(),
+                firstToExpire.getNotBefore().toInstant().toEpochMilli(),
+                firstToExpire.getNotAfter().toInstant().toEpochMilli());
+    }
+
+    /** Returns the lifetime of the certificate on the path that expires first. */
+    public Lifetime lifetime() {
+        return new Lifetime(Instant.ofEpochMilli(validFromMillis), Instant.ofEpochMilli(validUntilMillis));
+    }
+
+    /** @param sent the chain in which this path was found */
+    public boolean isStillValid(TrustMaterial trust, X509Certificate[] sent, Instant now) {
+        List<X509Certificate> path = Stream.concat(
+                        positions.stream().map(position -> sent[position]), Stream.of(anchor))
+                .toList();
+        return now.toEpochMilli() <= validUntilMillis
+                && trust.bundle().authorities().contains(anchor)
+                && trust.revocations().firstRevoked(path).isEmpty();
+    }
+}

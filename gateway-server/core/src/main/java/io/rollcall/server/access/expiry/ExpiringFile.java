@@ -1,0 +1,79 @@
+package io.rollcall.server.access.expiry;
+
+import io.rollcall.server.access.cert.CertificateInfo;
+import io.rollcall.server.access.cert.Lifetime;
+import io.rollcall.server.access.cert.TrustMaterial;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.identity.NamespaceName;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A configured file with certificates or CRLs, which must be replaced before it expires.
+ *
+ * @param namespace empty if the file belongs to the gateway itself
+ * @param setting the name of the setting that points to the file
+ * @param lifetime the lifetime of the certificate or CRL that determines how long the file is usable
+ * @param authorities the CAs in the file, but at most the {@value #MAX_CAS} that expire last. Empty for the other
+ *     kinds.
+ */
+public record ExpiringFile(
+        Kind kind,
+        Optional<NamespaceName> namespace,
+        String setting,
+        Lifetime lifetime,
+        List<CertificateInfo> authorities) {
+
+    /** Bounds the number of metric series. A trust bundle has the same limit, but a tenant's jwks-ca has none. */
+    private static final int MAX_CAS = 100;
+
+    public enum Kind {
+        /** A certificate chain that the gateway presents. It is usable until its first certificate expires. */
+        CERTIFICATE,
+        /** A CA bundle. It is usable until its last CA expires, because a rotation leaves the old CA to expire. */
+        CA,
+        /** Revocation lists, which are current until the first one is due. */
+        CRL
+    }
+
+    /** Returns an empty stream if the chain is empty. */
+    public static Stream<ExpiringFile> ofChain(Setting<?> setting, List<CertificateInfo> chain) {
+        return chain.stream()
+                .min(Comparator.comparing(CertificateInfo::notAfter))
+                .map(first -> new ExpiringFile(
+                        Kind.CERTIFICATE, Optional.empty(), setting.name(), first.lifetime(), List.of()))
+                .stream();
+    }
+
+    /** Returns an empty stream if there are no CAs. */
+    static Stream<ExpiringFile> ofBundle(Optional<NamespaceName> namespace, String setting, List<CertificateInfo> cas) {
+        List<CertificateInfo> latest = cas.stream()
+                .sorted(Comparator.comparing(CertificateInfo::notAfter).reversed())
+                .limit(MAX_CAS)
+                .toList();
+        return latest.stream()
+                .limit(1)
+                .map(last -> new ExpiringFile(Kind.CA, namespace, setting, last.lifetime(), latest));
+    }
+
+    /** @param namespace empty for the CAs and CRLs of the peer gateways */
+    public static Stream<ExpiringFile> ofTrust(Optional<NamespaceName> namespace, TrustMaterial trust) {
+        String bundle = namespace.isPresent() ? "trust-bundle" : Setting.PEER_CA.name();
+        String crl = namespace.isPresent() ? "crl" : Setting.PEER_CRL.name();
+        return Stream.concat(
+                ofBundle(namespace, bundle, trust.bundle().summaries()),
+                trust.revocations().lifetime().stream()
+                        .map(lifetime -> new ExpiringFile(Kind.CRL, namespace, crl, lifetime, List.of())));
+    }
+
+    /** Returns a clause such as "tls-certificate expires on 2030-01-01T00:00:00Z". */
+    String describe(Instant now) {
+        return (kind == Kind.CA ? "the last valid CA in " : "")
+                + setting
+                + (lifetime.hasEnded(now) ? " expired on " : " expires on ")
+                + lifetime.end();
+    }
+}

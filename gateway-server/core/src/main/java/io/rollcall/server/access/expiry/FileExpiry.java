@@ -1,0 +1,160 @@
+package io.rollcall.server.access.expiry;
+
+import io.rollcall.server.access.cert.CertificateInfo;
+import io.rollcall.server.access.cert.PemFile;
+import io.rollcall.server.access.token.RemoteJwks;
+import io.rollcall.server.access.trust.TrustPolicies;
+import io.rollcall.server.access.trust.TrustPolicy;
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.base.alarm.Alarm.Subject;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.reload.Reloadable;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Collects the active certificates, CAs and CRLs for the metrics, and raises alarms before they expire and when one of
+ * the gateway's own certificates has expired. {@link io.rollcall.server.access.trust.TrustAlarms} reports the expired CAs
+ * and CRLs of namespaces and peers. {@link #current} may be called from any thread.
+ */
+public final class FileExpiry implements Reloadable {
+    private static final Logger log = LoggerFactory.getLogger(FileExpiry.class);
+
+    private final GatewayConfig config;
+    private final TrustPolicies policies;
+    private final Supplier<List<CertificateInfo>> serverChain;
+    private final Supplier<List<ExpiringFile>> peerFiles;
+    private final Alarms alarms;
+    private final Clock clock;
+    private final Map<Setting<?>, List<CertificateInfo>> lastRead = new HashMap<>();
+    private final List<CertificateInfo> oidcAuthorities;
+    private Set<Optional<NamespaceName>> warned = Set.of();
+    private volatile List<ExpiringFile> current = List.of();
+
+    /** Runs the first check. */
+    public FileExpiry(
+            GatewayConfig config,
+            TrustPolicies policies,
+            Supplier<List<CertificateInfo>> serverChain,
+            Supplier<List<ExpiringFile>> peerFiles,
+            Alarms alarms,
+            Clock clock) {
+        this.config = config;
+        this.policies = policies;
+        this.serverChain = serverChain;
+        this.peerFiles = peerFiles;
+        this.alarms = alarms;
+        this.clock = clock;
+        this.oidcAuthorities = read(Setting.OIDC_CA); // The console reads this file only at startup.
+        checkExpiry();
+    }
+
+    /** Returns the files as of the latest check. */
+    public List<ExpiringFile> current() {
+        return current;
+    }
+
+    /** Does nothing, because changes to the paths that this class reads require a restart. */
+    @Override
+    public void configure(GatewayConfig changed) {}
+
+    @Override
+    public void checkExpiry() {
+        current = Stream.of(
+                        ExpiringFile.ofChain(Setting.TLS_CERTIFICATE, serverChain.get()),
+                        ExpiringFile.ofBundle(Optional.empty(), Setting.TLS_CA.name(), read(Setting.TLS_CA)),
+                        peerFiles.get().stream(),
+                        // Each new connection to etcd reads its files again, so the files on disk are the active ones.
+                        ExpiringFile.ofChain(Setting.ETCD_CERTIFICATE, read(Setting.ETCD_CERTIFICATE)),
+                        ExpiringFile.ofBundle(Optional.empty(), Setting.ETCD_CA.name(), read(Setting.ETCD_CA)),
+                        ExpiringFile.ofBundle(Optional.empty(), Setting.OIDC_CA.name(), oidcAuthorities),
+                        policies.served().stream()
+                                .map(policies::find)
+                                .filter(Objects::nonNull)
+                                .flatMap(FileExpiry::filesOf))
+                .flatMap(files -> files)
+                .toList();
+        Instant now = clock.instant();
+        reportExpiredCertificates(now);
+        warn(now);
+    }
+
+    private static Stream<ExpiringFile> filesOf(TrustPolicy policy) {
+        Optional<NamespaceName> namespace = Optional.of(policy.namespace());
+        List<CertificateInfo> jwksCas =
+                policy.tokens().keys() instanceof RemoteJwks remote ? remote.authorities() : List.of();
+        return Stream.concat(
+                ExpiringFile.ofTrust(namespace, policy.material()),
+                ExpiringFile.ofBundle(namespace, "jwks-ca", jwksCas));
+    }
+
+    /** Returns the previous content if the file is unusable, which the feature that needs the file reports. */
+    private List<CertificateInfo> read(Setting<Optional<Path>> setting) {
+        try {
+            config.get(setting)
+                    .ifPresent(file -> lastRead.put(
+                            setting,
+                            PemFile.certificates(setting.name(), file).stream()
+                                    .distinct()
+                                    .map(CertificateInfo::of)
+                                    .toList()));
+        } catch (IllegalArgumentException e) {
+            log.debug("cannot check when {} expires: {}", setting.name(), e.getMessage());
+        }
+        return lastRead.getOrDefault(setting, List.of());
+    }
+
+    private void reportExpiredCertificates(Instant now) {
+        List<ExpiringFile> expired = current.stream()
+                .filter(file -> file.kind() == ExpiringFile.Kind.CERTIFICATE
+                        && file.lifetime().hasEnded(now))
+                .toList();
+        alarms.raiseIf(
+                !expired.isEmpty(),
+                AlarmType.CERTIFICATE_EXPIRED,
+                describe(expired, now),
+                "new connections that use an expired certificate fail",
+                "replace the certificate file and its key; no restart is needed");
+    }
+
+    private void warn(Instant now) {
+        Map<Optional<NamespaceName>, List<ExpiringFile>> due = current.stream()
+                .filter(file -> file.lifetime().isRenewalOverdue(now))
+                .filter(file -> !file.lifetime().hasEnded(now) || !hasAlarmWhenExpired(file))
+                .collect(Collectors.groupingBy(ExpiringFile::namespace));
+        due.forEach((namespace, files) -> alarms.raise(
+                new Subject(AlarmType.EXPIRES_SOON, namespace),
+                describe(files, now),
+                "connections fail once their certificate or CA has expired, and an expired CRL may lack revocations",
+                "renew these files, or repair the job that renews them"));
+        warned.stream()
+                .filter(namespace -> !due.containsKey(namespace))
+                .forEach(namespace -> alarms.clear(new Subject(AlarmType.EXPIRES_SOON, namespace)));
+        warned = due.keySet();
+    }
+
+    /** The warning stays for the CAs that verify servers, because no alarm replaces it. */
+    private static boolean hasAlarmWhenExpired(ExpiringFile file) {
+        return !Set.of("jwks-ca", Setting.TLS_CA.name(), Setting.ETCD_CA.name(), Setting.OIDC_CA.name())
+                .contains(file.setting());
+    }
+
+    private static String describe(List<ExpiringFile> files, Instant now) {
+        return files.stream().map(file -> file.describe(now)).collect(Collectors.joining(", and "));
+    }
+}

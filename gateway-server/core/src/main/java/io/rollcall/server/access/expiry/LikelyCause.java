@@ -1,0 +1,44 @@
+package io.rollcall.server.access.expiry;
+
+import io.rollcall.server.access.auth.CredentialUse;
+import io.rollcall.server.access.auth.LastRefusal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * A problem with a node's credentials that explains why its heartbeats have stopped.
+ *
+ * @param reason the reason with which the credentials are refused, such as {@code TOKEN_EXPIRED}
+ */
+public record LikelyCause(Enum<?> reason) {
+    /**
+     * Returns a cause only if the credentials were refused since the node last used them, or expired at about that time.
+     * A node that stopped earlier has crashed, and one that continued has recovered.
+     *
+     * @param refusal the last refusal of the node's credentials
+     * @param tolerance the longest normal time between two uses
+     */
+    static Optional<LikelyCause> of(CredentialUse use, Optional<LastRefusal> refusal, Duration tolerance, Instant now) {
+        if (refusal.isPresent() && !refusal.get().at().plus(tolerance).isBefore(use.activeAt())) {
+            return Optional.of(new LikelyCause(refusal.get().cause()));
+        }
+        // There may be no refusal, because Rollcall's clients do not send credentials that have expired.
+        return Arrays.stream(CredentialType.values())
+                .filter(type -> type.lifetime(use).hasEnded(now))
+                .filter(type -> !type.lifetime(use).end().isAfter(use.activeAt().plus(tolerance)))
+                .findFirst()
+                .map(CredentialType::expired);
+    }
+
+    public String code() {
+        return reason.name();
+    }
+
+    /** Returns a phrase such as "token expired". */
+    public String label() {
+        return code().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+}

@@ -1,0 +1,154 @@
+package io.rollcall.server.access.expiry;
+
+import io.rollcall.server.access.auth.Connections;
+import io.rollcall.server.access.auth.CredentialUse;
+import io.rollcall.server.access.auth.LastRefusal;
+import io.rollcall.server.access.auth.LastRefusals;
+import io.rollcall.server.base.config.LeaseSettings;
+import io.rollcall.server.base.identity.Caller.NodeCaller;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Follows the credentials of the nodes of one namespace. Both maps have entries only for listed nodes, so the quotas
+ * bound their size. Thread-safe.
+ */
+final class NamespaceCredentials {
+    /** Allows for the interval at which streams are checked, and for a late heartbeat. */
+    private static final Duration MARGIN = Duration.ofSeconds(2);
+
+    private final NamespaceName name;
+    private final Connections connections;
+    private final LastRefusals refusals;
+    private final Duration tolerance;
+
+    /** A node that has not used a connection for this long has failed, or has moved to another gateway. */
+    private final Duration maxIdleTime;
+
+    /** The credentials of each node's most recently used connection that has closed. */
+    private final Map<NodeId, CredentialUse> closed = new ConcurrentHashMap<>();
+
+    private final Map<NodeId, LikelyCause> causes = new ConcurrentHashMap<>();
+    private volatile NamespaceState state;
+
+    NamespaceCredentials(
+            NamespaceName name,
+            NamespaceState state,
+            Connections connections,
+            LastRefusals refusals,
+            LeaseSettings settings) {
+        this.name = name;
+        this.state = state;
+        this.connections = connections;
+        this.refusals = refusals;
+        this.tolerance = settings.heartbeatInterval().plus(MARGIN);
+        this.maxIdleTime = settings.nodeTimeout().plus(tolerance);
+    }
+
+    void connectionClosed(NodeId node, CredentialUse use) {
+        if (state.live(node).isPresent()) {
+            closed.merge(node, use, (previous, next) -> previous.activeAt().isAfter(next.activeAt()) ? previous : next);
+        }
+    }
+
+    void forgetIdleConnections(Instant now) {
+        closed.values().removeIf(use -> isIdle(use, now));
+    }
+
+    private boolean isIdle(CredentialUse use, Instant now) {
+        return use.activeAt().plus(maxIdleTime).isBefore(now);
+    }
+
+    /** Returns the credentials that the node has presented last, or empty if the node does not use this gateway. */
+    private Optional<CredentialUse> latest(NodeId node, Instant now) {
+        CredentialUse latest = closed.get(node);
+        latest = latest == null || isIdle(latest, now) ? null : latest;
+        for (CredentialUse use : connections.credentialsOf(new NodeCaller(name, node))) {
+            if (!isIdle(use, now) && (latest == null || !use.presentedAt().isBefore(latest.presentedAt()))) {
+                latest = use;
+            }
+        }
+        return Optional.ofNullable(latest);
+    }
+
+    /** Applies a commit, and returns its suspicions and failures that have a likely cause. */
+    List<Lockout> committed(NamespaceState after, List<LogEntry> entries, Instant now) {
+        NamespaceState before = state;
+        state = after;
+        List<Lockout> lockouts = new ArrayList<>();
+        for (LogEntry entry : entries) {
+            if (entry.change() instanceof Change.NodeRemoved removal) {
+                causes.remove(removal.node());
+                closed.remove(removal.node());
+            } else if (entry.change() instanceof Change.NodeChanged changed) {
+                Node node = changed.node();
+                if (node.status() == NodeStatus.ACTIVE) {
+                    causes.remove(node.id());
+                    continue;
+                }
+                // The cause is determined when the heartbeats stop. Whatever expires after that is not the cause.
+                if (before.node(node.id())
+                        .filter(old -> old.status() == NodeStatus.ACTIVE)
+                        .isPresent()) {
+                    Optional<LastRefusal> refusal = refusals.of(name, node.id())
+                            .filter(LastRefusal::isLockout)
+                            .findFirst();
+                    latest(node.id(), now)
+                            .flatMap(use -> LikelyCause.of(use, refusal, tolerance, now))
+                            .ifPresent(cause -> causes.put(node.id(), cause));
+                }
+                likelyCause(node.id())
+                        .ifPresent(cause -> lockouts.add(new Lockout(name, node.status(), cause, List.of(node.id()))));
+            }
+        }
+        return Lockout.merge(lockouts);
+    }
+
+    Optional<LikelyCause> likelyCause(NodeId node) {
+        return Optional.ofNullable(causes.get(node));
+    }
+
+    /** Returns one result for each type of credential. Scans all nodes. */
+    List<NodeExpiry> expiries(Instant now) {
+        Map<NodeId, CredentialUse> uses = new HashMap<>();
+        for (Node node : state.nodes().values()) {
+            if (node.isLive()) {
+                latest(node.id(), now).ifPresent(use -> uses.put(node.id(), use));
+            }
+        }
+        return Arrays.stream(CredentialType.values())
+                .map(type -> expiry(type, uses))
+                .toList();
+    }
+
+    private NodeExpiry expiry(CredentialType type, Map<NodeId, CredentialUse> uses) {
+        LikelyCause expired = type.expired();
+        Stream<NodeId> late = uses.entrySet().stream()
+                .filter(use -> type.isRenewalOverdue(use.getValue()))
+                .map(Map.Entry::getKey);
+        Stream<NodeId> lockedOut = causes.entrySet().stream()
+                .filter(cause -> cause.getValue().equals(expired))
+                .map(Map.Entry::getKey);
+        return new NodeExpiry(
+                name,
+                type,
+                uses.values().stream().map(use -> type.lifetime(use).end()).min(Comparator.naturalOrder()),
+                Stream.concat(late, lockedOut).distinct().toList());
+    }
+}

@@ -1,0 +1,115 @@
+package io.rollcall.server.access.expiry;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.access.auth.Connections;
+import io.rollcall.server.access.auth.LastRefusals;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.LeaseSettings;
+import io.rollcall.server.base.identity.Caller.NodeCaller;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.RegistryListener;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Warns about nodes that have not renewed their credentials, and determines the {@link LikelyCause} when a node is
+ * suspected or fails. The only input is what the gateway has verified on the node's own connections, so no caller can
+ * affect the result for another node. In a gateway cluster, each gateway therefore covers the nodes that are connected
+ * to it, whichever gateway owns their namespace. Thread-safe.
+ */
+public final class NodeCredentialMonitor implements RegistryListener {
+    private final Connections connections;
+    private final LastRefusals refusals;
+    private final LeaseSettings settings;
+    private final Alarms alarms;
+    private final Consumer<Lockout> audit;
+    private final Clock clock;
+    private final Ticker ticker;
+    private final Map<NamespaceName, Monitored> namespaces = new ConcurrentHashMap<>();
+
+    private record Monitored(NamespaceCredentials credentials, CredentialWarnings warnings) {}
+
+    /** @param audit called on the registry's writer thread, so it must not block */
+    public NodeCredentialMonitor(
+            Connections connections,
+            LastRefusals refusals,
+            LeaseSettings settings,
+            Alarms alarms,
+            Consumer<Lockout> audit,
+            Clock clock,
+            Ticker ticker) {
+        this.connections = connections;
+        this.refusals = refusals;
+        this.settings = settings;
+        this.alarms = alarms;
+        this.audit = audit;
+        this.clock = clock;
+        this.ticker = ticker;
+        connections.onClosed((caller, use) -> {
+            if (caller instanceof NodeCaller node) {
+                find(node.namespace()).ifPresent(found -> found.credentials.connectionClosed(node.node(), use));
+            }
+        });
+    }
+
+    private Optional<Monitored> find(NamespaceName namespace) {
+        return Optional.ofNullable(namespaces.get(namespace));
+    }
+
+    @Override
+    public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
+        namespaces.put(
+                namespace,
+                new Monitored(
+                        new NamespaceCredentials(namespace, state, connections, refusals, settings),
+                        new CredentialWarnings(namespace, alarms, ticker.read())));
+    }
+
+    @Override
+    public void end(NamespaceName namespace) {
+        Optional.ofNullable(namespaces.remove(namespace)).ifPresent(ended -> ended.warnings.clearAlarm());
+    }
+
+    @Override
+    public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
+        find(namespace).ifPresent(found -> {
+            for (Lockout lockout : found.credentials.committed(after, entries, clock.instant())) {
+                audit.accept(lockout);
+                found.warnings.add(lockout);
+            }
+        });
+    }
+
+    /** Updates the log and the alarms. Call this method every second, from one thread. */
+    public void report() {
+        namespaces.forEach((namespace, monitored) -> {
+            Instant now = clock.instant();
+            monitored.credentials.forgetIdleConnections(now);
+            monitored.warnings.report(() -> monitored.credentials.expiries(now), ticker.read());
+            if (!namespaces.containsKey(namespace)) {
+                monitored.warnings.clearAlarm(); // The namespace was removed while its alarm was being raised.
+            }
+        });
+    }
+
+    /** Returns empty if the node is active, or if its credentials do not explain its missing heartbeats. */
+    public Optional<LikelyCause> likelyCause(NamespaceName namespace, NodeId node) {
+        return find(namespace).flatMap(found -> found.credentials.likelyCause(node));
+    }
+
+    /** Returns one result for each served namespace and type of credential. Scans all nodes. */
+    public List<NodeExpiry> expiries() {
+        Instant now = clock.instant();
+        return namespaces.values().stream()
+                .flatMap(monitored -> monitored.credentials.expiries(now).stream())
+                .toList();
+    }
+}

@@ -1,0 +1,129 @@
+package io.rollcall.server.access.https;
+
+import io.rollcall.tls.ServerTrust;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
+import org.eclipse.jetty.client.BytesRequestContent;
+import org.eclipse.jetty.client.CompletableResponseListener;
+import org.eclipse.jetty.client.ContentResponse;
+import org.eclipse.jetty.client.HttpClient;
+import org.eclipse.jetty.client.HttpProxy;
+import org.eclipse.jetty.client.HttpResponseException;
+import org.eclipse.jetty.client.Request;
+import org.eclipse.jetty.client.WWWAuthenticationProtocolHandler;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpMethod;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.util.SocketAddressResolver;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the gateway's requests to servers that others control, such as a tenant's token issuer. Whatever the server
+ * sends, a request ends at its timeout, after 256 KiB of the response, or when the calling thread is interrupted (I4).
+ * Only the lookup of the host name precedes that, and is bounded by the system's resolver.
+ *
+ * <p>Requests are rare, so no connection or thread outlives one. They follow the JVM's proxy settings, and follow no
+ * redirects. Thread-safe.
+ *
+ * @param trustSetting the name of the setting that specifies the server's CA, for error messages
+ */
+public record BoundedHttpClient(ServerTrust trust, String trustSetting, Duration timeout) {
+    private static final int MAX_BODY_BYTES = 256 << 10;
+    private static final int MAX_HEADER_BYTES = 32 << 10;
+    private static final int MAX_THREADS = 4;
+
+    /** @param body decoded as UTF-8, the encoding of JSON (RFC 8259 §8.1) */
+    public record Response(int status, @Nullable String contentType, String body) {}
+
+    /** Creates a client with a timeout of five seconds. */
+    public BoundedHttpClient(ServerTrust trust, String trustSetting) {
+        this(trust, trustSetting, Duration.ofSeconds(5));
+    }
+
+    /**
+     * Returns the body of a document.
+     *
+     * @throws IOException also if the status is not 2xx
+     */
+    public String get(URL address, Map<String, String> headers) throws IOException {
+        Response response = send(address, headers, null);
+        if (!HttpStatus.isSuccess(response.status())) {
+            throw new IOException("HTTP status " + response.status());
+        }
+        return response.body();
+    }
+
+    /**
+     * Sends a POST request if there is a body, and a GET request otherwise.
+     *
+     * @throws IOException if no complete response arrives; the message is suitable for operators
+     */
+    @SuppressWarnings("try") // An InterruptedException from close() is handled below.
+    public Response send(URL address, Map<String, String> headers, @Nullable String body) throws IOException {
+        try (HttpClient client = new HttpClient()) {
+            start(client, address.toURI());
+            Request request = client.newRequest(address.toURI()).headers(fields -> headers.forEach(fields::put));
+            if (body != null) {
+                request.method(HttpMethod.POST).body(new BytesRequestContent(body.getBytes(StandardCharsets.UTF_8)));
+            }
+            ContentResponse response = new CompletableResponseListener(request, MAX_BODY_BYTES)
+                    .send()
+                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return new Response(
+                    response.getStatus(),
+                    response.getHeaders().get(HttpHeader.CONTENT_TYPE),
+                    new String(response.getContent(), StandardCharsets.UTF_8));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("canceled");
+        } catch (TimeoutException e) {
+            throw new IOException("timed out after " + timeout.toSeconds() + " s", e);
+        } catch (Exception e) {
+            throw explain(e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e);
+        }
+    }
+
+    private void start(HttpClient client, URI address) throws Exception {
+        SslContextFactory.Client tls = new SslContextFactory.Client();
+        tls.setSslContext(trust.sslContext());
+        client.setSslContextFactory(tls);
+        client.setExecutor(new QueuedThreadPool(MAX_THREADS, 1));
+        client.setSocketAddressResolver(new SocketAddressResolver.Sync());
+        client.setMaxResponseHeadersSize(MAX_HEADER_BYTES);
+        client.setFollowRedirects(false);
+        Proxy proxy = ProxySelector.getDefault().select(address).get(0);
+        if (proxy.type() == Proxy.Type.HTTP && proxy.address() instanceof InetSocketAddress via) {
+            client.getProxyConfiguration().addProxy(new HttpProxy(via.getHostString(), via.getPort()));
+        }
+        client.start();
+        client.getContentDecoderFactories().clear();
+        // This handler fails on status 401 without a challenge, which OIDC providers send.
+        client.getProtocolHandlers().remove(WWWAuthenticationProtocolHandler.NAME);
+    }
+
+    private IOException explain(Throwable failure) {
+        if (failure instanceof SSLException refused) {
+            return trust.explain(refused, trustSetting);
+        }
+        // For a broken response, Jetty's message is missing, or is a dump of the connection's state.
+        boolean isInvalid = failure.getMessage() == null
+                || failure instanceof EOFException
+                || failure instanceof HttpResponseException;
+        return new IOException(isInvalid ? "the response is incomplete or invalid" : failure.getMessage(), failure);
+    }
+}

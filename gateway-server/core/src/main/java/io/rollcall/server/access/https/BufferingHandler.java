@@ -1,0 +1,197 @@
+package io.rollcall.server.access.https;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.access.https.PendingRequest.Stage;
+import io.rollcall.server.base.limits.FairPool.Permit;
+import io.rollcall.server.base.limits.LimitExceededException;
+import io.rollcall.server.base.limits.Requester;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.io.EofException;
+import org.eclipse.jetty.io.QuietException;
+import org.eclipse.jetty.io.ssl.SslConnection;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/**
+ * Buffers requests and responses so that no thread blocks on a slow client. A request is dispatched only after its
+ * whole body has arrived, and the response is sent asynchronously after the handler has returned. If the wrapped
+ * handler is itself non-blocking, only the request is buffered.
+ *
+ * <pre>
+ *  1. The headers arrive. {@link RequestLimiter} refuses the request if its caller has too many open requests.
+ *     {@link ConnectionLimiter} starts tracking the request, and closes the connection if the client later
+ *     exceeds a timeout or a connection limit.
+ *  2. The body is read asynchronously into memory.
+ *  3. The request waits until its caller may use another thread, and is dropped if its connection closes first.
+ *  4. The handler runs without socket I/O, and writes its response to a buffer or supplies a {@link StreamedBody}.
+ *  5. The response is sent asynchronously.
+ * </pre>
+ *
+ * <p>Jetty's EagerContentHandler serves a similar purpose but is not sufficient. If an HTTP/2 request has no content
+ * length, that handler dispatches the request immediately, and a thread then blocks while reading the body.
+ */
+final class BufferingHandler extends Handler.Wrapper {
+    private final CallerIdentifier callers;
+    private final RequestLimiter requests;
+    private final ConnectionLimiter connections;
+    private final int maxBodyBytes;
+    private final boolean isBlocking;
+    private final Ticker ticker;
+    private final RefusalLog refusals;
+
+    /**
+     * @param maxBodyBytes the maximum size of a request body in bytes; larger requests are refused with 413
+     * @param isBlocking whether the wrapped handler blocks until its response is written
+     */
+    BufferingHandler(
+            CallerIdentifier callers,
+            RequestLimiter requests,
+            ConnectionLimiter connections,
+            int maxBodyBytes,
+            boolean isBlocking,
+            Ticker ticker) {
+        this.callers = callers;
+        this.requests = requests;
+        this.connections = connections;
+        this.maxBodyBytes = maxBodyBytes;
+        this.isBlocking = isBlocking;
+        this.ticker = ticker;
+        this.refusals = new RefusalLog(ticker);
+    }
+
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) {
+        PlainTextErrorHandler.closeAfterConnect(request, response);
+        Exchange exchange = new Exchange(callers.identify(request), request, response, quiet(callback));
+        Request.addCompletionListener(
+                request, failure -> refusals.requestCompleted(exchange.caller(), response.getStatus()));
+        Permit open;
+        try {
+            open = requests.open(exchange.caller());
+        } catch (LimitExceededException e) {
+            // The client may never read the refusal either, so the refusal counts as an unauthenticated request.
+            track(exchange, Requester.ANONYMOUS).ifPresent(pending -> refuse(exchange, pending, e));
+            return true;
+        }
+        Request.addCompletionListener(request, failure -> open.close());
+        track(exchange, exchange.caller()).ifPresent(pending -> new Dispatcher(exchange, pending).run());
+        return true;
+    }
+
+    /** Any client can break its connection, and Jetty logs a stack trace for such a failure unless it is an EOF. */
+    private static Callback quiet(Callback callback) {
+        return Callback.from(callback.getInvocationType(), callback::succeeded, failure -> {
+            boolean isBroken = failure instanceof IOException || failure instanceof TimeoutException;
+            callback.failed(isBroken && !(failure instanceof QuietException) ? new EofException(failure) : failure);
+        });
+    }
+
+    /** Registers the request with its connection. If that is already closed, fails the request and returns empty. */
+    private Optional<PendingRequest> track(Exchange exchange, Requester caller) {
+        PendingRequest pending = new PendingRequest(caller, ticker.read());
+        Optional<ClientConnection> client = connections.begin(connectionOf(exchange.request()), pending);
+        if (client.isEmpty()) {
+            exchange.drop();
+            return Optional.empty();
+        }
+        Request.addCompletionListener(exchange.request(), failure -> connections.end(client.get(), pending));
+        return Optional.of(pending);
+    }
+
+    private void refuse(Exchange exchange, PendingRequest pending, LimitExceededException refusal) {
+        connections.enter(pending, Stage.RESPONDING);
+        exchange.refuse(refusal);
+    }
+
+    /** Returns the TLS connection on which the request arrived. */
+    private static SslConnection connectionOf(Request request) {
+        var decrypted = request.getConnectionMetaData().getConnection().getEndPoint();
+        return ((SslConnection.SslEndPoint) decrypted).getSslConnection();
+    }
+
+    /**
+     * Reads the body of one request and then dispatches the request. Jetty calls {@link #run} again whenever more of
+     * the body may be available.
+     */
+    private final class Dispatcher implements Runnable {
+        private final Exchange exchange;
+        private final PendingRequest pending;
+        private final BoundedByteBuffer body = new BoundedByteBuffer(maxBodyBytes);
+
+        Dispatcher(Exchange exchange, PendingRequest pending) {
+            this.exchange = exchange;
+            this.pending = pending;
+        }
+
+        @Override
+        public void run() {
+            while (true) {
+                Content.Chunk chunk = exchange.request().read();
+                if (chunk == null) {
+                    exchange.request().demand(this);
+                    return;
+                }
+                if (Content.Chunk.isFailure(chunk)) {
+                    exchange.callback().failed(chunk.getFailure());
+                    return;
+                }
+                boolean fits = body.add(chunk.getByteBuffer());
+                chunk.release();
+                if (!fits) {
+                    exchange.sendError(HttpStatus.PAYLOAD_TOO_LARGE_413);
+                    return;
+                }
+                if (chunk.isLast()) {
+                    enqueue();
+                    return;
+                }
+            }
+        }
+
+        private void enqueue() {
+            connections.enter(pending, Stage.QUEUED);
+            BooleanSupplier dequeue = requests.execute(exchange, this::dispatch);
+            pending.onAbandoned(() -> {
+                if (dequeue.getAsBoolean()) {
+                    exchange.drop();
+                }
+            });
+        }
+
+        private void dispatch() {
+            if (exchange.caller().equals(Requester.ANONYMOUS) && exchange.hasClientClosed()) {
+                exchange.drop();
+                return;
+            }
+            connections.enter(pending, Stage.HANDLING);
+            try {
+                requests.requireBufferSpace(exchange.caller());
+                if (!callHandler(new BufferedRequest(exchange.request(), body.take()))) {
+                    exchange.sendError(HttpStatus.NOT_FOUND_404);
+                }
+            } catch (LimitExceededException e) {
+                exchange.refuse(e);
+            } catch (Exception | Error e) {
+                Response.writeError(exchange.request(), exchange.response(), exchange.callback(), e);
+            } finally {
+                connections.enter(pending, Stage.RESPONDING);
+            }
+        }
+
+        private boolean callHandler(Request request) throws Exception {
+            if (!isBlocking) {
+                return BufferingHandler.super.handle(request, exchange.response(), exchange.callback());
+            }
+            BufferedResponse buffered = new BufferedResponse(exchange.request(), exchange.response());
+            Callback onHandled = Callback.from(() -> exchange.send(buffered, requests), exchange.callback()::failed);
+            return BufferingHandler.super.handle(request, buffered, onHandled);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.rollcall.server.access.https;
+
+import io.rollcall.server.base.limits.FairPool.Permit;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.eclipse.jetty.io.Connection;
+import org.jspecify.annotations.Nullable;
+
+/** The state of one TCP connection and its pending requests. Guarded by the lock of {@link ConnectionLimiter}. */
+final class ClientConnection {
+    private static final int MANY_REQUESTS = 8;
+
+    private final Connection connection;
+    private final String network;
+    private final String address;
+    private final Deque<PendingRequest> pending = new ArrayDeque<>();
+    private boolean isOpen = true;
+    private @Nullable Permit trust;
+    private boolean hasSentRequest;
+    private long lastActivity;
+
+    ClientConnection(Connection connection, String network, long now) {
+        this.connection = connection;
+        this.network = network;
+        this.address = String.valueOf(connection.getEndPoint().getRemoteSocketAddress());
+        this.lastActivity = now;
+    }
+
+    void begin(PendingRequest request, long now) {
+        hasSentRequest = true;
+        pending.add(request);
+        lastActivity = now;
+    }
+
+    void end(PendingRequest request, long now) {
+        pending.remove(request);
+        lastActivity = now;
+    }
+
+    /** Exempts the connection from the connection limits. The permit is closed when the exemption ends. */
+    void trust(Permit permit) {
+        trust = permit;
+    }
+
+    void distrust() {
+        if (trust != null) {
+            trust.close();
+            trust = null;
+        }
+    }
+
+    void markClosed() {
+        isOpen = false;
+    }
+
+    boolean isOpen() {
+        return isOpen;
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    boolean isTrusted() {
+        return trust != null;
+    }
+
+    String network() {
+        return network;
+    }
+
+    /**
+     * Returns the number of units that this connection uses toward the connection limits: one for the connection itself
+     * and one for each pending request.
+     */
+    int weight() {
+        return 1 + pending.size();
+    }
+
+    /**
+     * Returns whether the server is processing one of this connection's requests, as opposed to waiting for the client.
+     */
+    boolean isBeingServed() {
+        return pending.stream().anyMatch(PendingRequest::isBeingHandled);
+    }
+
+    /**
+     * Returns whether the connection has more pending requests than a browser needs to load a page. Such connections
+     * are evicted first.
+     */
+    boolean hasManyRequests() {
+        return pending.size() > MANY_REQUESTS;
+    }
+
+    /** Returns whether many of the pending requests are not counted against the limits of any user. */
+    boolean hasManyUnauthenticatedRequests() {
+        return pending.stream()
+                        .filter(request -> !request.caller().isAuthenticated())
+                        .count()
+                > MANY_REQUESTS;
+    }
+
+    /** Returns whether the client has exceeded one of the timeouts. */
+    boolean isTimedOut(ClientLimits limits, long now) {
+        if (pending.isEmpty()) {
+            return now - lastActivity
+                    > (hasSentRequest ? limits.nextRequestTimeout() : limits.firstRequestTimeout()).toNanos();
+        }
+        return pending.stream().anyMatch(request -> request.isTimedOut(limits, now));
+    }
+
+    /** Must be called after {@link #markClosed}, when the requests no longer change, and without the lock. */
+    void abandonRequests() {
+        pending.forEach(PendingRequest::abandon);
+    }
+
+    /** Closes the socket without sending a response and without blocking. */
+    void close() {
+        connection.getEndPoint().close();
+    }
+
+    @Override
+    public String toString() {
+        return address;
+    }
+}

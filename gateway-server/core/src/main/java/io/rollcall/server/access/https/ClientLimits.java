@@ -1,0 +1,41 @@
+package io.rollcall.server.access.https;
+
+import java.time.Duration;
+
+/**
+ * The connection limits and timeouts of an HTTPS server. Each applies to unauthenticated clients unless stated
+ * otherwise. The limits are measured in units: each open connection is one unit, and each of its pending requests is
+ * another.
+ *
+ * @param maxTotal the maximum number of units for all unauthenticated clients together
+ * @param maxPerNetwork the maximum number of units for one {@link ClientNetwork}
+ * @param maxTrusted the maximum number of tenants' authenticated connections that are exempt from the limits; any
+ *     further authenticated connections are treated as unauthenticated
+ * @param firstRequestTimeout the time allowed from connecting to the end of the first request's headers, including the
+ *     TLS handshake
+ * @param nextRequestTimeout the time allowed from a response to the end of the next request's headers; also applies to
+ *     authenticated clients
+ * @param bodyTimeout the time allowed from the end of a request's headers to the end of its body; also applies to
+ *     authenticated clients
+ * @param responseTimeout the time allowed for the client to read a response, measured from when the response is ready
+ */
+public record ClientLimits(
+        int maxTotal,
+        int maxPerNetwork,
+        int maxTrusted,
+        Duration firstRequestTimeout,
+        Duration nextRequestTimeout,
+        Duration bodyTimeout,
+        Duration responseTimeout) {
+
+    public static ClientLimits defaults() {
+        return new ClientLimits(
+                2_000,
+                1_200,
+                500,
+                Duration.ofSeconds(10),
+                Duration.ofSeconds(75),
+                Duration.ofSeconds(10),
+                Duration.ofSeconds(30));
+    }
+}

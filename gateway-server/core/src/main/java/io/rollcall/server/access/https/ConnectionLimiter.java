@@ -1,0 +1,196 @@
+package io.rollcall.server.access.https;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.github.bucket4j.Bucket;
+import io.rollcall.server.base.limits.FairPool;
+import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.base.limits.TokenBuckets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.ssl.SslConnection;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
+import org.eclipse.jetty.server.ServerConnector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits the connections of unauthenticated clients, so that they cannot crowd out other clients.
+ *
+ * <pre>
+ *  a connection opens        ──► it counts against the limit of its network and against the total limit
+ *  a limit is exceeded       ──► a connection of that network (for the total, usually the busiest one) is evicted
+ *  the client authenticates  ──► its connection is trusted: it is no longer counted and is never evicted
+ *  every second              ──► connections that are too slow to send a request or read a response are closed
+ * </pre>
+ *
+ * <p>A network is one IPv4 address or one IPv6 /64 prefix. New connections are never refused. Instead, the connection
+ * that has been idle longest is evicted, so a client that completes its request promptly is served regardless of how
+ * many others stall. Connections with many pending requests are evicted first, and no other connection is evicted while
+ * its request is being processed.
+ *
+ * <p>The trusted connections are divided among users and namespaces. A connection loses that status while it has many
+ * pending requests without credentials, because {@link RequestLimiter} does not count those requests. Thread-safe.
+ */
+final class ConnectionLimiter implements Connection.Listener {
+    private static final Logger log = LoggerFactory.getLogger(ConnectionLimiter.class);
+    private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
+
+    private static final int MAX_TRUSTED_PER_USER = 32;
+    private static final int MAX_TRUSTED_PER_NAMESPACE = 64;
+
+    private final ClientLimits limits;
+    private final FairPool trusted;
+    private final Ticker ticker;
+    private final Map<Connection, ClientConnection> open = new HashMap<>();
+    private final UntrustedConnections untrusted;
+
+    private long closedCount;
+    private final Bucket logLines;
+
+    ConnectionLimiter(ClientLimits limits, Ticker ticker) {
+        this.limits = limits;
+        this.trusted =
+                new FairPool("connections", MAX_TRUSTED_PER_USER, MAX_TRUSTED_PER_NAMESPACE, limits.maxTrusted());
+        this.untrusted = new UntrustedConnections(limits);
+        this.ticker = ticker;
+        this.logLines = TokenBuckets.oncePer(LOG_INTERVAL, ticker);
+    }
+
+    /**
+     * Makes the connector report its connections to this limiter. If a flood arrives faster than connections are
+     * evicted, the connector stops accepting until it has caught up. Sockets would otherwise accumulate without bound.
+     */
+    void attachTo(ServerConnector connector) {
+        connector.addBean(this);
+        int maxTracked = limits.maxTotal() + limits.maxTrusted();
+        // The margin covers the connections that exceed both limits: those of administrators and metrics scrapers, and
+        // those that are being served.
+        connector.addBean(new NetworkConnectionLimit(maxTracked + maxTracked / 5, connector));
+    }
+
+    /**
+     * Starts tracking a new connection. Jetty also reports the HTTP connections that it layers on top of each TLS
+     * connection; this method ignores those HTTP connections, so that each socket is counted once. A socket from a
+     * load balancer counts against the balancer's address until its PROXY header has arrived.
+     */
+    @Override
+    public void onOpened(Connection connection) {
+        if (!(connection.getEndPoint() instanceof SslConnection.SslEndPoint)) {
+            String network = ClientNetwork.of(connection.getEndPoint().getRemoteSocketAddress());
+            ClientConnection client = new ClientConnection(connection, network, ticker.read());
+            synchronized (this) {
+                open.put(connection, client);
+                untrusted.add(client);
+            }
+            evictIfOverLimit(client);
+        }
+    }
+
+    @Override
+    public void onClosed(Connection connection) {
+        ClientConnection client;
+        synchronized (this) {
+            client = open.get(connection);
+            if (client == null) {
+                return;
+            }
+            remove(client);
+        }
+        client.abandonRequests();
+    }
+
+    /** Records that a request's headers have arrived. Returns empty if the connection has already been closed. */
+    Optional<ClientConnection> begin(Connection connection, PendingRequest pending) {
+        ClientConnection client;
+        synchronized (this) {
+            client = open.get(connection);
+            if (client == null) {
+                return Optional.empty();
+            }
+            untrusted.remove(client);
+            client.begin(pending, ticker.read());
+            updateTrust(client, pending.caller());
+            untrusted.add(client);
+        }
+        evictIfOverLimit(client);
+        return Optional.of(client);
+    }
+
+    private void updateTrust(ClientConnection client, Requester caller) {
+        if (client.hasManyUnauthenticatedRequests()) {
+            client.distrust();
+        } else if (caller.isAuthenticated() && !client.isTrusted()) {
+            trusted.tryAcquire(caller).ifPresent(client::trust);
+        }
+    }
+
+    /** Records that the request has moved to another stage. */
+    synchronized void enter(PendingRequest pending, PendingRequest.Stage stage) {
+        pending.enter(stage, ticker.read());
+    }
+
+    /** Records that the request has completed, successfully or not. */
+    synchronized void end(ClientConnection client, PendingRequest pending) {
+        if (client.isOpen()) {
+            untrusted.remove(client);
+            client.end(pending, ticker.read());
+            untrusted.add(client);
+        }
+    }
+
+    /** Closes all connections that have exceeded a timeout. */
+    void closeTimedOut() {
+        List<ClientConnection> timedOut;
+        synchronized (this) {
+            long now = ticker.read();
+            timedOut = open.values().stream()
+                    .filter(client -> client.isTimedOut(limits, now))
+                    .toList();
+            timedOut.forEach(this::remove);
+        }
+        timedOut.forEach(this::close);
+    }
+
+    private void remove(ClientConnection client) {
+        open.remove(client.connection());
+        untrusted.remove(client);
+        client.distrust();
+        client.markClosed();
+    }
+
+    private void evictIfOverLimit(ClientConnection newest) {
+        Optional<ClientConnection> victim;
+        synchronized (this) {
+            victim = untrusted.evictionCandidate(newest.network());
+            // Remove the evicted connection from the count now, without waiting for Jetty to call onClosed(), so that
+            // the next connection can be admitted immediately.
+            victim.ifPresent(this::remove);
+        }
+        victim.ifPresent(this::close);
+    }
+
+    /**
+     * Closes the connection. Also logs a warning, unless one was logged in the last minute. Must be called without
+     * holding this object's lock, because Jetty may call {@link #onClosed} synchronously.
+     */
+    private void close(ClientConnection client) {
+        client.close();
+        client.abandonRequests();
+        long closedSoFar;
+        synchronized (this) {
+            closedSoFar = ++closedCount;
+        }
+        if (!logLines.tryConsume(1)) {
+            return;
+        }
+        log.warn(
+                "Closed an HTTPS connection from {} because it timed out or exceeded the connection limit"
+                        + " ({} such connections closed since startup)",
+                client,
+                closedSoFar);
+    }
+}

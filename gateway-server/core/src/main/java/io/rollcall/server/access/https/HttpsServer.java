@@ -1,0 +1,155 @@
+package io.rollcall.server.access.https;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.javalin.config.JavalinConfig;
+import io.rollcall.net.HostPort;
+import io.rollcall.net.Network;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.component.LifeCycle;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.eclipse.jetty.util.thread.Scheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Configures Jetty to serve HTTPS, either for Javalin's routes or for a single non-blocking handler. Requests for
+ * Javalin pass through these stages:
+ *
+ * <pre>
+ *  connector (TLS, HTTP/2) ──► request and response buffering ──► Javalin
+ * </pre>
+ *
+ * <p>{@link ConnectionLimiter} enforces the timeouts and connection limits, and {@link RequestLimiter} enforces the
+ * limits per user, namespace and network.
+ */
+public final class HttpsServer {
+    private static final Logger log = LoggerFactory.getLogger(HttpsServer.class);
+
+    /** The threads beyond those for handlers serve Jetty's own I/O and the health probes. */
+    private static final int MAX_THREADS = RequestLimiter.MAX_THREADS + 32;
+
+    private static final int MIN_THREADS = 4;
+    /** The thread pool size for a server whose handler never blocks. */
+    private static final int MAX_NON_BLOCKING_THREADS = 16;
+
+    private static final int NO_BODY = 0;
+    private static final int CHECK_INTERVAL_SECONDS = 1;
+
+    private HttpsServer() {}
+
+    /**
+     * Configures a Javalin server to use HTTPS and enforce the client limits.
+     *
+     * @param maxBodyBytes the maximum size of a request body in bytes
+     * @param maxVersion {@code HTTP_2} or {@code HTTP_1_1}
+     */
+    public static void configure(
+            JavalinConfig config,
+            String host,
+            int port,
+            List<Network> balancers,
+            SslContextFactory.Server tls,
+            int maxBodyBytes,
+            CallerIdentifier callers,
+            ClientLimits limits,
+            Ticker ticker,
+            HttpVersion maxVersion) {
+        ConnectionLimiter connections = new ConnectionLimiter(limits, ticker);
+        config.http.maxRequestSize = maxBodyBytes;
+        config.jetty.threadPool = new QueuedThreadPool(MAX_THREADS, MIN_THREADS);
+        config.jetty.modifyServer(server -> {
+            RequestLimiter requests = new RequestLimiter(server.getThreadPool());
+            prepare(
+                    server,
+                    new BufferingHandler(callers, requests, connections, maxBodyBytes, true, ticker),
+                    connections);
+        });
+        config.jetty.modifyServletContextHandler(pages -> pages.setErrorHandler(new PlainTextErrorHandler()));
+        config.jetty.addConnector((server, http) ->
+                HttpsConnector.create(server, http, host, port, balancers, tls, maxVersion, connections));
+    }
+
+    /**
+     * Creates, but does not start, a server that passes all requests to one non-blocking handler. Requests must not
+     * have a body.
+     */
+    public static Server create(
+            String host,
+            int port,
+            List<Network> balancers,
+            SslContextFactory.Server tls,
+            Handler handler,
+            CallerIdentifier callers,
+            ClientLimits limits,
+            Ticker ticker) {
+        ConnectionLimiter connections = new ConnectionLimiter(limits, ticker);
+        Server server = new Server(new QueuedThreadPool(MAX_NON_BLOCKING_THREADS, MIN_THREADS));
+        RequestLimiter requests = new RequestLimiter(server.getThreadPool());
+        BufferingHandler bufferingHandler =
+                new BufferingHandler(callers, requests, connections, NO_BODY, false, ticker);
+        bufferingHandler.setHandler(handler);
+
+        prepare(server, bufferingHandler, connections);
+        ServerConnector connector = HttpsConnector.create(
+                server, new HttpConfiguration(), host, port, balancers, tls, HttpVersion.HTTP_2, connections);
+        server.addConnector(connector);
+        return server;
+    }
+
+    private static void prepare(Server server, Handler outermost, ConnectionLimiter connections) {
+        server.setHandler(outermost);
+        server.setErrorHandler(new PlainTextErrorHandler());
+        server.addEventListener(new LifeCycle.Listener() {
+            @Override
+            public void lifeCycleStarted(LifeCycle started) {
+                scheduleTimeoutCheck(server, connections);
+            }
+        });
+    }
+
+    /**
+     * Returns the exception to throw when a server cannot bind its port.
+     *
+     * @param serverName how the error message refers to the server, such as "the console"
+     * @param option the command-line option that selects the port
+     * @param thrown the exception from Jetty or Javalin, which wraps the operating system's error
+     */
+    public static IOException cannotListen(String serverName, String host, int port, String option, Exception thrown) {
+        Throwable cause = thrown;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return new IOException(
+                serverName + " cannot listen on " + HostPort.text(host, port) + " (" + cause.getMessage()
+                        + "); choose another address with --host and " + option,
+                thrown);
+    }
+
+    /**
+     * Schedules the next check for timed-out connections. The check reschedules itself on the server's scheduler, so
+     * checking stops when the server stops.
+     */
+    private static void scheduleTimeoutCheck(Server server, ConnectionLimiter connections) {
+        Scheduler scheduler = server.getScheduler();
+        scheduler.schedule(
+                () -> {
+                    try {
+                        connections.closeTimedOut();
+                    } catch (RuntimeException e) {
+                        log.error("Failed to close timed-out HTTPS connections; will retry", e);
+                    } finally {
+                        scheduleTimeoutCheck(server, connections);
+                    }
+                },
+                CHECK_INTERVAL_SECONDS,
+                TimeUnit.SECONDS);
+    }
+}

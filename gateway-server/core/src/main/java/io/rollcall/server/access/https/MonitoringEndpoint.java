@@ -1,0 +1,26 @@
+package io.rollcall.server.access.https;
+
+import io.javalin.config.RoutesConfig;
+import io.rollcall.server.base.limits.Requester;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes for monitoring systems that share a port with the console. Requests for them are subject to the port's limits
+ * and get its security headers, but need no console session. An endpoint checks its own credentials, if it has any.
+ */
+public interface MonitoringEndpoint {
+    /** Returns the exact paths that the endpoint serves. */
+    Set<String> paths();
+
+    /**
+     * Returns the party whose limits apply to a request for one of the paths, or empty if the request is to be charged
+     * like a request for a console page. Must not block.
+     *
+     * @param authorization the request's {@code Authorization} header, or null if there is none
+     */
+    Optional<Requester> caller(@Nullable String authorization);
+
+    void register(RoutesConfig routes);
+}

@@ -1,0 +1,71 @@
+package io.rollcall.server.access.https;
+
+import io.rollcall.pem.CertificateChain;
+import io.rollcall.pem.Pem;
+import io.rollcall.pem.PemException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.util.List;
+
+/** Reads a server's certificate chain and private key from PEM files. */
+public final class PemIdentity {
+
+    /**
+     * JKS is used instead of PKCS12, which would spend 10,000 rounds of key derivation on protecting a key that never
+     * leaves the process.
+     */
+    private static final String KEY_STORE_TYPE = "JKS";
+
+    /**
+     * The KeyStore API requires a password. This one need not be secret, because the key store exists only in memory.
+     */
+    static final String KEY_STORE_PASSWORD = "in-memory";
+
+    private PemIdentity() {}
+
+    /**
+     * Reads the files into an in-memory key store.
+     *
+     * @param chain a file of PEM certificates, in any order
+     * @param key a file with the unencrypted PEM private key (EC or RSA) of one of the certificates
+     * @throws IOException if a file is unreadable or invalid; the message names the file
+     */
+    public static KeyStore read(Path chain, Path key) throws IOException {
+        List<X509Certificate> certificates = certificates(chain);
+        PrivateKey privateKey = privateKey(key);
+        Certificate[] path = CertificateChain.of(certificates, privateKey)
+                .orElseThrow(() -> new IOException(key + " is not the private key of any certificate in " + chain))
+                .path()
+                .toArray(Certificate[]::new);
+        try {
+            KeyStore store = KeyStore.getInstance(KEY_STORE_TYPE);
+            store.load(null, null);
+            store.setKeyEntry("console", privateKey, KEY_STORE_PASSWORD.toCharArray(), path);
+            return store;
+        } catch (GeneralSecurityException e) {
+            throw new IOException(chain + " and " + key + " cannot be used for TLS: " + e.getMessage(), e);
+        }
+    }
+
+    private static List<X509Certificate> certificates(Path file) throws IOException {
+        try {
+            return Pem.certificates(Files.readAllBytes(file));
+        } catch (PemException e) {
+            throw new IOException(file + " " + e.getMessage(), e);
+        }
+    }
+
+    private static PrivateKey privateKey(Path file) throws IOException {
+        try {
+            return Pem.privateKey(Files.readAllBytes(file));
+        } catch (PemException e) {
+            throw new IOException(file + " " + e.getMessage(), e);
+        }
+    }
+}

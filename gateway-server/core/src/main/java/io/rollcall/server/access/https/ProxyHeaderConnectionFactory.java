@@ -1,0 +1,33 @@
+package io.rollcall.server.access.https;
+
+import io.rollcall.net.Network;
+import java.net.InetSocketAddress;
+import java.util.List;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.Connector;
+import org.eclipse.jetty.server.ProxyConnectionFactory;
+
+/**
+ * Reads a PROXY protocol header (version 1 or 2) before TLS, but only from load balancers. The address in the header
+ * then replaces the socket's address for limits and for the audit log. The header is optional, because a load balancer
+ * may omit it from its health checks.
+ */
+final class ProxyHeaderConnectionFactory extends ProxyConnectionFactory {
+    private final List<Network> balancers;
+    private final ConnectionFactory tls;
+
+    ProxyHeaderConnectionFactory(List<Network> balancers, ConnectionFactory tls) {
+        super(tls.getProtocol());
+        this.balancers = List.copyOf(balancers);
+        this.tls = tls;
+    }
+
+    @Override
+    public Connection newConnection(Connector connector, EndPoint socket) {
+        boolean isBalancer = socket.getRemoteSocketAddress() instanceof InetSocketAddress peer
+                && balancers.stream().anyMatch(network -> network.contains(peer.getAddress()));
+        return isBalancer ? super.newConnection(connector, socket) : tls.newConnection(connector, socket);
+    }
+}

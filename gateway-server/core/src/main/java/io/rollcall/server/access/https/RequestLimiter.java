@@ -1,0 +1,106 @@
+package io.rollcall.server.access.https;
+
+import io.rollcall.server.base.limits.FairExecutor;
+import io.rollcall.server.base.limits.FairPool;
+import io.rollcall.server.base.limits.FairPool.Permit;
+import io.rollcall.server.base.limits.LimitExceededException;
+import io.rollcall.server.base.limits.Requester;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Limits the requests, threads and response memory of each user and each namespace (I4). The limits leave room for a
+ * browser with 50 tabs, each of which has an event stream and a refresh request open. Thread-safe.
+ *
+ * <p>Health probes bypass these limits. They always find a thread, because the server has more threads than all other
+ * requests together may use.
+ */
+final class RequestLimiter {
+    private static final int THREADS_PER_NAMESPACE = 6;
+    private static final int TENANT_THREADS = 32;
+
+    /** Exceeds the number of threads that can wait for password checks and for the OIDC provider. */
+    private static final int ANONYMOUS_THREADS = 68;
+
+    private static final int THREADS_PER_NETWORK = ANONYMOUS_THREADS / 2;
+
+    /** The maximum number of threads that run handlers. Administrators and metrics scrapers each have a reserve. */
+    static final int MAX_THREADS = TENANT_THREADS + 2 * THREADS_PER_NAMESPACE + ANONYMOUS_THREADS;
+
+    private static final long MIB = 1 << 20;
+
+    private final FairPool requests = new FairPool("open requests", 150, 300, 1_500);
+    private final FairPool buffers = new FairPool("unread responses", 8 * MIB, 16 * MIB, 64 * MIB);
+
+    /** Separate from {@link #buffers}, so that a user's pages keep working during a large download. */
+    private final FairPool downloads = new FairPool("downloads", 16 * MIB, 32 * MIB, 128 * MIB);
+
+    private final FairExecutor authenticatedThreads;
+    private final FairExecutor anonymousThreads;
+
+    RequestLimiter(Executor executor) {
+        authenticatedThreads =
+                new FairExecutor(new FairPool("threads", 3, THREADS_PER_NAMESPACE, TENANT_THREADS), executor);
+        anonymousThreads = new FairExecutor(
+                new FairPool("threads", THREADS_PER_NETWORK, THREADS_PER_NETWORK, ANONYMOUS_THREADS), executor);
+    }
+
+    /**
+     * Counts a request until the permit is closed. Unauthenticated requests are counted by {@link ConnectionLimiter}
+     * instead.
+     *
+     * @throws LimitExceededException if the caller has too many open requests
+     */
+    Permit open(Requester caller) {
+        return caller.isAuthenticated() ? requests.acquire(caller, 1) : Permit.NONE;
+    }
+
+    /**
+     * Runs a task as soon as the caller may use another thread. Clients without credentials take turns by network. Each
+     * waiting task belongs to an open request, which bounds their number.
+     *
+     * @return removes the task from the queue, and returns false if the task has already started
+     */
+    BooleanSupplier execute(Exchange exchange, Runnable task) {
+        Requester caller = exchange.caller();
+        if (caller.equals(Requester.PROBE)) {
+            task.run();
+            return () -> false;
+        }
+        if (caller.isAuthenticated()) {
+            return enqueue(authenticatedThreads, caller, task);
+        }
+        Requester network =
+                ClientNetwork.caller(exchange.request().getConnectionMetaData().getRemoteSocketAddress());
+        return enqueue(anonymousThreads, network, task);
+    }
+
+    private static BooleanSupplier enqueue(FairExecutor threads, Requester caller, Runnable task) {
+        threads.execute(caller, task);
+        return () -> threads.cancel(caller, task);
+    }
+
+    /**
+     * Checks that the caller may have another response buffered. The check precedes the handler, because a response
+     * must not be discarded once the request has taken effect.
+     *
+     * @throws LimitExceededException if the caller has left too much unread
+     */
+    void requireBufferSpace(Requester caller) {
+        buffers.requireCapacity(caller);
+    }
+
+    /** Counts a buffered response until the permit is closed. */
+    Permit buffer(Requester caller, long bytes) {
+        return caller.isAuthenticated() ? buffers.charge(caller, bytes) : Permit.NONE;
+    }
+
+    /**
+     * Counts the data that a {@link StreamedBody} keeps in memory until the permit is closed.
+     *
+     * @throws LimitExceededException if the caller's downloads already hold too much
+     */
+    Permit download(Requester caller, long bytes) {
+        return downloads.acquire(caller, bytes);
+    }
+}

@@ -1,0 +1,113 @@
+package io.rollcall.server.access.token;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.nimbusds.jose.JWSAlgorithm;
+import io.rollcall.server.access.token.IgnoredKeys.Cause;
+import io.rollcall.server.base.system.FileFailure;
+import io.rollcall.server.base.system.SmallFile;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses a JWKS (RFC 7517 §5) one key at a time. Unusable keys are ignored, and parsing fails only if the document is
+ * not a JWKS. Issuers often publish keys of unsupported types or for other purposes. If such a key made the whole
+ * document invalid, the previous keys would stay active, including any key that the issuer has just revoked.
+ *
+ * <p>This class is immutable and thread-safe.
+ */
+public final class KeySetReader {
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
+    private static final int MAX_FILE_BYTES = 1 << 20; // One thread parses the files of all tenants (I4).
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
+
+    private final JWSAlgorithm defaultRsaAlgorithm;
+
+    /** @param defaultRsaAlgorithm the algorithm for RSA keys that have no {@code alg} parameter */
+    public KeySetReader(String defaultRsaAlgorithm) {
+        this.defaultRsaAlgorithm = JWSAlgorithm.parse(defaultRsaAlgorithm);
+    }
+
+    /** @throws IllegalArgumentException if the file cannot be read or is not a JWKS. The message names the file. */
+    public TokenKeys load(URI address) {
+        Path file = Path.of(address);
+        try {
+            byte[] content = SmallFile.bytes(file);
+            if (content.length > MAX_FILE_BYTES) {
+                throw new IllegalArgumentException("signing keys: " + file + " has " + content.length
+                        + " bytes (expected: at most " + MAX_FILE_BYTES + "); remove the keys that are no longer used");
+            }
+            return parse("signing keys in " + file, new String(content, StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "signing keys: " + file + " "
+                            + FileFailure.describe(
+                                    "cannot be read",
+                                    e,
+                                    "check that the file exists and that the gateway's user can read it"),
+                    e);
+        }
+    }
+
+    /**
+     * @param source a description of the document's origin, for error messages
+     * @throws IllegalArgumentException if the document is not a JWKS
+     */
+    public TokenKeys parse(String source, String json) {
+        JsonNode root = tree(source, json.startsWith(BYTE_ORDER_MARK) ? json.substring(1) : json);
+        if (!root.isObject() || !root.path("keys").isArray()) {
+            throw notAKeySet(source, "expected an object with a 'keys' array", null);
+        }
+        boolean isSpiffeBundle = root.has("spiffe_sequence") || root.has("spiffe_refresh_hint");
+        Map<String, Set<TokenKey>> byKid = new LinkedHashMap<>();
+        List<IgnoredKeys.Key> ignored = new ArrayList<>();
+        for (JsonNode entry : root.path("keys")) {
+            PublishedKey published = new PublishedKey(entry, isSpiffeBundle);
+            try {
+                TokenKey key = published.toTokenKey(defaultRsaAlgorithm);
+                add(key, byKid.computeIfAbsent(key.kid(), kid -> new LinkedHashSet<>()));
+            } catch (UnusableKeyException e) {
+                ignored.add(new IgnoredKeys.Key(published.kid(), e.category(), String.valueOf(e.getMessage())));
+            }
+        }
+        List<TokenKey> keys = byKid.values().stream().flatMap(Set::stream).toList();
+        return TokenKeys.of(keys, IgnoredKeys.of(ignored));
+    }
+
+    /**
+     * Adds {@code key} to {@code sameKid}, which holds the keys that have the same {@code kid}. If that set has reached
+     * its size limit, a new key is refused, but a duplicate of a key in the set is still accepted.
+     */
+    private static void add(TokenKey key, Set<TokenKey> sameKid) throws UnusableKeyException {
+        if (sameKid.size() == TokenKeys.MAX_CANDIDATES && !sameKid.contains(key)) {
+            throw new UnusableKeyException(
+                    Cause.UNUSABLE, "too many keys share this key ID (kid); the limit is " + TokenKeys.MAX_CANDIDATES);
+        }
+        sameKid.add(key);
+    }
+
+    private static JsonNode tree(String source, String json) {
+        try {
+            return JSON.readTree(json);
+        } catch (JacksonException e) {
+            throw notAKeySet(source, "expected JSON", e);
+        }
+    }
+
+    private static IllegalArgumentException notAKeySet(String source, String expected, @Nullable Exception cause) {
+        return new IllegalArgumentException(source + ": not a JWK set (RFC 7517 §5); " + expected, cause);
+    }
+}

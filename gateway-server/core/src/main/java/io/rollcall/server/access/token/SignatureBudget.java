@@ -1,0 +1,46 @@
+package io.rollcall.server.access.token;
+
+import io.github.bucket4j.Bucket;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.limits.TokenBuckets;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Limits how many token signatures the clients of one namespace can make the gateway verify (I4). Verification runs on
+ * the event loops before any quota applies, and a client can send a different or invalid token with every call.
+ *
+ * <p>Each connection may present one new token every 30 seconds, so neither mass reconnects nor another client's
+ * behavior can prevent a node from authenticating. Further tokens are charged to the namespace. Thread-safe.
+ */
+final class SignatureBudget {
+    static final int BURST = 250;
+
+    private static final Duration REFILL_INTERVAL = Duration.ofMillis(20);
+    private static final long FREE_INTERVAL_MILLIS = Duration.ofSeconds(30).toMillis();
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    /** The sum of the wall clock's forward steps. A backward step would otherwise suspend the bucket's refill. */
+    private long elapsedNanos;
+
+    private long updatedAtMillis = Long.MAX_VALUE;
+    private final Bucket bucket = TokenBuckets.of(BURST, 1, REFILL_INTERVAL, () -> elapsedNanos);
+
+    /** @throws RefusedException RATE_EXCEEDED if the token must not be verified now */
+    synchronized void charge(TokenPresenter presenter, long nowMillis) {
+        // The absolute value prevents a backward step of the wall clock from suspending the allowance.
+        if (Math.abs(nowMillis - presenter.lastFreeVerificationMillis) >= FREE_INTERVAL_MILLIS) {
+            presenter.lastFreeVerificationMillis = nowMillis;
+            return;
+        }
+        elapsedNanos += TimeUnit.MILLISECONDS.toNanos(Math.max(0, nowMillis - updatedAtMillis));
+        updatedAtMillis = nowMillis;
+        if (!bucket.tryConsume(1)) {
+            throw Refusal.RATE_EXCEEDED
+                    .because(
+                            "this namespace's clients send too many new or invalid tokens; reuse a token until it is about to expire")
+                    .retryAfter(RETRY_DELAY);
+        }
+    }
+}

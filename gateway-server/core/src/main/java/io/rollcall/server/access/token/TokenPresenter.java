@@ -1,0 +1,33 @@
+package io.rollcall.server.access.token;
+
+import com.google.common.hash.Hashing;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.util.Base64;
+
+/** The client that presents tokens on one connection, as identified by its certificate. Thread-safe. */
+public final class TokenPresenter {
+    private final String spiffeId;
+    private final String thumbprint;
+
+    /** When a token was last verified without charging the {@link SignatureBudget}, or 0 if none was. */
+    volatile long lastFreeVerificationMillis;
+
+    /** @param spiffeId the SPIFFE ID in {@code certificate}, which a token's subject must match */
+    public TokenPresenter(String spiffeId, X509Certificate certificate) throws CertificateEncodingException {
+        this.spiffeId = spiffeId;
+        byte[] hash = Hashing.sha256().hashBytes(certificate.getEncoded()).asBytes();
+        this.thumbprint = Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
+    }
+
+    String spiffeId() {
+        return spiffeId;
+    }
+
+    /**
+     * Returns the certificate's {@code x5t#S256} thumbprint: its SHA-256 hash in unpadded base64url (RFC 8705 §3.1).
+     */
+    String thumbprint() {
+        return thumbprint;
+    }
+}

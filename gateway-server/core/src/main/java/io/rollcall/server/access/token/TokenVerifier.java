@@ -1,0 +1,211 @@
+package io.rollcall.server.access.token;
+
+import com.google.common.hash.Hashing;
+import com.nimbusds.jose.Header;
+import com.nimbusds.jose.JOSEObject;
+import com.nimbusds.jose.util.Base64URL;
+import com.nimbusds.jose.util.JSONObjectUtils;
+import com.nimbusds.jwt.SignedJWT;
+import io.rollcall.server.access.cert.CertificateLimits;
+import io.rollcall.server.access.cert.Lifetime;
+import io.rollcall.server.base.config.NamespaceConfig;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.text.ParseException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies tokens for one namespace (RFC 7519 §4.1, RFC 8725 §3). A token must be signed with one of the namespace's
+ * keys and must not have expired. The token's subject must be the client certificate's SPIFFE ID, and the token's
+ * audience must include this gateway. By default, the token must also be bound to the client certificate (RFC 8705
+ * §3.1). A namespace can make this binding optional in order to accept plain SPIFFE JWT-SVIDs. The required JWT claims
+ * and headers differ between the two modes:
+ *
+ * <pre>
+ *                          if binding is required   if binding is optional
+ *   claims sub, aud, exp   required                 required
+ *   claim iss              required                 required if an issuer is configured
+ *   claims iat, jti, cnf   required                 checked if present
+ *   header kid             required                 required if there are too many keys to try them all
+ * </pre>
+ *
+ * Error messages are returned to the caller that sent the token, and state the actual and the expected value. A message
+ * never contains the whole token. Values that are quoted from the token are truncated and sanitized.
+ */
+public final class TokenVerifier {
+    static final Duration MAX_SKEW = CertificateLimits.MAX_CLOCK_SKEW;
+    private static final int DIGEST_BYTES = 16;
+
+    /** The header parameters with which a token would choose its own key (RFC 8725 §3.10). */
+    private static final List<String> KEY_PARAMETERS = List.of("jku", "x5u", "jwk");
+
+    private final Optional<String> issuer;
+    private final String audience;
+    private final Duration maxLifetime;
+    private final boolean requireBinding;
+    private final KeySource keys;
+    private final SignatureVerifier signatures;
+    private final SignatureBudget budget = new SignatureBudget();
+
+    /**
+     * @param audience the value that a token's {@code aud} claim must include
+     * @param maxLifetime the maximum time between a token's issue and its expiry
+     */
+    public TokenVerifier(NamespaceConfig namespace, String audience, Duration maxLifetime, KeySource keys) {
+        this(namespace.issuer(), namespace.requireTokenBinding(), audience, maxLifetime, keys);
+    }
+
+    /** @param issuer the value that a token's {@code iss} claim must have, or empty to skip this check */
+    public TokenVerifier(
+            Optional<String> issuer, boolean requireBinding, String audience, Duration maxLifetime, KeySource keys) {
+        this.issuer = issuer;
+        this.audience = audience;
+        this.maxLifetime = maxLifetime;
+        this.requireBinding = requireBinding;
+        this.keys = keys;
+        this.signatures = new SignatureVerifier(requireBinding, keys::onUnknownKey);
+    }
+
+    /** Describes the settings that a token must satisfy. Gateways of different versions compare this text. */
+    public String describeRules() {
+        return "issuer=" + issuer.orElse("") + " audience=" + audience + " max-lifetime=" + maxLifetime + " binding="
+                + requireBinding;
+    }
+
+    /** Returns the source of the signing keys. */
+    public KeySource keys() {
+        return keys;
+    }
+
+    /**
+     * The result of a successful verification.
+     *
+     * @param id the token's {@code jti} claim, or {@code sha256:} followed by a hash of the token if it has no such
+     *     claim
+     * @param validUntilMillis the token's expiry plus the allowed clock skew, or the expiry of the cached keys if that
+     *     is earlier, in milliseconds since the epoch
+     */
+    record Result(String id, TokenKey signer, Lifetime lifetime, long validUntilMillis) {}
+
+    /**
+     * @param knownSigner the key that an earlier verification found to have signed this same token, or null. While that
+     *     key remains in the key set, the signature is not verified again.
+     * @throws RefusedException if the token is invalid, the signing keys are unavailable, or the {@link
+     *     SignatureBudget} is exhausted
+     */
+    Result verify(String jwt, TokenPresenter presenter, @Nullable TokenKey knownSigner, Instant now) {
+        SignedJWT token = parse(jwt);
+        signatures.checkHeader(token.getHeader());
+        KeySource.Keys current = keys.keys();
+        TokenKey signer = knownSigner;
+        if (signer == null || !current.keys().withKid(signer.kid()).contains(signer)) {
+            signer = signatures.check(token, current.keys(), () -> budget.charge(presenter, now.toEpochMilli()));
+        }
+        TokenClaims claims = TokenClaims.of(token.getPayload());
+        checkIssuerSubjectAndAudience(claims, presenter);
+        checkBinding(claims.object("cnf"), presenter);
+        String id = id(claims, jwt);
+        Lifetime lifetime = claims.checkTimes(maxLifetime, requireBinding, now);
+        long validForMillis = Math.min(
+                current.validForMillis(),
+                Duration.between(now, lifetime.end().plus(MAX_SKEW)).toMillis());
+        return new Result(id, signer, lifetime, now.toEpochMilli() + validForMillis);
+    }
+
+    /**
+     * Verifies only the header and the signature, for a token whose claims follow other rules than those of this class.
+     *
+     * @throws RefusedException if none of the keys has signed the token, or the keys are unavailable
+     */
+    public static TokenClaims signedClaims(String jwt, KeySource keys) {
+        SignedJWT token = parse(jwt);
+        SignatureVerifier signatures = new SignatureVerifier(true, keys::onUnknownKey);
+        signatures.checkHeader(token.getHeader());
+        signatures.check(token, keys.keys().keys(), () -> {});
+        return TokenClaims.of(token.getPayload());
+    }
+
+    private static SignedJWT parse(String jwt) {
+        try {
+            // Look at the names first, because Nimbus decodes and validates a key in the header while it parses (I4).
+            Map<String, Object> header =
+                    JSONObjectUtils.parse(JOSEObject.split(jwt)[0].decodeToString(), Header.MAX_HEADER_STRING_LENGTH);
+            if (KEY_PARAMETERS.stream().allMatch(name -> header.get(name) == null)) {
+                return SignedJWT.parse(jwt);
+            }
+        } catch (ParseException | RuntimeException e) {
+            // Nimbus also reports some invalid headers with unchecked exceptions.
+            throw malformed("not a signed JWT");
+        }
+        throw malformed("the JWT header parameters jku, x5u and jwk are not supported; remove them");
+    }
+
+    private void checkBinding(@Nullable Map<?, ?> confirmation, TokenPresenter presenter) {
+        if (confirmation == null) {
+            if (requireBinding) {
+                throw Refusal.TOKEN_UNBOUND.because(
+                        "token: not bound to a client certificate, because claim cnf.x5t#S256 is missing (RFC 8705)");
+            }
+            return;
+        }
+        byte[] expected = presenter.thumbprint().getBytes(StandardCharsets.US_ASCII);
+        Object actual = confirmation.get("x5t#S256");
+        if (!(actual instanceof String thumbprint)
+                || !MessageDigest.isEqual(expected, thumbprint.getBytes(StandardCharsets.UTF_8))) {
+            throw Refusal.TOKEN_UNBOUND.because("token: cnf.x5t#S256 "
+                    + (actual instanceof String text ? Quoted.of(text) : "(missing or not a string)")
+                    + " does not match this connection's certificate (expected: " + presenter.thumbprint() + ")");
+        }
+    }
+
+    private void checkIssuerSubjectAndAudience(TokenClaims claims, TokenPresenter presenter) {
+        if (issuer.isPresent()) {
+            requireEqual("iss", claims.requiredString("iss"), issuer.get());
+        }
+        requireEqual("sub", claims.requiredString("sub"), presenter.spiffeId());
+        List<String> audiences = claims.requiredStrings("aud");
+        if (!audiences.contains(audience)) {
+            String first = Quoted.of(audiences.get(0));
+            throw Refusal.TOKEN_INVALID.because("token: claim aud is " + first
+                    + (audiences.size() > 1 ? " and " + (audiences.size() - 1) + " more" : "") + " (expected: "
+                    + audience + ")");
+        }
+    }
+
+    private static void requireEqual(String name, String actual, String expected) {
+        if (!actual.equals(expected)) {
+            throw Refusal.TOKEN_INVALID.because(
+                    "token: claim " + name + " is " + Quoted.of(actual) + " (expected: " + expected + ")");
+        }
+    }
+
+    /**
+     * Returns the token id for the audit log, which is the {@code jti} claim. If the token has no such claim, returns a
+     * hash that identifies the token without revealing its contents.
+     */
+    private String id(TokenClaims claims, String jwt) {
+        String id = requireBinding ? claims.requiredString("jti") : claims.string("jti");
+        if (id != null && id.isEmpty()) {
+            throw malformed("claim jti is empty");
+        }
+        return id == null ? "sha256:" + digest(jwt) : id;
+    }
+
+    private static String digest(String jwt) {
+        byte[] hash = Hashing.sha256().hashString(jwt, StandardCharsets.UTF_8).asBytes();
+        return Base64URL.encode(Arrays.copyOf(hash, DIGEST_BYTES)).toString();
+    }
+
+    /** Returns a TOKEN_MALFORMED refusal. The description is sent to the caller and must not contain the token. */
+    public static RefusedException malformed(String problem) {
+        return Refusal.TOKEN_MALFORMED.because("token: " + problem);
+    }
+}

@@ -1,0 +1,71 @@
+package io.rollcall.server.access.transport;
+
+import io.grpc.Server;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerTransportFilter;
+import io.grpc.netty.NettyServerBuilder;
+import io.rollcall.net.HostPort;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Utilities shared by the gateway's gRPC servers. */
+public final class GrpcServers {
+    private GrpcServers() {}
+
+    /**
+     * Builds a server whose services and interceptors run on Netty's event loops.
+     *
+     * @param connectionFilter the filter that is notified of each connection after its handshake
+     */
+    public static Server build(
+            NettyServerBuilder builder,
+            ServerTransportFilter connectionFilter,
+            List<ServerInterceptor> outermostFirst,
+            List<ServerServiceDefinition> services) {
+        builder.directExecutor()
+                .addTransportFilter(OutOfMemoryGuard.around(connectionFilter))
+                .addServices(services.stream().map(DeferredParsing::of).toList());
+        // gRPC runs interceptors in the reverse of the order in which they were added.
+        for (int i = outermostFirst.size() - 1; i >= 0; i--) {
+            builder.intercept(outermostFirst.get(i));
+        }
+        return builder.build();
+    }
+
+    /**
+     * Starts the server.
+     *
+     * @param options the command-line options that set the address, for use in the error message
+     * @throws IllegalArgumentException if the address cannot be bound
+     */
+    public static void start(Server server, String host, int port, String options) {
+        try {
+            server.start();
+        } catch (IOException e) {
+            Throwable reason = e.getCause() == null ? e : e.getCause();
+            throw new IllegalArgumentException(
+                    "cannot listen on " + HostPort.text(host, port) + " (" + reason.getMessage()
+                            + "); choose another address with " + options,
+                    e);
+        }
+    }
+
+    /**
+     * Stops accepting calls, waits up to the drain timeout for open calls to complete, and then cancels the rest.
+     * Blocks until the server has terminated. If the thread is interrupted, open calls are canceled immediately.
+     */
+    public static void stop(Server server, Duration drainTimeout) {
+        server.shutdown();
+        try {
+            if (!server.awaitTermination(drainTimeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                server.shutdownNow().awaitTermination();
+            }
+        } catch (InterruptedException e) {
+            server.shutdownNow();
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,216 @@
+package io.rollcall.server.access.transport;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.DefaultChannelPromise;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
+import io.rollcall.net.Network;
+import io.rollcall.server.base.identity.CallIdentity;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An accepted socket whose TLS handshake is not complete. This handler holds back the socket's setup, and then each
+ * piece of its input, until the {@link HandshakeQueue} gives the client its turn. It removes itself from the pipeline
+ * when the handshake succeeds.
+ *
+ * <p>Incoming data passes through the {@link ProxyHeaderHandler}, if there is one, the {@link HandshakeObserver}, this
+ * handler and the TLS handler, in that order.
+ */
+final class PendingHandshake extends ChannelDuplexHandler {
+    /**
+     * How long a handshake counts against its network's limit on open handshakes. Without this bound, stalled clients
+     * could block the other clients behind the same NAT for a whole handshake timeout.
+     */
+    private static final Duration MAX_COUNTED_TIME = Duration.ofSeconds(1);
+
+    private final Channel socket;
+    private final InetSocketAddress peer;
+    private final EventLoops.Worker worker;
+    private final PendingHandshakes pending;
+    private final Queue<Object> input = new ArrayDeque<>(2);
+
+    /** The timer that stops counting this handshake as open. Null while the handshake is not counted. */
+    private @Nullable Future<?> countedUntil;
+
+    /** @param pending the set in which this handshake is listed until it succeeds or its socket closes */
+    PendingHandshake(Channel socket, EventLoops.Worker worker, PendingHandshakes pending) {
+        this.socket = socket;
+        this.peer = (InetSocketAddress) socket.remoteAddress();
+        this.worker = worker;
+        this.pending = pending;
+    }
+
+    /** Returns the handler of a socket that has just been accepted. */
+    static PendingHandshake of(Channel socket) {
+        return Objects.requireNonNull(socket.pipeline().get(PendingHandshake.class));
+    }
+
+    Channel socket() {
+        return socket;
+    }
+
+    /** Returns the client's network. Until its PROXY header has been read, a client counts as its load balancer. */
+    Network client() {
+        return Network.ofClient(clientAddress().getAddress());
+    }
+
+    /** Returns the client's address for the audit log. */
+    String address() {
+        return CallIdentity.address(clientAddress());
+    }
+
+    private InetSocketAddress clientAddress() {
+        return (InetSocketAddress) ProxyHeaderHandler.clientAddress(socket, peer);
+    }
+
+    /** Registers the socket with its event loop when the client has its turn. May be called from any thread. */
+    ChannelFuture registerInTurn() {
+        ChannelPromise registered = new DefaultChannelPromise(socket, worker.loop());
+        worker.loop().execute(() -> worker.handshakes().start(client(), () -> register(registered)));
+        return registered;
+    }
+
+    private void register(ChannelPromise registered) {
+        countedUntil = worker.loop().schedule(this::stopCounting, MAX_COUNTED_TIME.toNanos(), TimeUnit.NANOSECONDS);
+        if (socket.isOpen()) {
+            socket.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true); // See userEventTriggered().
+            worker.loop().register(registered);
+        } else {
+            stopCounting();
+        }
+    }
+
+    private void stopCounting() {
+        if (countedUntil != null) {
+            countedUntil.cancel(false);
+            countedUntil = null;
+            worker.handshakes().release(Network.ofClient(peer.getAddress()));
+        }
+    }
+
+    /** Netty calls this method when the handshake has succeeded or the socket has closed. */
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        stopCounting();
+    }
+
+    /** Closes the socket without notifying the client. May be called from any thread. */
+    void abort() {
+        worker.loop().execute(() -> {
+            if (socket.isRegistered()) {
+                SocketTracker.closeForcibly(socket);
+            } else {
+                socket.unsafe().closeForcibly(); // close() would fail, because the socket has no event loop yet.
+            }
+        });
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        context.fireChannelActive(); // gRPC adds the TLS handler during this call.
+        SslHandler tls = context.pipeline().get(SslHandler.class);
+        if (tls != null) {
+            tls.handshakeFuture().addListener(handshake -> {
+                if (handshake.isSuccess() && !context.isRemoved()) {
+                    pending.remove(this);
+                    socket.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
+                    context.pipeline().remove(this);
+                }
+            });
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object data) {
+        if (input.isEmpty()) {
+            socket.config().setAutoRead(false); // Further input waits in the kernel.
+            worker.handshakes().resume(client(), () -> forwardInput(context));
+        }
+        input.add(data);
+    }
+
+    /** Suppresses this event while input is held back, because the TLS handler would respond by reading more. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        if (!clientAddress().equals(peer)) {
+            pending.update(this);
+            stopCounting(); // One client's handshakes must not use up the limit of its load balancer.
+        }
+        if (input.isEmpty()) {
+            context.fireChannelReadComplete();
+        }
+    }
+
+    private void forwardInput(ChannelHandlerContext context) {
+        if (input.isEmpty()) {
+            return;
+        }
+        socket.config().setAutoRead(true);
+        for (Object data = input.poll(); data != null; data = input.poll()) {
+            context.fireChannelRead(data);
+        }
+        context.fireChannelReadComplete();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        handleLastInput(context);
+        context.fireExceptionCaught(cause);
+    }
+
+    /**
+     * Closes the socket after the client has disconnected. Netty would otherwise close it before the held input has
+     * been handled, and the TLS handler would then report only that it cannot write its alert.
+     */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            handleLastInput(context);
+            socket.unsafe().close(socket.voidPromise()); // Bypasses the handlers, as Netty's own close would.
+        } else {
+            context.fireUserEventTriggered(event);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        discardInput();
+        context.fireChannelInactive();
+    }
+
+    /**
+     * Handles the input of a client that has disconnected. That input usually explains the failure, for example with a
+     * TLS alert. Under congestion it is discarded, so that a client cannot skip the queue by disconnecting.
+     */
+    private void handleLastInput(ChannelHandlerContext context) {
+        if (worker.handshakes().isCongested()) {
+            discardInput();
+        } else {
+            forwardInput(context);
+        }
+    }
+
+    @Override
+    public void close(ChannelHandlerContext context, ChannelPromise promise) {
+        discardInput();
+        context.close(promise);
+    }
+
+    private void discardInput() {
+        input.forEach(ReferenceCountUtil::release);
+        input.clear();
+    }
+}

@@ -1,0 +1,168 @@
+package io.rollcall.server.access.transport;
+
+import io.rollcall.pem.CertificateChain;
+import io.rollcall.server.access.cert.CertificateInfo;
+import io.rollcall.server.access.cert.CertificateStrength;
+import io.rollcall.server.access.cert.PemFile;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.system.Problems;
+import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A server's private key and certificate chain. The leaf comes first, and each certificate is issued by the next. */
+public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
+    private static final Logger log = LoggerFactory.getLogger(ServerCertificate.class);
+    private static final String CERTIFICATE = "server certificate";
+    private static final String KEY = "server key";
+    private static final Set<String> KEY_ALGORITHMS = Set.of("RSA", "EC");
+    private static final int DIGITAL_SIGNATURE = 0; // Bit index in KeyUsage, RFC 5280 §4.2.1.3
+
+    /** The OIDs of serverAuth and anyExtendedKeyUsage (RFC 5280 §4.2.1.12). */
+    private static final Set<String> SERVER_PURPOSES = Set.of("1.3.6.1.5.5.7.3.1", "2.5.29.37.0");
+
+    public ServerCertificate {
+        chain = List.copyOf(chain);
+    }
+
+    /**
+     * Loads and validates a certificate chain and its key from PEM files.
+     *
+     * @throws IllegalArgumentException if clients would not accept the certificate at {@code now}; the message names
+     *     the file
+     */
+    public static ServerCertificate load(Path certificate, Path privateKey, Instant now) {
+        List<X509Certificate> certificates = PemFile.certificates(CERTIFICATE, certificate);
+        PrivateKey key = PemFile.privateKey(KEY, privateKey);
+        if (!KEY_ALGORITHMS.contains(key.getAlgorithm())) {
+            throw new IllegalArgumentException(KEY + ": " + privateKey + " contains a key of type " + key.getAlgorithm()
+                    + ", which is not supported (expected: RSA or EC)");
+        }
+        CertificateChain resolved = CertificateChain.of(certificates, key)
+                .orElseThrow(() ->
+                        new IllegalArgumentException(KEY + ": " + privateKey + " does not belong to the certificate "
+                                + certificate + "; use the key for which the certificate was issued"));
+        List<X509Certificate> chain = resolved.path();
+        requireValidAt(chain.get(0), certificate, now);
+        requireServerUsage(chain.get(0), certificate);
+        chain.forEach(cert -> requireStrong(cert, certificate));
+        for (X509Certificate unrelated : resolved.skipped()) {
+            if (!chain.contains(unrelated)) {
+                log.warn(
+                        "{}: {} contains the certificate '{}', which is not part of the chain of '{}' and will not be"
+                                + " sent to clients; remove the unused certificate, or add the missing intermediate certificates",
+                        CERTIFICATE,
+                        certificate,
+                        unrelated.getSubjectX500Principal(),
+                        chain.get(0).getSubjectX500Principal());
+            }
+        }
+        return new ServerCertificate(chain, key);
+    }
+
+    /** Reports the problem that makes {@link #load} fail, and also an unusable key next to an unusable certificate. */
+    public static void check(Path certificate, Path privateKey, Instant now, Problems problems) {
+        if (!problems.check(() -> load(certificate, privateKey, now))) {
+            problems.check(() -> PemFile.privateKey(KEY, privateKey));
+        }
+    }
+
+    /**
+     * Checks that the first CA in {@code tls-ca}, if that is set, verifies the server certificate. A node that enrolls
+     * trusts only that CA, because the join token pins it (E3).
+     *
+     * @throws IllegalArgumentException if a file cannot be used, or the certificate is from another CA
+     */
+    public static void requireIssuedByTlsCa(GatewayConfig config) {
+        Optional<Path> caFile = config.get(Setting.TLS_CA);
+        if (caFile.isEmpty()) {
+            return;
+        }
+        X509Certificate ca =
+                PemFile.certificates(Setting.TLS_CA.name(), caFile.get()).get(0);
+        Path file = config.get(Setting.TLS_CERTIFICATE);
+        // The CA comes first, so that it is preferred to a cross-signed version of itself in the file.
+        List<X509Certificate> candidates = Stream.concat(
+                        Stream.of(ca), PemFile.certificates(CERTIFICATE, file).stream())
+                .toList();
+        if (CertificateChain.of(candidates, PemFile.privateKey(KEY, config.get(Setting.TLS_KEY)))
+                .filter(chain -> !chain.path().contains(ca))
+                .isPresent()) {
+            throw new IllegalArgumentException("tls-ca: the first certificate in " + caFile.get() + ", '"
+                    + ca.getSubjectX500Principal() + "', does not verify the server certificate " + file
+                    + ", so nodes could not enroll; put the server certificate's CA first in tls-ca, and any"
+                    + " intermediate CAs into tls-certificate");
+        }
+    }
+
+    private static void requireValidAt(X509Certificate leaf, Path certificate, Instant now) {
+        Instant notAfter = leaf.getNotAfter().toInstant();
+        if (notAfter.isBefore(now)) {
+            throw new IllegalArgumentException(
+                    CERTIFICATE + ": " + certificate + " expired on " + notAfter + "; renew it");
+        }
+        Instant notBefore = leaf.getNotBefore().toInstant();
+        if (notBefore.isAfter(now)) {
+            throw new IllegalArgumentException(
+                    CERTIFICATE + ": " + certificate + " is not valid until " + notBefore + "; check the system clock");
+        }
+    }
+
+    /**
+     * Checks that the certificate is usable by a TLS server. The keyUsage extension, if present, must allow digital
+     * signatures, because the server signs the handshake (RFC 8446 §4.4.2.2). The extendedKeyUsage extension, if
+     * present, must allow server authentication, because clients require that usage.
+     */
+    private static void requireServerUsage(X509Certificate leaf, Path certificate) {
+        boolean @Nullable [] usage = leaf.getKeyUsage();
+        if (usage != null && !usage[DIGITAL_SIGNATURE]) {
+            throw unsuitable(
+                    certificate,
+                    "has a keyUsage extension that lacks digitalSignature, which a TLS server needs",
+                    null);
+        }
+        List<String> purposes;
+        try {
+            purposes = leaf.getExtendedKeyUsage();
+        } catch (CertificateParsingException e) {
+            throw unsuitable(certificate, "has an extendedKeyUsage extension that cannot be parsed", e);
+        }
+        if (purposes != null && purposes.stream().noneMatch(SERVER_PURPOSES::contains)) {
+            throw unsuitable(
+                    certificate,
+                    "has an extendedKeyUsage extension that lacks serverAuth, which clients require",
+                    null);
+        }
+    }
+
+    private static IllegalArgumentException unsuitable(Path certificate, String problem, @Nullable Exception cause) {
+        return new IllegalArgumentException(
+                CERTIFICATE + ": " + certificate + " " + problem + "; use a TLS server certificate", cause);
+    }
+
+    private static void requireStrong(X509Certificate cert, Path certificate) {
+        boolean isSelfSigned = cert.getSubjectX500Principal().equals(cert.getIssuerX500Principal());
+        Optional<String> weakness = CertificateStrength.weakness(cert.getPublicKey())
+                .or(() -> isSelfSigned ? Optional.empty() : CertificateStrength.weakSignature(cert));
+        if (weakness.isPresent()) {
+            throw new IllegalArgumentException(
+                    CERTIFICATE + ": in " + certificate + ", the certificate '" + cert.getSubjectX500Principal() + "' "
+                            + weakness.get() + "; replace it with a stronger certificate");
+        }
+    }
+
+    /** Returns a summary of each certificate, in chain order. */
+    public List<CertificateInfo> chainInfo() {
+        return chain.stream().map(CertificateInfo::of).toList();
+    }
+}

@@ -1,0 +1,17 @@
+package io.rollcall.server.access.trust;
+
+import io.rollcall.join.KeyFingerprint;
+import io.rollcall.server.base.identity.Caller;
+import java.security.PublicKey;
+import java.util.Optional;
+
+/** Decides which key each identity of a managed namespace may use (E4). Called on event loops, so it must not block. */
+@FunctionalInterface
+public interface EnrolledKeys {
+    /** Returns the fingerprint of the caller's key, or empty if the caller is revoked or is not enrolled. */
+    Optional<String> fingerprintOf(Caller caller);
+
+    default boolean contains(Caller caller, PublicKey key) {
+        return fingerprintOf(caller).equals(Optional.of(KeyFingerprint.of(key)));
+    }
+}

@@ -1,0 +1,94 @@
+package io.rollcall.server.api.health;
+
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.cluster.Cluster;
+import io.rollcall.server.cluster.forward.Forwarding;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.liveness.LeaseSweeper;
+
+/**
+ * Decides whether clients should use this gateway. The readiness probe, the standard gRPC health service, the
+ * {@code HealthCheck} method and Prometheus service discovery all get their result here. Thread-safe; never blocks.
+ */
+public final class Readiness {
+    private final ServingState serving;
+    private final Cluster cluster;
+    private final Forwarding forwarding;
+    private final Registry registry;
+    private final LeaseSweeper sweeper;
+
+    public Readiness(
+            ServingState serving, Cluster cluster, Forwarding forwarding, Registry registry, LeaseSweeper sweeper) {
+        this.serving = serving;
+        this.cluster = cluster;
+        this.forwarding = forwarding;
+        this.registry = registry;
+        this.sweeper = sweeper;
+    }
+
+    /** Returns false once the watchdog has detected a hung or dead thread. This is the result of {@code /livez}. */
+    public boolean isLive() {
+        return serving.isLive();
+    }
+
+    /** Returns true from the end of startup until a shutdown begins. */
+    public boolean isServing() {
+        return serving.isServing();
+    }
+
+    /**
+     * Returns whether the gateway is serving, is in contact with its cluster, is not behind, and can write to its
+     * store and its audit log. This is the result of {@code /readyz}.
+     */
+    public boolean isReady() {
+        return isServing()
+                && !cluster.isIsolated()
+                && !isBehind()
+                && registry.storeHealth().isWritable()
+                && cluster.audit().isWritable();
+    }
+
+    /**
+     * Returns whether the gateway has lost etcd, but still serves reads because no peer is known to have newer state
+     * (R2). While all of etcd is down, no gateway is ready, and these gateways are the best that clients can reach.
+     */
+    public boolean servesStaleReads() {
+        return isServing() && isStale() && !isBehind() && !cluster.isOutdated();
+    }
+
+    /** Returns whether this gateway can apply the namespace's writes, or can forward them to the owner. */
+    public boolean acceptsWrites(NamespaceRegistry namespace) {
+        return !cluster.isIsolated() && (namespace.isOwner() || forwarding.canForward(namespace.name()));
+    }
+
+    /**
+     * Returns whether the namespace's node list is complete enough for Prometheus to drop the targets that it lacks.
+     */
+    public boolean hasCompleteNodeList(NamespaceName namespace) {
+        // A gateway that has lost etcd cannot write either, but it serves its last list and reports the age (R2).
+        // An in-memory registry is empty after a restart, until the running nodes have had time to register again.
+        return isServing()
+                && (isStale() || registry.storeHealth().isWritable())
+                && (cluster.isDurable() || sweeper.hasCompleteNodeList(namespace));
+    }
+
+    /**
+     * Updates the gRPC health status of the server and of {@code GatewayService}. Call this method several times per
+     * second.
+     */
+    public void updateGrpcHealth() {
+        boolean servesReads = !isBehind();
+        serving.setServerStatus(servesReads);
+        serving.setNodeServiceStatus(
+                servesReads && !cluster.isIsolated() && (registry.ownsAnySlot() || forwarding.canForwardAny()));
+    }
+
+    private boolean isStale() {
+        return !registry.freshness().age().isZero();
+    }
+
+    private boolean isBehind() {
+        return registry.freshness().isBehind();
+    }
+}

@@ -1,0 +1,80 @@
+package io.rollcall.server.api.metrics;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.rollcall.server.cluster.ClusterStatistics;
+import io.rollcall.server.cluster.forward.PeerStatistics;
+import io.rollcall.server.cluster.ownership.Takeovers;
+import io.rollcall.server.registry.Freshness;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Registers the metrics that exist only in a gateway cluster. No label names a namespace or a gateway. */
+final class ClusterMetrics {
+    private ClusterMetrics() {}
+
+    static void register(MeterRegistry meters, ClusterStatistics cluster, Freshness freshness) {
+        Gauge.builder("rollcall.cluster.slots.owned", cluster::ownedSlots)
+                .description("Number of slots (groups of namespaces) that this gateway owns. The sum over all gateways"
+                        + " is normally 64. The value is 0 once the gateway has been cut off from etcd for"
+                        + " cluster-lease-ttl plus cluster-grace.")
+                .register(meters);
+        for (Takeovers.Cause cause : Takeovers.Cause.values()) {
+            FunctionCounter.builder("rollcall.cluster.slot.takeovers", cluster, it -> it.takeovers(cause))
+                    .description(
+                            "Total number of slots that this gateway has taken over from another gateway, by cause:"
+                                    + " handover (that gateway released the slot) or failover (it lost its etcd lease).")
+                    .tag("cause", label(cause))
+                    .register(meters);
+        }
+        Gauge.builder("rollcall.cluster.replica.lag", () -> freshness.age().toMillis() / 1000.0)
+                .description("Time since this gateway's copy of the shared state was last known to be up to date, in"
+                        + " seconds. The value is 0 while etcd has confirmed the copy within the last few seconds.")
+                .baseUnit("seconds")
+                .register(meters);
+        Gauge.builder("rollcall.cluster.replica.behind", () -> freshness.isBehind() ? 1 : 0)
+                .description("Whether this gateway's copy of the shared state is stale and lacks a change that a peer"
+                        + " has (1) or not (0). The gateway refuses to serve while this is 1.")
+                .register(meters);
+        Map<String, Timer> etcdTimers = new ConcurrentHashMap<>();
+        cluster.timeEtcdRequests(method -> {
+            Timer timer = etcdTimers.computeIfAbsent(method, unused -> etcdTimer(meters, method));
+            Timer.Sample sample = Timer.start(meters);
+            return () -> sample.stop(timer);
+        });
+    }
+
+    private static Timer etcdTimer(MeterRegistry meters, String method) {
+        return LatencyHistogram.builder(
+                        "rollcall.etcd.request.duration",
+                        "Duration of requests to etcd in seconds, including failed requests, by method. Watches are not"
+                                + " measured.")
+                .tag("method", method)
+                .register(meters);
+    }
+
+    static void register(MeterRegistry meters, PeerStatistics peers) {
+        for (PeerStatistics.CallType type : PeerStatistics.CallType.values()) {
+            FunctionCounter.builder("rollcall.cluster.forwarded.calls", peers, it -> it.forwarded(type))
+                    .description(
+                            "Total number of calls that this gateway has forwarded to the owner of their namespace,"
+                                    + " including retries, by type: write, heartbeat or console_action.")
+                    .tag("type", label(type))
+                    .register(meters);
+        }
+        for (boolean isReachable : new boolean[] {true, false}) {
+            Gauge.builder("rollcall.cluster.peers", () -> peers.peers(isReachable))
+                    .description("Number of other running gateways, by status: reachable or"
+                            + " unreachable from this gateway.")
+                    .tag("status", isReachable ? "reachable" : "unreachable")
+                    .register(meters);
+        }
+    }
+
+    private static String label(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,331 @@
+package io.rollcall.server.api.metrics;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.grpc.ServerServiceDefinition;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.MultiGauge.Row;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.rollcall.server.access.auth.Connections;
+import io.rollcall.server.access.cert.HandshakeFailure;
+import io.rollcall.server.access.expiry.FileExpiry;
+import io.rollcall.server.access.expiry.NodeCredentialMonitor;
+import io.rollcall.server.access.token.TokenCache;
+import io.rollcall.server.access.transport.DirectMemory;
+import io.rollcall.server.access.trust.TrustPolicies;
+import io.rollcall.server.api.xds.XdsApi;
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.base.alarm.Alarm.Subject;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.system.Version;
+import io.rollcall.server.cluster.Cluster;
+import io.rollcall.server.cluster.forward.Forwarding;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.store.audit.Audit;
+import io.rollcall.server.tenant.enroll.EnrollmentRefusedException;
+import io.rollcall.server.tenant.enroll.RequestCounts;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gateway's Prometheus metrics. Namespace gauges are read from the registry on each scrape, so they add no cost to
+ * writes. Thread-safe.
+ */
+public final class GatewayMetrics implements AutoCloseable {
+    private final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
+    private final Registry registry;
+    private final List<NamespaceGauge> namespaceGauges;
+    private final Alarms alarms;
+    private final XdsApi xds;
+    private final MultiGauge alarmGauge;
+    private final MultiGauge nodeGauge;
+    /**
+     * One counter per namespace, which counts the xDS responses that clients rejected (NACKs). This class adds and
+     * removes the counters itself, because Micrometer has no equivalent of MultiGauge for counters. Guarded by
+     * {@code this}.
+     */
+    private final Map<NamespaceName, FunctionCounter> nackCounters = new HashMap<>();
+
+    private final HandlingTimes handlingTimes = new HandlingTimes();
+    private volatile @Nullable ExpiryMetrics expiry;
+
+    /**
+     * @param policies the source of the signing key counts
+     * @param tokens the source of the signature verification count
+     * @param xds the source of the xDS client statistics
+     * @param audit the source of the refusal and handshake failure counts
+     * @param alarms the active alarms
+     */
+    public GatewayMetrics(
+            Registry registry,
+            Connections connections,
+            TrustPolicies policies,
+            TokenCache tokens,
+            XdsApi xds,
+            Audit audit,
+            Alarms alarms) {
+        this.registry = registry;
+        this.alarms = alarms;
+        this.xds = xds;
+        this.alarmGauge = MultiGauge.builder("rollcall.alarm")
+                .description(
+                        "Whether an alarm is active (1) or not (0). Every type always has a series with the namespace"
+                                + " 'gateway'. An alarm of a namespace has its own series while it is active. See the log or the"
+                                + " console for details.")
+                .register(meters);
+        this.nodeGauge = MultiGauge.builder("rollcall.nodes")
+                .description(
+                        "Number of listed nodes, by status: active, suspected (heartbeats are missing, but the lease"
+                                + " has not expired) or failed (the lease has expired). Joining nodes and nodes that are not"
+                                + " leader-eligible are included.")
+                .register(meters);
+        this.namespaceGauges = List.of(
+                new NamespaceGauge(
+                        "rollcall.connections",
+                        "Number of connections that the namespace's clients have open to this gateway.",
+                        namespace -> connections.count(namespace.name())),
+                new NamespaceGauge(
+                        "rollcall.token.keys",
+                        "Number of keys in the namespace's key set that are used to verify tokens.",
+                        namespace -> policies.usableKeyCount(namespace.name())),
+                new NamespaceGauge(
+                        "rollcall.token.keys.ignored",
+                        "Number of keys in the namespace's key set that are ignored. The log and the audit log give the"
+                                + " reasons.",
+                        namespace -> policies.ignoredKeyCount(namespace.name())),
+                gauge(
+                        "rollcall.revision",
+                        "Current revision of the namespace, which increases with every change.",
+                        NamespaceState::revision),
+                gauge(
+                        "rollcall.epoch",
+                        "Current epoch of the namespace. It increases with each reset, when an unconfirmed bootstrap node is"
+                                + " lost, and when the policy when-empty starts a new cluster.",
+                        state -> state.bootstrap().epoch()),
+                gauge(
+                        "rollcall.term",
+                        "Highest Raft term reported for the namespace in the current epoch.",
+                        state -> state.leader().term()),
+                gauge(
+                        "rollcall.leader.id",
+                        "Node id of the namespace's current leader, or -1 if there is no leader.",
+                        GatewayMetrics::leader),
+                new NamespaceGauge(
+                        "rollcall.xds.streams",
+                        "Number of xDS streams that the namespace's clients have open to this gateway.",
+                        namespace -> xds.status(namespace.name()).streams()),
+                new NamespaceGauge(
+                        "rollcall.xds.nodes.excluded",
+                        "Number of nodes that are excluded from xDS responses, such as nodes registered by host name.",
+                        namespace ->
+                                xds.status(namespace.name()).excludedNodes().size()));
+        Gauge.builder(
+                        "rollcall.store.writable",
+                        registry,
+                        it -> it.storeHealth().isWritable() ? 1 : 0)
+                .description("Whether the store accepts writes (1) or not (0). Writes are refused while this is 0.")
+                .register(meters);
+        Gauge.builder("rollcall.audit.writable", audit, it -> it.isWritable() ? 1 : 0)
+                .description(
+                        "Whether the audit log can be written (1) or not (0). While this is 0, writes are refused and"
+                                + " other audit events are queued.")
+                .register(meters);
+        Gauge.builder("rollcall.audit.lost", audit, Audit::lost)
+                .description(
+                        "Number of audit events that were dropped because the queue was full. A dropped event is counted"
+                                + " only until its loss is reported in the audit log.")
+                .register(meters);
+        FunctionCounter.builder("rollcall.token.verifications", tokens, TokenCache::verifications)
+                .description("Total number of token signature verifications. Tokens found in a cache are not counted.")
+                .register(meters);
+        for (Refusal reason : Refusal.values()) {
+            FunctionCounter.builder("rollcall.refusals", audit, it -> it.refusals(reason))
+                    .description("Total number of refused calls, by the error reason returned to the caller.")
+                    .tag("reason", reason.name())
+                    .register(meters);
+        }
+        for (HandshakeFailure.Reason reason : HandshakeFailure.Reason.values()) {
+            FunctionCounter.builder("rollcall.handshake.failures", audit, it -> it.handshakeFailures(reason))
+                    .description("Total number of failed TLS handshakes on the node port, by reason.")
+                    .tag("reason", reason.label())
+                    .register(meters);
+        }
+        Gauge.builder("rollcall.memory.direct", DirectMemory::used)
+                .description("Direct (off-heap) memory used by messages in transit, in bytes.")
+                .baseUnit("bytes")
+                .register(meters);
+        Gauge.builder("rollcall.info", () -> 1)
+                .description("Always 1. The labels give the gateway version and the registry id.")
+                .tags("version", Version.current(), "registry", registry.id())
+                .register(meters);
+        Timer commits = LatencyHistogram.builder(
+                        "rollcall.commit.duration",
+                        "Time taken to write a batch of changes to the audit log and the store, in seconds, including"
+                                + " failed attempts.")
+                .register(meters);
+        registry.storeHealth().onCommit(nanos -> commits.record(nanos, TimeUnit.NANOSECONDS));
+        gcMetrics.bindTo(meters);
+        new JvmMemoryMetrics().bindTo(meters);
+        new JvmThreadMetrics().bindTo(meters);
+        new ProcessorMetrics().bindTo(meters);
+        new FileDescriptorMetrics().bindTo(meters);
+    }
+
+    /** Adds the metrics of a gateway cluster. Does nothing for a standalone gateway. */
+    public void addClusterMetrics(Cluster cluster, Forwarding forwarding) {
+        cluster.statistics().ifPresent(statistics -> ClusterMetrics.register(meters, statistics, registry.freshness()));
+        forwarding.statistics().ifPresent(statistics -> ClusterMetrics.register(meters, statistics));
+    }
+
+    /** Adds the metrics for the expiry of the gateway's files and of the nodes' credentials. */
+    public void addExpiryMetrics(FileExpiry files, NodeCredentialMonitor nodes, Clock clock) {
+        expiry = new ExpiryMetrics(meters, files, nodes, clock);
+    }
+
+    /** Adds the metric of the enrollment port, which stays at 0 if the gateway has no master key. */
+    public void addEnrollmentMetrics(RequestCounts counts) {
+        Map<String, ToDoubleFunction<RequestCounts>> results = new LinkedHashMap<>();
+        results.put("issued", RequestCounts::issued);
+        for (EnrollmentRefusedException.Reason reason : EnrollmentRefusedException.Reason.values()) {
+            results.put(reason.code(), all -> all.refused(reason));
+        }
+        results.forEach((result, count) -> FunctionCounter.builder("rollcall.enrollment.requests", counts, count)
+                .description("Total number of enrollments and renewals. The result is issued, or an error code of the"
+                        + " enrollment protocol.")
+                .tag("result", result)
+                .register(meters));
+    }
+
+    /** Creates the call metrics for an endpoint that serves the given services. */
+    public CallMetrics newCallMetrics(Collection<ServerServiceDefinition> services, Ticker ticker) {
+        return new CallMetrics(meters, services, handlingTimes, ticker);
+    }
+
+    /** Returns the recorder that collects call durations from the metrics created by {@link #newCallMetrics}. */
+    public HandlingTimes handlingTimes() {
+        return handlingTimes;
+    }
+
+    /** Returns all metrics in Prometheus' text format. */
+    public String scrape() {
+        namespaceGauges.forEach(NamespaceGauge::refresh);
+        nodeGauge.register(
+                registry.all().stream().flatMap(GatewayMetrics::nodeRows).toList(), true);
+        refreshNackCounters();
+        alarmGauge.register(alarmRows(), true);
+        Optional.ofNullable(expiry).ifPresent(ExpiryMetrics::refresh);
+        return meters.scrape();
+    }
+
+    private synchronized void refreshNackCounters() {
+        Set<NamespaceName> served =
+                registry.all().stream().map(NamespaceRegistry::name).collect(Collectors.toSet());
+        nackCounters.forEach((name, counter) -> {
+            if (!served.contains(name)) {
+                meters.remove(counter);
+            }
+        });
+        nackCounters.keySet().retainAll(served);
+        served.forEach(name -> nackCounters.computeIfAbsent(name, this::nackCounter));
+    }
+
+    private FunctionCounter nackCounter(NamespaceName namespace) {
+        return FunctionCounter.builder(
+                        "rollcall.xds.nacks", xds, it -> it.status(namespace).nacks())
+                .description(
+                        "Total number of xDS responses that clients have rejected (NACKs). The audit log gives the reasons.")
+                .tag("namespace", namespace.value())
+                .register(meters);
+    }
+
+    private static Stream<Row<?>> nodeRows(NamespaceRegistry namespace) {
+        NamespaceState state = namespace.state();
+        Tags tags = Tags.of("namespace", namespace.name().value());
+        return Stream.of(
+                Row.of(tags.and("status", "active"), state.liveCount() - state.suspected()),
+                Row.of(tags.and("status", "suspected"), state.suspected()),
+                Row.of(tags.and("status", "failed"), state.failed()));
+    }
+
+    private NamespaceGauge gauge(String name, String description, ToDoubleFunction<NamespaceState> value) {
+        return new NamespaceGauge(name, description, namespace -> value.applyAsDouble(namespace.state()));
+    }
+
+    private List<Row<?>> alarmRows() {
+        Map<Subject, Integer> values = new HashMap<>();
+        Arrays.stream(AlarmType.values()).forEach(type -> values.put(Subject.of(type), 0));
+        alarms.all().forEach(alarm -> values.put(alarm.subject(), 1));
+        List<Row<?>> rows = new ArrayList<>();
+        values.forEach((subject, value) -> rows.add(Row.of(
+                Tags.of(
+                        "type",
+                        subject.type().name().toLowerCase(Locale.ROOT),
+                        "namespace",
+                        label(subject.namespace())),
+                value)));
+        return rows;
+    }
+
+    /** Returns the value of the label {@code namespace}. */
+    static String label(Optional<NamespaceName> namespace) {
+        return namespace.map(NamespaceName::value).orElse("gateway");
+    }
+
+    private static double leader(NamespaceState state) {
+        return state.leaderNode().map(node -> node.id().value()).orElse(NodeId.NONE);
+    }
+
+    /** A gauge that exports one time series for each namespace that the gateway serves. */
+    private final class NamespaceGauge {
+        private final MultiGauge gauge;
+        private final ToDoubleFunction<NamespaceRegistry> value;
+
+        NamespaceGauge(String name, String description, ToDoubleFunction<NamespaceRegistry> value) {
+            this.gauge = MultiGauge.builder(name).description(description).register(meters);
+            this.value = value;
+        }
+
+        void refresh() {
+            gauge.register(registry.all().stream().map(this::row).toList(), true);
+        }
+
+        private Row<?> row(NamespaceRegistry namespace) {
+            return Row.of(Tags.of("namespace", namespace.name().value()), value.applyAsDouble(namespace));
+        }
+    }
+
+    @Override
+    public void close() {
+        gcMetrics.close();
+        meters.close();
+    }
+}

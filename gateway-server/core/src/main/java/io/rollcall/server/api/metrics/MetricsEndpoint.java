@@ -1,0 +1,62 @@
+package io.rollcall.server.api.metrics;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.Header;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.access.https.MonitoringEndpoint;
+import io.rollcall.server.base.limits.Requester;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves {@code /metrics} on the console port, in the Prometheus text format. Requests must send a bearer token that
+ * {@link ScrapeToken} accepts. Session cookies are not accepted, so even signed-in administrators need a token.
+ */
+public final class MetricsEndpoint implements MonitoringEndpoint {
+    private static final String PATH = "/metrics";
+    private static final String TEXT_FORMAT = "text/plain; version=0.0.4; charset=utf-8";
+
+    private final Supplier<String> metrics;
+    private final ScrapeToken token;
+    private final Function<Context, HttpStatus> onInvalidToken;
+
+    /** @param onInvalidToken counts and audits a request with an invalid token, and returns the response's status */
+    public MetricsEndpoint(Supplier<String> metrics, ScrapeToken token, Function<Context, HttpStatus> onInvalidToken) {
+        this.metrics = metrics;
+        this.token = token;
+        this.onInvalidToken = onInvalidToken;
+    }
+
+    @Override
+    public Set<String> paths() {
+        return Set.of(PATH);
+    }
+
+    @Override
+    public Optional<Requester> caller(@Nullable String authorization) {
+        return token.accepts(authorization) ? Optional.of(Requester.METRICS) : Optional.empty();
+    }
+
+    @Override
+    public void register(RoutesConfig routes) {
+        // Check the token in a before-handler so that the check covers every HTTP method. Javalin answers HEAD requests
+        // itself, without calling the GET handler.
+        routes.before(PATH, this::requireToken);
+        routes.get(PATH, ctx -> ctx.contentType(TEXT_FORMAT).result(metrics.get()));
+    }
+
+    private void requireToken(Context ctx) {
+        if (!token.accepts(ctx.header(Header.AUTHORIZATION))) {
+            ctx.status(ctx.header(Header.AUTHORIZATION) == null ? HttpStatus.UNAUTHORIZED : onInvalidToken.apply(ctx))
+                    .header(Header.WWW_AUTHENTICATE, "Bearer")
+                    .contentType("text/plain; charset=utf-8")
+                    .result("missing or invalid token; send 'Authorization: Bearer TOKEN', where TOKEN is the contents"
+                            + " of the metrics-token file or an API token that has access to all namespaces\n")
+                    .skipRemainingHandlers();
+        }
+    }
+}

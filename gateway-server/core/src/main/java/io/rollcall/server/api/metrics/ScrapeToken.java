@@ -1,0 +1,112 @@
+package io.rollcall.server.api.metrics;
+
+import io.rollcall.server.access.https.BearerHeader;
+import io.rollcall.server.base.system.SmallFile;
+import io.rollcall.server.store.DataDirectory;
+import io.rollcall.server.store.DurableFiles;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.records.StoredRecords;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bearer token that Prometheus and other scrapers send to read {@code /metrics}. Unless it is a
+ * {@link ConfiguredScrapeToken}, the token is in the file {@code metrics-token} in the data directory. The store has a
+ * copy, from which a missing file is written, so the token survives a restore. To change the token, replace the file's
+ * content and restart the gateway. The token is never logged.
+ *
+ * <p>An API token that has access to all namespaces is also accepted. Thread-safe.
+ */
+public final class ScrapeToken {
+    private static final int MIN_LENGTH = 16;
+    private static final int RANDOM_BYTES = 32;
+    private static final String KEY = "generated";
+
+    private final Supplier<String> token;
+    private final Predicate<String> isApiToken;
+
+    ScrapeToken(Supplier<String> token, Predicate<String> isApiToken) {
+        this.token = token;
+        this.isApiToken = isApiToken;
+    }
+
+    /**
+     * Reads the token from its file or else from the store, or generates one. Afterward, both have the token.
+     *
+     * @param dataDir the data directory, which is created if it is missing
+     * @param isApiToken tests whether a bearer token is an API token that has access to all namespaces
+     * @throws IOException if the file cannot be read or written, or the token in it is too short
+     */
+    public static ScrapeToken open(Path dataDir, RecordStore store, Predicate<String> isApiToken, SecureRandom random)
+            throws IOException {
+        Path file = Files.createDirectories(dataDir).resolve(DataDirectory.METRICS_TOKEN_FILE);
+        String fromFile = Files.exists(file) ? read(file) : null;
+        String token = synchronize(store, fromFile, random);
+        if (fromFile == null) {
+            DurableFiles.write(file, (token + "\n").getBytes(StandardCharsets.UTF_8));
+        }
+        return new ScrapeToken(() -> token, isApiToken);
+    }
+
+    /** Checks the token that an earlier start has generated, if there is one. Changes nothing. */
+    public static void check(Path dataDir) throws IOException {
+        if (Files.exists(dataDir.resolve(DataDirectory.METRICS_TOKEN_FILE))) {
+            read(dataDir.resolve(DataDirectory.METRICS_TOKEN_FILE));
+        }
+    }
+
+    private static String read(Path file) throws IOException {
+        String token = SmallFile.secret(DataDirectory.METRICS_TOKEN_FILE, file);
+        if (token.length() < MIN_LENGTH) {
+            throw new IOException(file + ": the token has only " + token.length() + " characters (expected: at least "
+                    + MIN_LENGTH + "); write a longer token to the file, or delete it to use the stored token");
+        }
+        return token;
+    }
+
+    /** Returns the token to use, after storing it. Retries if another gateway stores a token at the same time. */
+    private static String synchronize(RecordStore store, @Nullable String fromFile, SecureRandom random)
+            throws IOException {
+        while (true) {
+            String stored = store.get(Kind.METRICS_TOKEN, KEY);
+            if (fromFile == null && stored != null) {
+                return StoredRecords.fromJson(Kind.METRICS_TOKEN, stored, String.class);
+            }
+            String token = fromFile == null ? generate(random) : fromFile;
+            Change change = new Change(Kind.METRICS_TOKEN, KEY, stored, StoredRecords.toJson(token));
+            if (!change.isWrite() || store.commit(List.of(change))) {
+                return token;
+            }
+        }
+    }
+
+    private static String generate(SecureRandom random) {
+        byte[] secret = new byte[RANDOM_BYTES];
+        random.nextBytes(secret);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+    }
+
+    /**
+     * Returns whether the {@code Authorization} header contains either the token from the {@code metrics-token} file or
+     * an API token that has access to all namespaces.
+     */
+    boolean accepts(@Nullable String authorization) {
+        return BearerHeader.token(authorization)
+                .filter(presented -> MessageDigest.isEqual(
+                                token.get().getBytes(StandardCharsets.UTF_8),
+                                presented.getBytes(StandardCharsets.UTF_8))
+                        || isApiToken.test(presented))
+                .isPresent();
+    }
+}

@@ -1,7 +1,0 @@
-/**
- * Authorization: checks that the caller has the permission that the method requires, as declared in the .proto file.
- */
-@NullMarked
-package io.rollcall.server.auth.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,349 @@
+package io.rollcall.server.base.config;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.net.Host;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.system.OpenFiles;
+import io.rollcall.text.Durations;
+import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds a {@link GatewayConfig} from the configuration file and the command line. Command-line options take
+ * precedence. Parsing continues after an error, so that all errors are reported together. Each instance is used once,
+ * by a single thread.
+ */
+public final class ConfigReader {
+    private static final String NAMESPACES = "namespaces";
+    private static final String QUOTAS = "quotas";
+
+    private final ConfigFile file;
+    private final Map<String, String> options;
+    private final ConfigErrors problems = new ConfigErrors();
+    /** The values that were parsed successfully. */
+    private final Map<Setting<?>, Object> values = new HashMap<>();
+
+    private ConfigReader(ConfigFile file, Map<String, String> options) {
+        this.file = file;
+        this.options = options;
+    }
+
+    /**
+     * @param file the configuration file, or null if there is none
+     * @param options the command-line options, keyed by setting name
+     * @throws ConfigException if the configuration is invalid; the message lists all errors
+     */
+    public static GatewayConfig read(@Nullable Path file, Map<String, String> options) {
+        return new ConfigReader(file == null ? ConfigFile.none() : ConfigFile.read(file), options).read();
+    }
+
+    private GatewayConfig read() {
+        ConfigSection.rejectUnknownKeys(file.root(), "", union(Setting.names(), NAMESPACES), problems);
+        Setting.all().forEach(this::read);
+        useIssuedCertificates();
+        fitConnectionsToOpenFiles();
+        checkConstraints();
+        List<NamespaceConfig> namespaces = namespaces();
+        Settings settings = Settings.of(values);
+        Map<NamespaceName, Settings> namespaceSettings = namespaceSettings(namespaces, settings.perNamespace());
+        problems.throwIfAny();
+        return new GatewayConfig(settings, namespaces, namespaceSettings);
+    }
+
+    /** Points the settings of the certificates that the gateway issues to the files in the data directory. */
+    private void useIssuedCertificates() {
+        checkIfParsed(Setting.TLS_CA_KEY, Setting.TLS_CA, (key, ca) -> {
+            if (key.isPresent() && ca.isEmpty()) {
+                problems.add("tls-ca: missing (tls-ca-key is set, so name the file with that key's CA certificate)");
+            }
+        });
+        if (!(values.get(Setting.DATA_DIR) instanceof Path dataDir)) {
+            return;
+        }
+        if (isIssued(Setting.TLS_CERTIFICATE, Setting.TLS_KEY)) {
+            Path server = dataDir.resolve(GatewayConfig.ISSUED_SERVER_FILE);
+            values.putAll(Map.of(Setting.TLS_CERTIFICATE, server, Setting.TLS_KEY, server));
+        }
+        if (isOnEtcd() && isIssued(Setting.PEER_CERTIFICATE, Setting.PEER_KEY)) {
+            Optional<Path> peer = Optional.of(dataDir.resolve(GatewayConfig.ISSUED_PEER_FILE));
+            values.putAll(Map.of(Setting.PEER_CERTIFICATE, peer, Setting.PEER_KEY, peer));
+            // With an external server certificate, tls-ca may hold a CA that must not be able to admit gateways.
+            if (!isSet(Setting.PEER_CA) && isIssued(Setting.TLS_CERTIFICATE, Setting.TLS_KEY)) {
+                values.put(Setting.PEER_CA, values.getOrDefault(Setting.TLS_CA, Optional.empty()));
+            }
+        }
+    }
+
+    private boolean isIssued(Setting<?> certificate, Setting<?> key) {
+        return isSet(Setting.TLS_CA_KEY) && !isSet(certificate) && !isSet(key);
+    }
+
+    /** Returns whether the file or the command line gives the setting a value that is not empty. */
+    private boolean isSet(Setting<?> setting) {
+        return !options.getOrDefault(
+                        setting.name(), file.root().path(setting.name()).asText())
+                .isEmpty();
+    }
+
+    /**
+     * Lowers the default value of max-connections to fit the open file limit of the process. A value that the user has
+     * set is never lowered; if it is too high, the gateway logs a warning at startup.
+     */
+    private void fitConnectionsToOpenFiles() {
+        Setting<Integer> setting = Setting.MAX_CONNECTIONS;
+        boolean isDefault = !options.containsKey(setting.name()) && !file.root().has(setting.name());
+        long available = OpenFiles.limit() - OpenFiles.RESERVED;
+        if (isDefault && available > 0) {
+            values.computeIfPresent(setting, (same, defaultValue) -> (int) Math.min((Integer) defaultValue, available));
+        }
+    }
+
+    /** Checks the rules that a single setting's parser does not enforce, such as constraints between two settings. */
+    private void checkConstraints() {
+        checkIfParsed(Setting.HEARTBEAT_INTERVAL, Setting.NODE_TIMEOUT, (interval, timeout) -> {
+            if (timeout.compareTo(interval) <= 0) {
+                problems.add("node-timeout: " + Durations.format(timeout)
+                        + " (expected: more than heartbeat-interval, which is " + Durations.format(interval) + ")");
+            }
+        });
+        checkIfParsed(Setting.CONSOLE_ADMIN_PASSWORD, Setting.DATA_DIR, (password, dataDir) -> {
+            if (password.equals(Optional.of(dataDir.resolve("console-admin-password")))) {
+                problems.add("console-admin-password: " + password.get() + " is reserved for one-time passwords,"
+                        + " and the gateway would delete it (use a file outside data-dir)");
+            }
+        });
+        checkPorts();
+        checkEnrollment();
+        checkEtcd();
+        checkPeers();
+        checkAdvertisedAddress();
+        checkIfParsed(Setting.SUSPECT_AFTER, Setting.NODE_TIMEOUT, (suspectAfter, timeout) -> {
+            if (suspectAfter.filter(after -> after.compareTo(timeout) > 0).isPresent()) {
+                problems.add("suspect-after: " + Durations.format(suspectAfter.get())
+                        + " (expected: at most node-timeout, which is " + Durations.format(timeout) + ")");
+            }
+        });
+    }
+
+    private void checkPorts() {
+        Map<Object, Setting<?>> users = new HashMap<>();
+        List<Setting<?>> ports = new ArrayList<>(List.of(Setting.PORT, Setting.CONSOLE_PORT));
+        if (isOnEtcd()) {
+            ports.add(Setting.PEER_PORT);
+        }
+        if (hasMasterKey()) {
+            ports.add(Setting.ENROLL_PORT);
+        }
+        for (Setting<?> setting : ports) {
+            Object value = values.get(setting);
+            Object port = value instanceof Optional<?> optional ? optional.orElse(null) : value;
+            Setting<?> other = port == null || port.equals(0) ? null : users.putIfAbsent(port, setting);
+            if (other != null) {
+                problems.add(setting + ": " + port + " is also the value of " + other + " (expected: different ports)");
+            }
+        }
+    }
+
+    private void checkEnrollment() {
+        checkIfParsed(Setting.MASTER_KEY, Setting.PUBLIC_ADDRESSES, (key, addresses) -> {
+            if (key.isPresent() && addresses.isEmpty()) {
+                problems.add("public-addresses: missing (master-key is set, so list the host names at which nodes"
+                        + " reach the gateways)");
+            }
+        });
+        checkIfParsed(Setting.MASTER_KEY, Setting.TLS_CA, (key, ca) -> {
+            if (key.isPresent() && ca.isEmpty()) {
+                problems.add("tls-ca: missing (master-key is set, and nodes that enroll need the gateway's CA)");
+            }
+        });
+    }
+
+    private boolean hasMasterKey() {
+        return values.get(Setting.MASTER_KEY) instanceof Optional<?> file && file.isPresent();
+    }
+
+    private void checkEtcd() {
+        checkIfParsed(Setting.STORE, Setting.ETCD_ENDPOINTS, (store, endpoints) -> {
+            if (store.equals("etcd") && endpoints.isEmpty()) {
+                problems.add("etcd-endpoints: missing (store is etcd, so list the etcd members as host:port)");
+            }
+        });
+        checkIfParsed(Setting.ETCD_CERTIFICATE, Setting.ETCD_KEY, (certificate, key) -> {
+            if (certificate.isPresent() != key.isPresent()) {
+                problems.add("etcd-certificate, etcd-key: only one is set (set both or neither)");
+            }
+        });
+        checkIfParsed(Setting.ETCD_CERTIFICATE, Setting.ETCD_CA, (certificate, ca) -> {
+            if (certificate.isPresent() && ca.isEmpty() && isOnEtcd()) {
+                problems.add(
+                        "etcd-certificate: has no effect without etcd-ca, which enables TLS (set both or neither)");
+            }
+        });
+        checkIfParsed(Setting.ETCD_ENDPOINTS, Setting.ETCD_CA, (endpoints, ca) -> {
+            for (EtcdEndpoint endpoint : endpoints) {
+                if (endpoint.scheme().equals("https://") && ca.isEmpty()) {
+                    problems.add("etcd-endpoints: " + endpoint
+                            + " uses TLS, but etcd-ca is not set (set etcd-ca to the file with etcd's CA)");
+                } else if (endpoint.scheme().equals("http://") && ca.isPresent()) {
+                    problems.add("etcd-endpoints: " + endpoint
+                            + " does not use TLS, but etcd-ca is set (use https://, or remove etcd-ca)");
+                }
+            }
+        });
+        checkIfParsed(Setting.DEV, Setting.ETCD_CA, (dev, ca) -> {
+            if (ca.isEmpty() && !dev && isOnEtcd()) {
+                problems.add("etcd-ca: missing (connecting to etcd without TLS is allowed only in dev mode)");
+            }
+        });
+        checkIfParsed(Setting.CLUSTER_LEASE_TTL, Setting.CLUSTER_LEASE_TTL, (lease, same) -> {
+            if (!lease.equals(lease.truncatedTo(ChronoUnit.SECONDS))) {
+                problems.add("cluster-lease-ttl: " + Durations.format(lease) + " (expected: whole seconds)");
+            }
+        });
+    }
+
+    private void checkPeers() {
+        checkIfParsed(Setting.PEER_PORT, Setting.STORE, (port, store) -> {
+            if (isSet(Setting.PEER_PORT) && !isOnEtcd()) {
+                problems.add("peer-port: " + port + " (allowed only if store is etcd, but store is " + store + ")");
+            }
+        });
+    }
+
+    private void checkAdvertisedAddress() {
+        checkIfParsed(Setting.ADVERTISE_PORTS, Setting.STORE, (ports, store) -> {
+            if (ports.peer().isPresent() && !isOnEtcd()) {
+                problems.add(
+                        "advertise-ports: has a peer port (allowed only if store is etcd, but store is " + store + ")");
+            }
+            // With a translated port, a proxy on this machine may forward the connections to a loopback address.
+            if (ports.peer().isEmpty() && isOnEtcd()) {
+                checkIfParsed(Setting.HOST, Setting.ADVERTISE_HOST, (host, advertised) -> {
+                    if (Host.isLoopback(host) && advertised.isPresent() && !Host.isLoopback(advertised.get())) {
+                        problems.add("advertise-host: other gateways cannot connect to " + advertised.get()
+                                + ", because this gateway listens only on " + host + " (set host to 0.0.0.0)");
+                    }
+                });
+            }
+        });
+    }
+
+    private boolean isOnEtcd() {
+        return "etcd".equals(values.get(Setting.STORE));
+    }
+
+    /** Runs the check only if both settings were parsed successfully. */
+    private <A, B> void checkIfParsed(Setting<A> first, Setting<B> second, BiConsumer<A, B> check) {
+        if (values.containsKey(first) && values.containsKey(second)) {
+            Settings read = Settings.of(values);
+            check.accept(read.get(first), read.get(second));
+        }
+    }
+
+    private List<NamespaceConfig> namespaces() {
+        List<NamespaceConfig> found = new ArrayList<>();
+        JsonNode tree = file.root().path(NAMESPACES);
+        // A gateway with a master key may have only managed namespaces.
+        if (!tree.isObject() && !(tree.isMissingNode() && hasMasterKey())) {
+            problems.add("namespaces: missing (expected: a map of namespace names, each with trust-bundle, jwks and"
+                    + " issuer; use {} for no namespaces)");
+        }
+        for (Map.Entry<String, JsonNode> entry : tree.properties()) {
+            namespace(entry.getKey(), entry.getValue()).ifPresent(found::add);
+        }
+        return found;
+    }
+
+    private Optional<NamespaceConfig> namespace(String name, JsonNode tree) {
+        ConfigSection keys = new ConfigSection(tree, NAMESPACES + "." + name + ".", file.directory(), problems);
+        // Read these keys so that they are not reported as unknown. They are parsed later, in namespaceSettings().
+        keys.get(QUOTAS);
+        keys.get(Setting.BOOTSTRAP_POLICY.name());
+        try {
+            return new NamespaceReader(keys).read(name);
+        } catch (IllegalArgumentException e) {
+            problems.add(NAMESPACES + "." + name + ": " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private Map<NamespaceName, Settings> namespaceSettings(List<NamespaceConfig> namespaces, Settings defaults) {
+        Map<NamespaceName, Settings> found = new TreeMap<>();
+        for (NamespaceConfig namespace : namespaces) {
+            String sectionPrefix = NAMESPACES + "." + namespace.name() + ".";
+            String keyPrefix = sectionPrefix + QUOTAS + ".";
+            JsonNode section =
+                    file.root().path(NAMESPACES).path(namespace.name().value());
+            JsonNode overrides = section.path(QUOTAS);
+            ConfigSection.rejectUnknownKeys(
+                    overrides,
+                    keyPrefix,
+                    Setting.quotas().stream().<String>map(Setting::quotaKey).toList(),
+                    problems);
+            Settings values = withOverride(
+                    defaults, Setting.BOOTSTRAP_POLICY, Setting.BOOTSTRAP_POLICY.name(), section, sectionPrefix);
+            for (Setting<?> quota : Setting.quotas()) {
+                values = withOverride(values, quota, quota.quotaKey(), overrides, keyPrefix);
+            }
+            found.put(namespace.name(), values);
+        }
+        return found;
+    }
+
+    private Settings withOverride(
+            Settings defaults, Setting<?> setting, String key, JsonNode overrides, String keyPrefix) {
+        JsonNode value = overrides.path(key);
+        if (value.isMissingNode()) {
+            return defaults;
+        }
+        try {
+            return defaults.withText(setting, value.asText());
+        } catch (IllegalArgumentException e) {
+            problems.add(keyPrefix + key + ": '" + value.asText() + "' (" + e.getMessage() + ")");
+            return defaults;
+        }
+    }
+
+    /**
+     * Parses one setting. A relative path in the configuration file is resolved against that file's directory. A
+     * relative path on the command line or in a default value is resolved against the working directory.
+     */
+    private void read(Setting<?> setting) {
+        String option = options.get(setting.name());
+        JsonNode key = file.root().path(setting.name());
+        if (key.isContainerNode()) {
+            problems.add(setting.name() + ": expected a single value, not a list or map");
+            return;
+        }
+        if ((setting.equals(Setting.TLS_CERTIFICATE) || setting.equals(Setting.TLS_KEY))
+                && isIssued(Setting.TLS_CERTIFICATE, Setting.TLS_KEY)) {
+            return;
+        }
+        boolean isInFile = option == null && !key.isMissingNode();
+        String text = isInFile ? key.asText() : option != null ? option : setting.defaultValue();
+        if (text == null) {
+            problems.add(setting.name() + ": missing (" + setting.help() + ")");
+            return;
+        }
+        try {
+            Path directory = isInFile ? file.directory() : Path.of("").toAbsolutePath();
+            values.put(setting, setting.parse(text, directory));
+        } catch (IllegalArgumentException e) {
+            problems.add(setting.name() + ": '" + text + "' (" + e.getMessage() + ")");
+        }
+    }
+
+    private static List<String> union(List<String> names, String more) {
+        List<String> all = new ArrayList<>(names);
+        all.add(more);
+        return all;
+    }
+}

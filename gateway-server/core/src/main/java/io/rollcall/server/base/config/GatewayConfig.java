@@ -1,0 +1,138 @@
+package io.rollcall.server.base.config;
+
+import io.rollcall.net.Network;
+import io.rollcall.server.base.identity.NamespaceName;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The complete configuration of a gateway.
+ *
+ * @param settings the gateway-wide settings
+ * @param namespaceSettings the quotas and the bootstrap policy of each namespace in the configuration file
+ */
+public record GatewayConfig(
+        Settings settings, List<NamespaceConfig> namespaces, Map<NamespaceName, Settings> namespaceSettings) {
+    /** The names of the files in the data directory that each hold an issued certificate together with its key. */
+    public static final String ISSUED_SERVER_FILE = "issued-server.pem";
+
+    public static final String ISSUED_PEER_FILE = "issued-peer.pem";
+
+    public GatewayConfig {
+        namespaces = List.copyOf(namespaces);
+        namespaceSettings = Map.copyOf(namespaceSettings);
+    }
+
+    /** Returns the value of a gateway-wide setting. */
+    public <T> T get(Setting<T> setting) {
+        return settings.get(setting);
+    }
+
+    /** Returns whether the registry is stored in this gateway's data directory. */
+    public boolean isEmbedded() {
+        return get(Setting.STORE).equals("sqlite");
+    }
+
+    /** Returns whether the registry is stored in etcd, where several gateways can share it. */
+    public boolean isShared() {
+        return get(Setting.STORE).equals("etcd");
+    }
+
+    /** Returns whether the gateway writes the file of {@code tls-certificate} and {@code tls-key} itself. */
+    public boolean issuesServerCertificate() {
+        return get(Setting.TLS_CA_KEY).isPresent()
+                && get(Setting.TLS_CERTIFICATE).equals(get(Setting.DATA_DIR).resolve(ISSUED_SERVER_FILE));
+    }
+
+    /** Returns whether the gateway writes the file of {@code peer-certificate} and {@code peer-key} itself. */
+    public boolean issuesPeerCertificate() {
+        return get(Setting.TLS_CA_KEY).isPresent()
+                && get(Setting.PEER_CERTIFICATE)
+                        .equals(Optional.of(get(Setting.DATA_DIR).resolve(ISSUED_PEER_FILE)));
+    }
+
+    /**
+     * Returns the load balancers from which a port accepts PROXY protocol headers.
+     *
+     * @param port one of the values of {@link Setting#PROXY_PROTOCOL_PORTS}
+     */
+    public List<Network> balancersOf(String port) {
+        return get(Setting.PROXY_PROTOCOL_PORTS).contains(port) ? get(Setting.PROXY_PROTOCOL_FROM) : List.of();
+    }
+
+    /** Returns the configured files that hold a private key, a password or a token. */
+    public List<Path> secretFiles() {
+        Stream<Path> optional = Stream.of(
+                        Setting.MASTER_KEY,
+                        Setting.TLS_CA_KEY,
+                        Setting.PEER_KEY,
+                        Setting.ETCD_KEY,
+                        Setting.ETCD_LOGIN,
+                        Setting.OIDC_CLIENT_SECRET,
+                        Setting.CONSOLE_ADMIN_PASSWORD,
+                        Setting.METRICS_TOKEN)
+                .flatMap(setting -> get(setting).stream());
+        return Stream.concat(Stream.of(get(Setting.TLS_KEY)), optional)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the quotas and the bootstrap policy of a namespace that overrides none of them. */
+    public Settings namespaceDefaults() {
+        return settings.perNamespace();
+    }
+
+    /** Returns the rules for validating certificates and tokens. */
+    public IdentityConfig identity() {
+        return IdentityConfig.from(settings, namespaces);
+    }
+
+    /**
+     * Returns the settings that must be the same on all gateways in a gateway cluster, as a map from each setting's
+     * name to its active value. Namespace names and settings are represented by hashes. Call this method on the
+     * configuration that the gateway started with, because that configuration supplies the settings that cannot be
+     * reloaded.
+     *
+     * @param reloaded the most recently loaded configuration, which supplies the values of reloadable settings
+     */
+    public Map<String, String> clusterWideSettings(GatewayConfig reloaded) {
+        Map<String, String> common = new TreeMap<>();
+        for (Setting<?> setting : Setting.all()) {
+            if (setting.isClusterWide()) {
+                common.put(setting.name(), String.valueOf((setting.isReloadable() ? reloaded : this).get(setting)));
+            } else if (setting.isPerNamespace()) {
+                common.put(setting.name(), reloaded.hash(values -> values.get(setting)));
+            }
+        }
+        common.put("namespace names", reloaded.hash(values -> ""));
+        return common;
+    }
+
+    /**
+     * Returns a single hash that covers all namespaces. The hash includes each namespace's name, and the result of
+     * applying the given function to that namespace's settings.
+     */
+    private String hash(Function<Settings, ?> value) {
+        return Integer.toHexString(namespaceSettings.entrySet().stream()
+                .map(entry -> entry.getKey() + " " + value.apply(entry.getValue()))
+                .sorted()
+                .toList()
+                .hashCode());
+    }
+
+    /**
+     * Returns the names of the settings that have a different value in {@code changed} but cannot be applied without a
+     * restart.
+     */
+    public List<String> settingsRequiringRestart(GatewayConfig changed) {
+        return Setting.all().stream()
+                .filter(setting -> !setting.isReloadable() && !settings.isSame(setting, changed.settings))
+                .<String>map(Setting::name)
+                .toList();
+    }
+}

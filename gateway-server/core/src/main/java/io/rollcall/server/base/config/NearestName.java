@@ -1,0 +1,26 @@
+package io.rollcall.server.base.config;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Optional;
+import org.apache.commons.text.similarity.LevenshteinDistance;
+
+/** Suggests the valid name with the closest spelling for an unknown option or configuration key. */
+public final class NearestName {
+    private static final int MAX_EDIT_DISTANCE = 4;
+
+    private NearestName() {}
+
+    /** Returns a message suffix such as {@code "; did you mean 'port'?"}, or an empty string if no name is similar. */
+    public static String hint(String input, Collection<String> names) {
+        return find(input, names).map(name -> "; did you mean '" + name + "'?").orElse("");
+    }
+
+    private static Optional<String> find(String input, Collection<String> names) {
+        LevenshteinDistance distance = LevenshteinDistance.getDefaultInstance();
+        return names.stream()
+                .filter(name -> distance.apply(input, name) <= MAX_EDIT_DISTANCE)
+                .min(Comparator.comparing((String name) -> distance.apply(input, name))
+                        .thenComparing(Comparator.naturalOrder()));
+    }
+}

@@ -1,0 +1,947 @@
+package io.rollcall.server.base.config;
+
+import io.rollcall.join.JoinToken;
+import io.rollcall.net.BadAddressException;
+import io.rollcall.net.Host;
+import io.rollcall.net.Network;
+import io.rollcall.server.base.system.UserPath;
+import io.rollcall.text.Durations;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A gateway setting. The setting's name is its key in the configuration file, and the command-line option is the same
+ * name prefixed with two dashes. The setting's value is read from {@link Settings}.
+ *
+ * <p>To add a setting, declare a constant in this class and list it in {@link SettingGroup}. The configuration file,
+ * the command line, {@code --help} and reloading then support the setting automatically.
+ *
+ * @param <T> the type of the setting's value
+ */
+public final class Setting<T> {
+    private static final String BOOLEAN = "BOOL";
+
+    /** All settings. The constructor adds each of the setting constants below to this list. */
+    private static final List<Setting<?>> DECLARED = new ArrayList<>();
+
+    /** Specifies when a changed value in the configuration file takes effect. */
+    enum ReloadMode {
+        /** The change requires a restart. */
+        AT_START,
+        /** The change takes effect on reload. */
+        LIVE
+    }
+
+    /** Parses a value, resolving relative paths against the given directory. */
+    @FunctionalInterface
+    private interface Parser<T> {
+        T parse(String text, Path directory);
+    }
+
+    public static final Setting<Boolean> DEV = flag(
+            "dev",
+            ReloadMode.LIVE,
+            "Enable development mode, which accepts development CAs and allows connecting to etcd without"
+                    + " TLS. Never use it in production.");
+    public static final Setting<String> HOST = new Setting<>(
+            "host",
+            ReloadMode.AT_START,
+            "localhost",
+            (text, directory) -> host(text, Host::canonical),
+            "Host name or IP address to listen on. Applies to all ports.",
+            "HOST");
+    public static final Setting<Integer> PORT = number(
+            "port",
+            ReloadMode.AT_START,
+            "8090",
+            0,
+            65535,
+            "Port for gRPC requests from nodes, operators and readers. Use 0 to pick a free port.");
+    public static final Setting<Integer> CONSOLE_PORT = number(
+            "console-port",
+            ReloadMode.AT_START,
+            "8443",
+            0,
+            65535,
+            "HTTPS port for the web console, its API, metrics and health probes. Use 0 to pick a free port.");
+
+    public static final Setting<List<Network>> PROXY_PROTOCOL_FROM = new Setting<>(
+            "proxy-protocol-from",
+            ReloadMode.AT_START,
+            "",
+            (text, directory) -> networks(text),
+            "Comma-separated IP addresses or CIDR ranges of load balancers whose connections start with a"
+                    + " PROXY protocol header.",
+            "LIST");
+
+    public static final Setting<List<String>> PROXY_PROTOCOL_PORTS = new Setting<>(
+            "proxy-protocol-ports",
+            ReloadMode.AT_START,
+            "node",
+            (text, directory) -> list(text, port -> oneOf(port, List.of("node", "console", "enroll"))),
+            "Comma-separated ports to which proxy-protocol-from applies: node, console and enroll. List a port only"
+                    + " if the load balancers add a header to every client connection that they forward to it.",
+            "LIST");
+
+    public static final Setting<Path> DATA_DIR = path(
+            "data-dir",
+            ReloadMode.AT_START,
+            "./data",
+            "Path to the data directory, which holds the embedded store and the audit log.");
+    public static final Setting<String> STORE = oneOf(
+            "store",
+            ReloadMode.AT_START,
+            "sqlite",
+            List.of("sqlite", "etcd", "memory"),
+            "Storage backend for the registry. The 'sqlite' store is kept in data-dir, the 'etcd' store can be"
+                    + " shared by several gateways, and the 'memory' store is lost on restart.");
+    public static final Setting<List<EtcdEndpoint>> ETCD_ENDPOINTS = new Setting<>(
+            "etcd-endpoints",
+            ReloadMode.AT_START,
+            "",
+            (text, directory) -> list(text, EtcdEndpoint::parse),
+            "Comma-separated host:port addresses or URLs of the etcd members. A name may have several addresses. "
+                    + "Required if store is etcd.",
+            "LIST");
+    /** The value is empty if the gateway connects to etcd without TLS. */
+    public static final Setting<Optional<Path>> ETCD_CA = optionalPath(
+            "etcd-ca",
+            "Path to the PEM file with the CA certificates used to verify etcd. If not set, the gateway"
+                    + " connects without TLS, which is allowed only in dev mode.");
+    /** The value is empty if the gateway presents no client certificate to etcd. */
+    public static final Setting<Optional<Path>> ETCD_CERTIFICATE = optionalPath(
+            "etcd-certificate", "Path to the PEM file with the client certificate that the gateway presents to etcd.");
+
+    public static final Setting<Optional<Path>> ETCD_KEY = optionalPath(
+            "etcd-key", "Path to the PEM file with the private key for etcd-certificate (PKCS#8, SEC1 or PKCS#1).");
+    /** The value is empty if etcd does not use password authentication. */
+    public static final Setting<Optional<Path>> ETCD_LOGIN =
+            optionalPath("etcd-login", "Path to a file that contains user:password for etcd password authentication.");
+
+    public static final Setting<String> ETCD_PREFIX = new Setting<>(
+            "etcd-prefix",
+            ReloadMode.AT_START,
+            "/rollcall/",
+            (text, directory) -> prefix(text),
+            "Prefix of all keys that the gateways store in etcd. Must end with a slash.",
+            "TEXT");
+    public static final Setting<String> ETCD_COMPACT = oneOf(
+            "etcd-compact",
+            ReloadMode.AT_START,
+            "auto",
+            List.of("auto", "on", "off"),
+            "Whether the gateways compact etcd history that is older than ten minutes. With 'auto', the gateways"
+                    + " compact only if no other application stores keys in etcd.");
+    public static final Setting<Duration> CLUSTER_LEASE_TTL = duration(
+                    "cluster-lease-ttl",
+                    ReloadMode.AT_START,
+                    "5s",
+                    "2s",
+                    "1m",
+                    "Time to live of a gateway's etcd lease, in whole seconds. If a gateway does not renew its lease"
+                            + " within this time, other gateways take over its namespaces.")
+            .clusterWide();
+    /** If the value is empty, the grace period is one heartbeat interval. */
+    public static final Setting<Optional<Duration>> CLUSTER_GRACE = new Setting<Optional<Duration>>(
+                    "cluster-grace",
+                    ReloadMode.AT_START,
+                    "",
+                    (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(duration(text, "0s", "1h")),
+                    "Additional time, beyond cluster-lease-ttl, for which a gateway keeps acknowledging"
+                            + " heartbeats while etcd is unreachable. Defaults to heartbeat-interval.",
+                    "DURATION")
+            .clusterWide();
+
+    public static final Setting<Integer> PEER_PORT = number(
+            "peer-port",
+            ReloadMode.AT_START,
+            "8092",
+            0,
+            65535,
+            "Port to which other gateways forward writes and heartbeats for the namespaces that this gateway"
+                    + " owns. Open only if store is etcd. Use 0 to pick a free port.");
+
+    /** If the value is empty, the gateway derives the host from {@link #HOST}. */
+    public static final Setting<Optional<String>> ADVERTISE_HOST = new Setting<>(
+            "advertise-host",
+            ReloadMode.AT_START,
+            "",
+            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(host(text, Host::advertisable)),
+            "Host name or IP address, without a port, at which other gateways reach this gateway. Defaults to host."
+                    + " If host is a wildcard address, defaults to the machine's host name if that has a domain, and"
+                    + " otherwise to the address from which the machine reaches etcd.",
+            "HOST");
+
+    public static final Setting<AdvertisedPorts> ADVERTISE_PORTS = new Setting<>(
+            "advertise-ports",
+            ReloadMode.AT_START,
+            "",
+            (text, directory) -> AdvertisedPorts.parse(list(text, Function.identity())),
+            "Ports of advertise-host that NAT forwards to port and peer-port, as in node=18090,peer=18092. Each"
+                    + " defaults to the port on which the gateway listens. For the console, set console-url.",
+            "LIST");
+
+    public static final Setting<Optional<Path>> PEER_CERTIFICATE = optionalPath(
+            "peer-certificate",
+            "Path to the PEM file with the certificate that this gateway presents to other gateways."
+                    + " Required if store is etcd, unless tls-ca-key is set.");
+    public static final Setting<Optional<Path>> PEER_KEY =
+            optionalPath("peer-key", "Path to the PEM file with the private key for peer-certificate.");
+    public static final Setting<Optional<Path>> PEER_CA = optionalPath(
+            "peer-ca",
+            "Path to the PEM file with the CA certificates used to verify other gateways. Required if"
+                    + " store is etcd. Defaults to tls-ca if the gateway issues both of its own certificates.");
+    /** The value is empty if no revocation list is configured for the certificates of other gateways. */
+    public static final Setting<Optional<Path>> PEER_CRL = optionalPath(
+            "peer-crl", "Path to the PEM or DER file with the certificate revocation lists of the CAs in peer-ca.");
+
+    public static final Setting<Duration> AUDIT_RETENTION =
+            duration("audit-retention", ReloadMode.AT_START, "30d", "1m", "3660d", "How long to retain audit records.");
+    public static final Setting<Long> AUDIT_MAX_SIZE = size(
+            "audit-max-size",
+            ReloadMode.AT_START,
+            "2GiB",
+            "16KiB",
+            "4096GiB",
+            "Maximum database space for the audit log. When space runs out, the oldest records of the namespace"
+                    + " that uses the most space are deleted first.");
+    public static final Setting<Boolean> AUDIT_STDOUT = flag(
+            "audit-stdout",
+            ReloadMode.AT_START,
+            "Also write each audit record to standard output as a line of JSON, for log collectors.");
+    public static final Setting<String> LOG_LEVEL = new Setting<>(
+            "log-level",
+            ReloadMode.LIVE,
+            "info",
+            (text, directory) -> logLevel(text),
+            "Minimum severity of the messages to log. One of: error, warn, info, debug, trace.",
+            "TEXT");
+    public static final Setting<String> LOG_FORMAT = oneOf(
+            "log-format",
+            ReloadMode.AT_START,
+            "text",
+            List.of("text", "json"),
+            "Format of the log on standard error. With json, each line is one JSON object.");
+    public static final Setting<Duration> HEARTBEAT_INTERVAL = duration(
+                    "heartbeat-interval",
+                    ReloadMode.AT_START,
+                    "30s",
+                    "20ms",
+                    "1h",
+                    "Interval at which nodes are instructed to send heartbeats.")
+            .clusterWide();
+    public static final Setting<Duration> NODE_TIMEOUT = duration(
+                    "node-timeout",
+                    ReloadMode.AT_START,
+                    "300s",
+                    "100ms",
+                    "1d",
+                    "Time without a heartbeat after which a node's lease expires and the node is marked as failed."
+                            + " Must be longer than heartbeat-interval.")
+            .clusterWide();
+    /** If the value is empty, a node is marked as suspected after 2.5 heartbeat intervals. */
+    public static final Setting<Optional<Duration>> SUSPECT_AFTER = new Setting<Optional<Duration>>(
+                    "suspect-after",
+                    ReloadMode.AT_START,
+                    "",
+                    (text, directory) ->
+                            text.isEmpty() ? Optional.empty() : Optional.of(Durations.parse(withSeconds(text))),
+                    "Time without a heartbeat after which a node is marked as suspected. Must not exceed node-timeout."
+                            + " Defaults to 2.5 times heartbeat-interval.",
+                    "DURATION")
+            .clusterWide();
+
+    public static final Setting<Duration> FAILED_RETENTION = duration(
+                    "failed-retention",
+                    ReloadMode.AT_START,
+                    "1h",
+                    "0s",
+                    "30d",
+                    "How long a failed node remains listed before it is removed.")
+            .clusterWide();
+    public static final Setting<String> BOOTSTRAP_POLICY = oneOf(
+            "bootstrap-policy",
+            ReloadMode.LIVE,
+            "once",
+            List.of("once", "when-empty"),
+            "When a namespace's cluster may be bootstrapped again: only after an operator's reset, or, for clusters that"
+                    + " keep their state in memory, also when a node waits and no ready member is left. Never use"
+                    + " when-empty for a cluster with disks. A namespace can override this setting, and a managed"
+                    + " namespace keeps the value with which it was created.");
+    public static final Setting<Duration> STREAM_GRACE = duration(
+                    "stream-grace",
+                    ReloadMode.AT_START,
+                    "2s",
+                    "0s",
+                    "1h",
+                    "Time that a node has to reconnect after its heartbeat stream breaks. If the node does not reconnect in"
+                            + " time, the gateway marks it as suspected.")
+            .clusterWide();
+    public static final Setting<Path> TLS_CERTIFICATE = path(
+            "tls-certificate",
+            ReloadMode.LIVE,
+            null,
+            "Path to the PEM file with the gateway's server certificate chain. Not needed if tls-ca-key is set.");
+    public static final Setting<Path> TLS_KEY = path(
+            "tls-key",
+            ReloadMode.LIVE,
+            null,
+            "Path to the PEM file with the private key for tls-certificate (PKCS#8, SEC1 or PKCS#1). Not needed if"
+                    + " tls-ca-key is set.");
+    public static final Setting<String> TRUST_DOMAIN = text(
+                    "trust-domain",
+                    ReloadMode.LIVE,
+                    null,
+                    "SPIFFE trust domain that all client certificates must belong to.")
+            .clusterWide();
+    public static final Setting<String> AUDIENCE = text(
+                    "audience",
+                    ReloadMode.LIVE,
+                    "rollcall-gateway",
+                    "Value that the aud claim of every token must contain.")
+            .clusterWide();
+    public static final Setting<Duration> MAX_TOKEN_LIFETIME = duration(
+            "max-token-lifetime",
+            ReloadMode.LIVE,
+            "1h",
+            "1s",
+            "366d",
+            "Maximum lifetime of a token. A token is refused if its exp claim is more than this long after"
+                    + " either its iat claim or the current time.");
+    public static final Setting<Duration> JWKS_REFRESH = duration(
+            "jwks-refresh",
+            ReloadMode.LIVE,
+            "60s",
+            "1s",
+            "1h",
+            "Interval at which token signing keys are fetched from JWKS URLs.");
+    public static final Setting<Duration> JWKS_OUTAGE_TOLERANCE = duration(
+                    "jwks-outage-tolerance",
+                    ReloadMode.LIVE,
+                    "1h",
+                    "1s",
+                    "7d",
+                    "How long the last fetched signing keys remain valid while their JWKS URL is unavailable.")
+            .clusterWide();
+    public static final Setting<Duration> MAX_CONNECTION_AGE = duration(
+            "max-connection-age",
+            ReloadMode.AT_START,
+            "1h",
+            "1s",
+            "30d",
+            "Maximum age of a node connection, after which the client must reconnect. A random jitter of up"
+                    + " to 10 percent is added or subtracted.");
+
+    public static final Setting<Integer> MAX_CONNECTIONS = number(
+            "max-connections",
+            ReloadMode.AT_START,
+            "20000",
+            1,
+            1_000_000,
+            "Maximum number of open connections on the node port, across all namespaces. The default is"
+                    + " lowered if necessary to fit the open file limit of the process.");
+    public static final Setting<String> TLS_MIN_VERSION = oneOf(
+                    "tls-min-version",
+                    ReloadMode.AT_START,
+                    "1.2",
+                    List.of("1.2", "1.3"),
+                    "Minimum TLS version accepted on the node port.")
+            .clusterWide();
+    public static final Setting<Duration> HANDSHAKE_TIMEOUT = duration(
+            "handshake-timeout",
+            ReloadMode.AT_START,
+            "10s",
+            "100ms",
+            "2m",
+            "Maximum time for a client to complete the TLS handshake on the node port.");
+    public static final Setting<Integer> MAX_CERTIFICATE_CHAIN_SIZE = intSize(
+            "max-certificate-chain-size",
+            ReloadMode.AT_START,
+            "16KiB",
+            "16KiB",
+            "100KiB",
+            "Maximum total size of a client's certificate chain.");
+    public static final Setting<Integer> MAX_HEADER_SIZE = intSize(
+            "max-header-size",
+            ReloadMode.AT_START,
+            "8KiB",
+            "5KiB",
+            "64KiB",
+            "Maximum total size of the headers of one call, including the token.");
+    public static final Setting<Duration> KEEPALIVE_MIN_TIME = duration(
+            "keepalive-min-time",
+            ReloadMode.AT_START,
+            "10s",
+            "1s",
+            "1h",
+            "Minimum interval between keepalive pings from a client. Clients that ping more often are"
+                    + " disconnected.");
+    public static final Setting<Duration> KEEPALIVE_INTERVAL =
+            // The minimum is ten seconds, because gRPC does not send keepalive pings more often than that.
+            duration(
+                    "keepalive-interval",
+                    ReloadMode.AT_START,
+                    "60s",
+                    "10s",
+                    "1h",
+                    "Idle time after which the gateway sends a keepalive ping on a connection.");
+
+    /** The value is empty if the gateway issues no credentials. */
+    public static final Setting<Optional<Path>> MASTER_KEY = optionalPath(
+            "master-key",
+            "Path to the file with the key that encrypts the CAs of managed namespaces. All gateways of a gateway"
+                    + " cluster need the same key. Enrollment is disabled if not set.");
+
+    public static final Setting<Integer> ENROLL_PORT = number(
+            "enroll-port",
+            ReloadMode.AT_START,
+            Integer.toString(JoinToken.DEFAULT_PORT),
+            0,
+            65535,
+            "HTTPS port on which nodes enroll and renew their credentials. Open only if master-key is set. Use 0 to"
+                    + " pick a free port.");
+    public static final Setting<List<PublicAddress>> PUBLIC_ADDRESSES = new Setting<>(
+            "public-addresses",
+            ReloadMode.LIVE,
+            "",
+            (text, directory) -> list(text, PublicAddress::parse),
+            "Comma-separated addresses at which nodes reach the gateways, each as HOST or HOST:PORT. Nodes receive"
+                    + " them with their credentials. Required if master-key is set.",
+            "LIST");
+    public static final Setting<List<PublicAddress>> ENROLL_ADDRESSES = new Setting<>(
+            "enroll-addresses",
+            ReloadMode.LIVE,
+            "",
+            (text, directory) -> list(text, PublicAddress::parse),
+            "Comma-separated addresses at which nodes reach the enrollment port, each as HOST or HOST:PORT. Defaults"
+                    + " to the hosts of public-addresses, with enroll-port.",
+            "LIST");
+    public static final Setting<Optional<Path>> TLS_CA = optionalPath(
+            "tls-ca",
+            "Path to the PEM file with the CA certificates that verify the gateway's certificate. Nodes receive them"
+                    + " when they enroll. The file is reloaded when it changes. Required if master-key is set.");
+    /** The value is empty if the gateway issues none of its own certificates. */
+    public static final Setting<Optional<Path>> TLS_CA_KEY = optionalPath(
+            "tls-ca-key",
+            "Path to the PEM file with the private key of the first certificate in tls-ca. With this key, the gateway"
+                    + " issues and renews its own tls-certificate and peer-certificate, unless they are set.");
+
+    /** The value is empty if browsers connect directly to the console port. */
+    public static final Setting<Optional<URI>> CONSOLE_URL = new Setting<>(
+            "console-url",
+            ReloadMode.AT_START,
+            "",
+            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(ConsoleValues.origin(text)),
+            "External URL of a console behind a proxy, in the form https://HOST or https://HOST:PORT. Used for OIDC"
+                    + " redirects, origin checks, and the links and commands that the console shows.",
+            "URL");
+
+    /** If the value is empty, the gateway generates a one-time password. */
+    public static final Setting<Optional<Path>> CONSOLE_ADMIN_PASSWORD = optionalPath(
+            "console-admin-password",
+            "Path to the file with the password of the first console user, admin. Applies only if there are no"
+                    + " accounts yet. If not set, the gateway writes a one-time password to data-dir.");
+
+    /** The value is in lowercase. */
+    public static final Setting<Optional<String>> ADMIN_TOKEN_SHA256 = new Setting<>(
+            "admin-token-sha256",
+            ReloadMode.AT_START,
+            "",
+            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(ConsoleValues.sha256(text)),
+            "SHA-256 hash of an API token, in hexadecimal. The gateway imports the token once, as an administrator of"
+                    + " all namespaces for 366 days. To revoke the token, use the console.",
+            "HASH");
+
+    /** If the value is empty, the gateway generates a token. */
+    public static final Setting<Optional<Path>> METRICS_TOKEN = optionalPath(
+            "metrics-token",
+            "Path to the file with the bearer token for /metrics, which needs at least 32 characters. The file is"
+                    + " reloaded when it changes. If not set, the gateway writes a token to data-dir.");
+
+    /** The value is empty if OIDC sign-in is disabled. */
+    public static final Setting<Optional<URI>> OIDC_ISSUER = new Setting<>(
+            "oidc-issuer",
+            ReloadMode.AT_START,
+            "",
+            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(issuer(text)),
+            "Issuer URL of an OpenID Connect provider for console sign-in, in addition to local accounts."
+                    + " OIDC is disabled if not set.",
+            "URL");
+
+    public static final Setting<String> OIDC_CLIENT_ID =
+            text("oidc-client-id", ReloadMode.AT_START, "rollcall", "Client ID of the console at the OIDC provider.");
+
+    /** The value is empty if the console is a public OAuth client, which has no secret. */
+    public static final Setting<Optional<Path>> OIDC_CLIENT_SECRET = optionalPath(
+            "oidc-client-secret",
+            "Path to the file with the console's OIDC client secret. If not set, the console is a public client"
+                    + " and relies only on PKCE.");
+
+    /** The value is empty if the OIDC provider's certificate is verified with the JVM's trust store. */
+    public static final Setting<Optional<Path>> OIDC_CA = optionalPath(
+            "oidc-ca",
+            "Path to the PEM file with the CA certificates used to verify the OIDC provider. Defaults to the"
+                    + " JVM's trust store.");
+
+    public static final Setting<List<String>> OIDC_SCOPES = new Setting<>(
+            "oidc-scopes",
+            ReloadMode.AT_START,
+            "profile",
+            (text, directory) -> ConsoleValues.scopes(text),
+            "Comma-separated scopes to request from the OIDC provider, in addition to openid. Some providers send"
+                    + " a user's groups only if this list includes groups.",
+            "LIST");
+    public static final Setting<String> OIDC_GROUPS_CLAIM = text(
+            "oidc-groups-claim",
+            ReloadMode.AT_START,
+            "groups",
+            "Claim in the ID token or userinfo response that lists a user's groups. Use dots for a nested claim, as in"
+                    + " realm_access.roles.");
+    public static final Setting<List<RoleMapping>> OIDC_ROLES = new Setting<>(
+            "oidc-roles",
+            ReloadMode.AT_START,
+            "",
+            (text, directory) -> RoleMapping.parse(text),
+            "Comma-separated mappings from OIDC groups to console roles, each as GROUP=ROLE for all"
+                    + " namespaces or GROUP=ROLE:NAMESPACE for a single namespace. Enclose a group name that contains a"
+                    + " comma in double quotes.",
+            "LIST");
+
+    /**
+     * The name prefix of the per-namespace quota settings. A namespace can override a quota in its {@code quotas}
+     * section, where the key is the setting name without this prefix.
+     */
+    static final String QUOTA_PREFIX = "quota-";
+
+    public static final Setting<Integer> QUOTA_NODES = number(
+            "quota-nodes",
+            ReloadMode.LIVE,
+            "10000",
+            1,
+            10_000_000,
+            "Maximum number of live nodes per namespace, across all gateways.");
+    public static final Setting<Integer> QUOTA_WATCHERS = number(
+            "quota-watchers",
+            ReloadMode.LIVE,
+            "10000",
+            0,
+            10_000_000,
+            "Maximum number of open watches per namespace on each gateway, including xDS streams.");
+    public static final Setting<Integer> QUOTA_CONNECTIONS = number(
+            "quota-connections",
+            ReloadMode.LIVE,
+            "10000",
+            1,
+            1_000_000,
+            "Maximum number of open connections per namespace on each gateway.");
+    public static final Setting<Integer> QUOTA_NODE_IDS = number(
+            "quota-node-ids",
+            ReloadMode.LIVE,
+            "100000",
+            1,
+            100_000_000,
+            "Maximum number of distinct node ids that a namespace may ever use, across all gateways. The"
+                    + " limit exists because the registry keeps a permanent record for every id.");
+    public static final Setting<Integer> QUOTA_CALLS = number(
+            "quota-calls",
+            ReloadMode.LIVE,
+            "25000",
+            1,
+            10_000_000,
+            "Maximum number of concurrent calls per namespace on each gateway, including streams.");
+    public static final Setting<Long> QUOTA_CALL_MEMORY = size(
+            "quota-call-memory",
+            ReloadMode.LIVE,
+            "128MiB",
+            "64KiB",
+            "64GiB",
+            "Maximum memory held by open calls per namespace on each gateway. Each call counts as 4 KiB plus"
+                    + " the size of its headers.");
+    public static final Setting<Long> QUOTA_BUFFERED_BYTES = size(
+            "quota-buffered-bytes",
+            ReloadMode.LIVE,
+            "64MiB",
+            "64KiB",
+            "16GiB",
+            "Maximum total size of buffered messages per namespace on each gateway. Counts responses that"
+                    + " clients have not read yet, and partially received requests.");
+    public static final Setting<Long> QUOTA_METADATA = size(
+            "quota-metadata",
+            ReloadMode.LIVE,
+            "16MiB",
+            "0B",
+            "4GiB",
+            "Maximum total size of node metadata per namespace, across all gateways. Capabilities and"
+                    + " addresses count as metadata.");
+    public static final Setting<Integer> QUOTA_WRITE_RATE = number(
+            "quota-write-rate",
+            ReloadMode.LIVE,
+            "200",
+            1,
+            10_000_000,
+            "Maximum number of write requests per second per namespace, across all gateways.");
+    public static final Setting<Integer> QUOTA_READ_RATE = number(
+            "quota-read-rate",
+            ReloadMode.LIVE,
+            "500",
+            1,
+            10_000_000,
+            "Maximum number of read requests per second per namespace on each gateway. Heartbeats are not"
+                    + " counted.");
+
+    public static final Setting<Integer> QUOTA_NODE_WRITE_RATE = number(
+            "quota-node-write-rate",
+            ReloadMode.LIVE,
+            "1",
+            1,
+            10_000_000,
+            "Maximum number of write requests per second from one node. A node may send a burst of up to 60"
+                    + " seconds' worth of requests.");
+
+    private final String name;
+    private final ReloadMode reloadMode;
+    private final @Nullable String defaultValue;
+    private final Parser<T> parser;
+    private final String help;
+    private final String valueLabel;
+    private final int index = DECLARED.size();
+    /**
+     * Whether this setting must have the same value on all gateways. Only {@link #clusterWide} assigns this field,
+     * during class initialization.
+     */
+    private boolean isClusterWide;
+    /**
+     * A description of the allowed values, for the documentation. Only {@link #withRange} assigns this field, during
+     * class initialization.
+     */
+    private String range = "";
+
+    private Setting(
+            String name,
+            ReloadMode reloadMode,
+            @Nullable String defaultValue,
+            Parser<T> parser,
+            String help,
+            String valueLabel) {
+        this.name = name;
+        this.reloadMode = reloadMode;
+        this.defaultValue = defaultValue;
+        this.parser = parser;
+        this.help = help;
+        this.valueLabel = valueLabel;
+        DECLARED.add(this);
+    }
+
+    /**
+     * Marks this setting as one that must have the same value on all gateways in a gateway cluster. With different
+     * values, a node's treatment would depend on which gateway it connects to.
+     */
+    private Setting<T> clusterWide() {
+        isClusterWide = true;
+        return this;
+    }
+
+    private Setting<T> withRange(Object min, Object max) {
+        range = min + " to " + max;
+        return this;
+    }
+
+    /**
+     * Returns the allowed values as shown in the documentation, such as {@code 1s to 1h}, or an empty string if the
+     * setting has no declared range.
+     */
+    String range() {
+        return range;
+    }
+
+    boolean isClusterWide() {
+        return isClusterWide;
+    }
+
+    private static Setting<String> text(
+            String name, ReloadMode reloadMode, @Nullable String defaultValue, String help) {
+        return new Setting<>(name, reloadMode, defaultValue, (text, directory) -> notEmpty(text), help, "TEXT");
+    }
+
+    private static Setting<Path> path(String name, ReloadMode reloadMode, @Nullable String defaultValue, String help) {
+        return new Setting<>(name, reloadMode, defaultValue, Setting::path, help, "PATH");
+    }
+
+    /** Declares a path setting whose value is empty if it is not set. */
+    private static Setting<Optional<Path>> optionalPath(String name, String help) {
+        return new Setting<>(
+                name,
+                ReloadMode.AT_START,
+                "",
+                (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(path(text, directory)),
+                help,
+                "PATH");
+    }
+
+    private static Setting<Integer> number(
+            String name, ReloadMode reloadMode, String defaultValue, int min, int max, String help) {
+        return new Setting<>(name, reloadMode, defaultValue, (text, directory) -> number(text, min, max), help, "N")
+                .withRange(min, max);
+    }
+
+    private static Setting<Duration> duration(
+            String name, ReloadMode reloadMode, String defaultValue, String min, String max, String help) {
+        return new Setting<>(
+                        name,
+                        reloadMode,
+                        defaultValue,
+                        (text, directory) ->
+                                duration(defaultValue.matches("\\d+s") ? withSeconds(text) : text, min, max),
+                        help,
+                        "DURATION")
+                .withRange(min, max);
+    }
+
+    private static Setting<Long> size(
+            String name, ReloadMode reloadMode, String defaultValue, String min, String max, String help) {
+        return new Setting<>(name, reloadMode, defaultValue, (text, directory) -> size(text, min, max), help, "SIZE")
+                .withRange(min, max);
+    }
+
+    private static Setting<Integer> intSize(
+            String name, ReloadMode reloadMode, String defaultValue, String min, String max, String help) {
+        return new Setting<>(
+                        name,
+                        reloadMode,
+                        defaultValue,
+                        (text, directory) -> Math.toIntExact(size(text, min, max)),
+                        help,
+                        "SIZE")
+                .withRange(min, max);
+    }
+
+    private static Setting<Boolean> flag(String name, ReloadMode reloadMode, String help) {
+        return new Setting<>(name, reloadMode, "false", (text, directory) -> flag(text), help, BOOLEAN);
+    }
+
+    private static Setting<String> oneOf(
+            String name, ReloadMode reloadMode, String defaultValue, List<String> choices, String help) {
+        return new Setting<>(
+                name,
+                reloadMode,
+                defaultValue,
+                (text, directory) -> oneOf(text, choices),
+                help + " One of: " + String.join(", ", choices) + ".",
+                "TEXT");
+    }
+
+    private static List<Network> networks(String text) {
+        return list(text, Network::parse);
+    }
+
+    private static <A> List<A> list(String text, Function<String, A> parser) {
+        if (text.isEmpty()) {
+            return List.of();
+        }
+        try {
+            return Arrays.stream(text.split(",", -1))
+                    .map(String::strip)
+                    .map(parser)
+                    .toList();
+        } catch (BadAddressException e) {
+            throw new IllegalArgumentException("expected " + e.expected() + ", separated by commas", e);
+        }
+    }
+
+    private static String prefix(String text) {
+        if (text.length() < 2 || !text.endsWith("/")) {
+            throw new IllegalArgumentException("expected a prefix that ends with a slash, such as /rollcall/");
+        }
+        return text;
+    }
+
+    private static String host(String text, Function<String, String> parser) {
+        try {
+            return parser.apply(text);
+        } catch (BadAddressException e) {
+            throw new IllegalArgumentException("expected " + e.expected(), e);
+        }
+    }
+
+    /**
+     * Parses the OIDC issuer URL. Plain HTTP is allowed only for loopback addresses, because an attacker who intercepts
+     * unencrypted traffic to the provider could sign in as any user.
+     */
+    private static URI issuer(String text) {
+        String expected = "expected an https URL; http is allowed only for localhost";
+        try {
+            URI address = new URI(text);
+            HttpsHosts.requireVerifiable(address);
+            String host = address.getHost();
+            boolean isLocal =
+                    host != null && Set.of("localhost", "127.0.0.1", "[::1]").contains(host);
+            boolean isSafe = "https".equals(address.getScheme()) || (isLocal && "http".equals(address.getScheme()));
+            if (host != null && isSafe) {
+                return address;
+            }
+        } catch (URISyntaxException e) {
+            throw new IllegalArgumentException(expected, e);
+        }
+        throw new IllegalArgumentException(expected);
+    }
+
+    private static Path path(String text, Path directory) {
+        return UserPath.in(directory, UserPath.of(notEmpty(text)).toString()).normalize();
+    }
+
+    private static String notEmpty(String text) {
+        if (text.isBlank()) {
+            throw new IllegalArgumentException("expected a value");
+        }
+        return text;
+    }
+
+    private static Integer number(String text, int min, int max) {
+        String expected = "expected a number from " + min + " to " + max;
+        try {
+            int number = Integer.parseInt(text);
+            if (number >= min && number <= max) {
+                return number;
+            }
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(expected, e);
+        }
+        throw new IllegalArgumentException(expected);
+    }
+
+    private static Duration duration(String text, String min, String max) {
+        Duration duration = Durations.parse(text);
+        if (duration.compareTo(Durations.parse(min)) < 0 || duration.compareTo(Durations.parse(max)) > 0) {
+            throw new IllegalArgumentException("expected " + min + ".." + max);
+        }
+        return duration;
+    }
+
+    /** Applies only to settings that are usually given in seconds, so that a retention of "90" is not taken as 90 s. */
+    private static String withSeconds(String text) {
+        return text.matches("[\\d.]+") ? text + "s" : text;
+    }
+
+    private static Long size(String text, String min, String max) {
+        long size = Sizes.parse(text);
+        if (size < Sizes.parse(min) || size > Sizes.parse(max)) {
+            throw new IllegalArgumentException("expected " + min + ".." + max);
+        }
+        return size;
+    }
+
+    private static Boolean flag(String text) {
+        return switch (text) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw new IllegalArgumentException("expected true or false");
+        };
+    }
+
+    /** Also accepts the names of Python's logging module, which legacy start scripts pass. */
+    private static String logLevel(String text) {
+        String level = text.toLowerCase(Locale.ROOT);
+        return switch (level) {
+            case "critical" -> "error";
+            case "warning" -> "warn";
+            default -> oneOf(level, List.of("error", "warn", "info", "debug", "trace"));
+        };
+    }
+
+    private static String oneOf(String text, List<String> choices) {
+        if (!choices.contains(text)) {
+            throw new IllegalArgumentException("expected one of " + choices);
+        }
+        return text;
+    }
+
+    /** Returns all settings in declaration order. */
+    public static List<Setting<?>> all() {
+        return Collections.unmodifiableList(DECLARED);
+    }
+
+    static List<String> names() {
+        return DECLARED.stream().<String>map(Setting::name).toList();
+    }
+
+    /** Returns the quota settings, which a namespace can override. */
+    public static List<Setting<?>> quotas() {
+        return DECLARED.stream().filter(Setting::isQuota).toList();
+    }
+
+    /** Returns the position of this setting in {@link #all}. */
+    int index() {
+        return index;
+    }
+
+    /**
+     * Returns the setting's name, which is its key in the configuration file. The command-line option is the same name
+     * prefixed with two dashes.
+     */
+    public String name() {
+        return name;
+    }
+
+    /** Returns the key of this quota in a namespace's {@code quotas} section. */
+    String quotaKey() {
+        return name.substring(QUOTA_PREFIX.length());
+    }
+
+    /** Returns whether each namespace has its own value. */
+    boolean isPerNamespace() {
+        return isQuota() || equals(BOOTSTRAP_POLICY);
+    }
+
+    boolean isQuota() {
+        return name.startsWith(QUOTA_PREFIX);
+    }
+
+    /** Returns whether a change takes effect without a restart. */
+    boolean isReloadable() {
+        return reloadMode != ReloadMode.AT_START;
+    }
+
+    /** Returns whether the command-line option may be given without a value. */
+    public boolean isFlag() {
+        return valueLabel.equals(BOOLEAN);
+    }
+
+    /** Returns the placeholder for the value in {@code --help}, such as {@code DURATION}. */
+    public String valueLabel() {
+        return valueLabel;
+    }
+
+    /** Returns the default value in configuration file syntax, or null if the setting is required. */
+    public @Nullable String defaultValue() {
+        return defaultValue;
+    }
+
+    /** Returns the description for {@code --help} and the configuration reference. */
+    public String help() {
+        return help;
+    }
+
+    /**
+     * @param directory the directory against which a relative path is resolved
+     * @throws IllegalArgumentException if the text is invalid; the message describes the expected format
+     */
+    T parse(String text, Path directory) {
+        return parser.parse(text, directory);
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,99 @@
+package io.rollcall.server.base.error;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Signals that a call is refused. It has no stack trace, because a refusal is an expected response and not a bug. The
+ * exception is independent of the protocol; {@link RefusalStatus} translates it to gRPC.
+ */
+public final class RefusedException extends RuntimeException {
+    /**
+     * The retry delay for a call that is refused for lack of memory. A later retry can succeed, because memory is freed
+     * as clients read their replies and as stalled connections are closed.
+     */
+    private static final Duration OUT_OF_MEMORY_RETRY_DELAY = Duration.ofSeconds(5);
+
+    private final transient Refusal refusal;
+    private final transient @Nullable Duration retryAfter;
+    private final transient @Nullable Diagnosis diagnosis;
+
+    /**
+     * The specific cause of a refusal whose reason has several causes. It is audited, but not sent to the caller.
+     *
+     * @param cause the reason with which a new connection or token would be refused
+     */
+    public record Diagnosis(Enum<?> cause, String detail) {}
+
+    RefusedException(Refusal refusal, String message) {
+        this(refusal, message, null, null);
+    }
+
+    private RefusedException(
+            Refusal refusal, @Nullable String message, @Nullable Duration retryAfter, @Nullable Diagnosis diagnosis) {
+        super(message, null, false, false);
+        this.refusal = refusal;
+        this.retryAfter = retryAfter;
+        this.diagnosis = diagnosis;
+    }
+
+    /** Returns the refusal for a call that fails because off-heap memory is exhausted. */
+    public static RefusedException noMemory() {
+        return Refusal.OUT_OF_MEMORY
+                .because("the gateway has no memory left for this call; try again later")
+                .retryAfter(OUT_OF_MEMORY_RETRY_DELAY);
+    }
+
+    /** Returns the refusal for the open calls and connections of a namespace that the gateway has stopped serving. */
+    public static RefusedException namespaceNotServed() {
+        return Refusal.CREDENTIAL_REVOKED
+                .because("this namespace is no longer served")
+                .diagnosedAs(Cause.NAMESPACE_UNKNOWN, "");
+    }
+
+    /** Returns the refusal for a call whose client certificate was revoked or blocked after the connection opened. */
+    public static RefusedException certificateRevoked() {
+        return Refusal.CREDENTIAL_REVOKED.because("this connection's certificate was revoked; get a new certificate");
+    }
+
+    /** Returns the refusal of a gateway that has lost etcd and lacks a change that another gateway has (R2). */
+    public static RefusedException gatewayBehind() {
+        return Refusal.GATEWAY_BEHIND.because(
+                "this gateway has lost contact with etcd, and another gateway has newer state; use another gateway");
+    }
+
+    /** The audit log records the same cause for a handshake with a certificate of such a namespace. */
+    private enum Cause {
+        NAMESPACE_UNKNOWN
+    }
+
+    /** Returns the same refusal with a retry delay for the caller. */
+    public RefusedException retryAfter(Duration delay) {
+        return new RefusedException(refusal, getMessage(), delay, diagnosis);
+    }
+
+    /** Returns the same refusal with a {@link Diagnosis}. */
+    public RefusedException diagnosedAs(Enum<?> cause, @Nullable String detail) {
+        return new RefusedException(
+                refusal, getMessage(), retryAfter, new Diagnosis(cause, detail == null ? "" : detail));
+    }
+
+    public Optional<Diagnosis> diagnosis() {
+        return Optional.ofNullable(diagnosis);
+    }
+
+    /** Returns the retry delay, or zero if there is none. */
+    public Duration retryAfter() {
+        return retryAfter == null ? Duration.ZERO : retryAfter;
+    }
+
+    /** Returns the retry delay, or empty if there is none. */
+    Optional<Duration> retryDelay() {
+        return Optional.ofNullable(retryAfter);
+    }
+
+    public Refusal refusal() {
+        return refusal;
+    }
+}

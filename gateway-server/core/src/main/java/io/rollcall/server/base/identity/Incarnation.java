@@ -1,0 +1,34 @@
+package io.rollcall.server.base.identity;
+
+import java.math.BigInteger;
+
+/**
+ * Identifies one session of a node, from its registration until it expires, is removed or is replaced.
+ *
+ * @param number a non-zero number chosen by the client, or by the gateway if the client sent none. The protocol defines
+ *     it as an unsigned 64-bit value ({@code fixed64}), so use {@link #unsigned} to print it
+ * @param implicit true if the client sent no incarnation number and the gateway chose one. In that case, later requests
+ *     from the node that carry no incarnation number are treated as part of this session, as long as the node stays
+ *     registered
+ */
+public record Incarnation(long number, boolean implicit) {
+
+    public Incarnation {
+        if (number == 0) {
+            throw new IllegalArgumentException("an incarnation number must not be 0");
+        }
+    }
+
+    /** Returns an incarnation number as an unsigned value (0 to 2^64 - 1), which is how clients print it. */
+    public static Number unsigned(long number) {
+        return number >= 0 ? (Number) number : new BigInteger(Long.toUnsignedString(number));
+    }
+
+    /**
+     * Returns whether a request that carries the given incarnation number belongs to this session. Pass 0 if the
+     * request carries no number.
+     */
+    public boolean matches(long number) {
+        return number == 0 ? implicit : !implicit && number == this.number;
+    }
+}

@@ -1,0 +1,47 @@
+package io.rollcall.server.base.identity;
+
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The name of a namespace (tenant), which is a lowercase DNS label. The name {@code gateway} is reserved. */
+public record NamespaceName(String value) implements Comparable<NamespaceName> {
+    private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
+    private static final String RESERVED = "gateway";
+
+    /** @throws IllegalArgumentException if the value is not a valid name; the message describes the expected format */
+    public NamespaceName {
+        if (!LABEL.matcher(value).matches()) {
+            throw new IllegalArgumentException(
+                    "expected 1 to 63 characters from a-z, 0-9 and '-', not starting or ending with '-'");
+        }
+        if (value.equals(RESERVED)) {
+            throw new IllegalArgumentException("'" + RESERVED + "' is reserved for the gateway itself");
+        }
+    }
+
+    /** Parses a namespace name. Returns empty if the value is not a valid name. */
+    public static Optional<NamespaceName> parse(String value) {
+        return LABEL.matcher(value).matches() && !value.equals(RESERVED)
+                ? Optional.of(new NamespaceName(value))
+                : Optional.empty();
+    }
+
+    /**
+     * Overridden for performance. Every gRPC call does several map lookups by namespace name, and the JIT compiler does
+     * not always inline the {@code hashCode} method that is generated for a record.
+     */
+    @Override
+    public int hashCode() {
+        return value.hashCode();
+    }
+
+    @Override
+    public int compareTo(NamespaceName other) {
+        return value.compareTo(other.value);
+    }
+
+    @Override
+    public String toString() {
+        return value;
+    }
+}

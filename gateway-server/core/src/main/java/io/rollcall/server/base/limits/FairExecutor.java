@@ -1,0 +1,83 @@
+package io.rollcall.server.base.limits;
+
+import io.rollcall.server.base.limits.FairPool.Permit;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/**
+ * Runs each caller's tasks on that caller's share of a thread pool. Further tasks wait without a thread, and callers
+ * take turns as threads become free. The user of this class must bound the number of waiting tasks. Thread-safe.
+ */
+public final class FairExecutor {
+    private final FairPool threads;
+    private final Executor executor;
+
+    /** The waiting tasks of each caller. The caller whose turn is next comes first. */
+    private final Map<Requester, Deque<Runnable>> waiting = new LinkedHashMap<>();
+
+    /** @param threads limits the number of running tasks */
+    public FairExecutor(FairPool threads, Executor executor) {
+        this.threads = threads;
+        this.executor = executor;
+    }
+
+    public void execute(Requester caller, Runnable task) {
+        synchronized (this) {
+            waiting.computeIfAbsent(caller, key -> new ArrayDeque<>()).add(task);
+        }
+        startTasks();
+    }
+
+    /** Removes a task from the queue. Returns false if the task has already started. */
+    public synchronized boolean cancel(Requester caller, Runnable task) {
+        Deque<Runnable> tasks = waiting.get(caller);
+        if (tasks == null || !tasks.remove(task)) {
+            return false;
+        }
+        if (tasks.isEmpty()) {
+            waiting.remove(caller);
+        }
+        return true;
+    }
+
+    private void startTasks() {
+        for (Optional<Runnable> task = nextTask(); task.isPresent(); task = nextTask()) {
+            executor.execute(task.get());
+        }
+    }
+
+    /** Removes and returns the next task of the first caller who may use another thread. */
+    private synchronized Optional<Runnable> nextTask() {
+        for (Requester caller : waiting.keySet()) {
+            Optional<Permit> thread = threads.tryAcquire(caller);
+            if (thread.isPresent()) {
+                Runnable task = takeTurn(caller);
+                return Optional.of(() -> run(task, thread.get()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Runnable takeTurn(Requester caller) {
+        Deque<Runnable> tasks = Objects.requireNonNull(waiting.remove(caller));
+        Runnable task = tasks.remove();
+        if (!tasks.isEmpty()) {
+            waiting.put(caller, tasks);
+        }
+        return task;
+    }
+
+    private void run(Runnable task, Permit thread) {
+        try {
+            task.run();
+        } finally {
+            thread.close();
+            startTasks();
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.rollcall.server.base.logging;
+
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Context;
+import ch.qos.logback.core.encoder.Encoder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import io.rollcall.text.Printable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import net.logstash.logback.composite.AbstractFieldJsonProvider;
+import net.logstash.logback.composite.AbstractJsonProvider;
+import net.logstash.logback.composite.JsonProviders;
+import net.logstash.logback.composite.loggingevent.LogLevelJsonProvider;
+import net.logstash.logback.composite.loggingevent.LoggerNameJsonProvider;
+import net.logstash.logback.composite.loggingevent.LoggingEventFormattedTimestampJsonProvider;
+import net.logstash.logback.composite.loggingevent.MessageJsonProvider;
+import net.logstash.logback.composite.loggingevent.StackTraceJsonProvider;
+import net.logstash.logback.encoder.LoggingEventCompositeJsonEncoder;
+import net.logstash.logback.mask.MaskingJsonGeneratorDecorator;
+import org.slf4j.event.KeyValuePair;
+
+/**
+ * Creates the encoder for {@code log-format: json}. JSON's escaping keeps an entry on one line, but a tool such as
+ * {@code jq -r} reverses it. Values are therefore sanitized as in {@link LogLayout}.
+ */
+final class JsonLogEncoder {
+    private static final String STACK_TRACE = "stack_trace";
+
+    private JsonLogEncoder() {}
+
+    /** Returns a started encoder. */
+    static Encoder<ILoggingEvent> create(Context context) {
+        var encoder = new LoggingEventCompositeJsonEncoder();
+        encoder.setContext(context);
+        encoder.setFindAndRegisterJacksonModules(false);
+        var time = new LoggingEventFormattedTimestampJsonProvider();
+        time.setPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX");
+        time.setTimeZone("UTC");
+        JsonProviders<ILoggingEvent> fields = encoder.getProviders();
+        fields.addProvider(named("time", time));
+        fields.addProvider(named("level", new LogLevelJsonProvider()));
+        fields.addProvider(named("logger", new LoggerNameJsonProvider()));
+        fields.addProvider(named("message", new MessageJsonProvider()));
+        fields.addProvider(new KeyValuesAsStrings());
+        fields.addProvider(named(STACK_TRACE, new StackTraceJsonProvider()));
+        var sanitizer = new MaskingJsonGeneratorDecorator();
+        sanitizer.addValueMasker(JsonLogEncoder::sanitize);
+        sanitizer.start();
+        encoder.setJsonGeneratorDecorator(sanitizer);
+        encoder.start();
+        return encoder;
+    }
+
+    private static <P extends AbstractFieldJsonProvider<ILoggingEvent>> P named(String name, P provider) {
+        provider.setFieldName(name);
+        return provider;
+    }
+
+    private static Object sanitize(JsonStreamContext position, Object value) {
+        String text = String.valueOf(value);
+        return STACK_TRACE.equals(position.getCurrentName())
+                ? LogLayout.sanitize(text)
+                : Printable.line(text.replaceAll("[\\r\\n]+", " | "));
+    }
+
+    /**
+     * Writes SLF4J's key-value pairs, and omits null and empty values. The library's own provider would serialize all
+     * properties of a value, which could bypass a {@code toString} method that hides a secret.
+     */
+    private static final class KeyValuesAsStrings extends AbstractJsonProvider<ILoggingEvent> {
+        @Override
+        public void writeTo(JsonGenerator json, ILoggingEvent event) throws IOException {
+            for (KeyValuePair pair : Objects.requireNonNullElse(event.getKeyValuePairs(), List.<KeyValuePair>of())) {
+                String value = Objects.toString(pair.value, "");
+                if (!value.isEmpty()) {
+                    json.writeStringField(pair.key, value);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package io.rollcall.server.base.reload;
+
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.system.Problems;
+
+/**
+ * Refuses a changed configuration if the next start could not load the credential files that it names (I3). The peer,
+ * etcd and OIDC settings take effect only at startup, so a mistake in them would otherwise go unnoticed until then.
+ *
+ * @param startupConfig the configuration that the gateway started with
+ */
+public record RestartCheck(GatewayConfig startupConfig, CredentialLoader loader) implements Reloadable {
+    /** Loads credential files as the startup does, discards the results, and opens no connection. */
+    @FunctionalInterface
+    public interface CredentialLoader {
+        void load(GatewayConfig config, Problems problems);
+    }
+
+    @Override
+    public void configure(GatewayConfig changed) {
+        if (startupConfig.settingsRequiringRestart(changed).isEmpty()
+                && startupConfig.get(Setting.DEV).equals(changed.get(Setting.DEV))) {
+            return;
+        }
+        Problems problems = new Problems();
+        loader.load(changed, problems);
+        if (!problems.all().isEmpty()) {
+            throw new IllegalArgumentException(String.join(". ", problems.all()));
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.rollcall.server.base.system;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+
+/** Explains to an operator why a file could not be used. */
+public final class FileFailure {
+    private FileFailure() {}
+
+    /**
+     * Returns an error message that states what failed, why it failed and how to fix it.
+     *
+     * @param failure the failure, such as "cannot be read"
+     * @param remedy the remedy to suggest. It is replaced with {@link OpenFiles#REMEDY} if the process has run out of
+     *     file descriptors.
+     */
+    public static String describe(String failure, IOException e, String remedy) {
+        return OpenFiles.causedByExhaustion(e)
+                ? failure + " (" + OpenFiles.EXHAUSTED_MESSAGE + "); " + OpenFiles.REMEDY
+                : failure + " (" + reason(e) + "); " + remedy;
+    }
+
+    /**
+     * Returns the cause of the failure. For a {@link FileSystemException}, this method uses {@code getReason()},
+     * because {@code getMessage()} often returns only the file name.
+     */
+    private static String reason(IOException e) {
+        String reason = e instanceof FileSystemException fileError ? fileError.getReason() : e.getMessage();
+        return reason == null ? e.getClass().getSimpleName() : reason;
+    }
+}

@@ -1,0 +1,43 @@
+package io.rollcall.server.base.threads;
+
+import com.google.errorprone.annotations.CheckReturnValue;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+
+/**
+ * Replaces {@code catch (Throwable)} on threads that serve the whole gateway and must survive a failed task. If the
+ * task throws an {@link OutOfMemoryError} of any kind, or an exception that was caused by one, the process exits before
+ * the caller can handle the failure.
+ */
+@CheckReturnValue
+public final class CatchAll {
+    private CatchAll() {}
+
+    /** A task that returns no result. */
+    @FunctionalInterface
+    public interface Task {
+        void run() throws Exception;
+    }
+
+    /** Runs the task, and returns the exception or error that it threw, or empty if it completed normally. */
+    public static Optional<Throwable> failureOf(Task task) {
+        try {
+            task.run();
+            return Optional.empty();
+        } catch (Exception | Error e) {
+            OutOfMemory.exitIfOutOfMemory(e);
+            return Optional.of(e);
+        }
+    }
+
+    /** Returns the task's result. If the task throws, returns the result of {@code fallback} instead. */
+    public static <T> T resultOf(Callable<T> task, Function<Throwable, T> fallback) {
+        try {
+            return task.call();
+        } catch (Exception | Error e) {
+            OutOfMemory.exitIfOutOfMemory(e);
+            return fallback.apply(e);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.rollcall.server.base.threads;
+
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The threads that several features share. Other threads, such as event loops and the audit log's writer thread, are
+ * managed by the one feature that uses them.
+ */
+public final class SharedExecutors implements AutoCloseable {
+    private static final int WATCH_THREADS = 2;
+    private static final int LIST_THREADS = 2;
+    private static final Duration IDLE_HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
+
+    /** Runs periodic and delayed tasks, which must not block. */
+    public final SharedTimer timers = new SharedTimer("gateway-timers");
+
+    /** Runs the task that checks open connections for expired or revoked credentials. */
+    public final SharedTimer sweeps = new SharedTimer("gateway-credentials");
+
+    /** Fetches token signing keys from JWKS URLs. The pool is unbounded, so a slow URL does not delay other fetches. */
+    public final ExecutorService fetchers = Executors.newCachedThreadPool(daemon("gateway-keys"));
+
+    /** Sends registry changes to the clients that watch a namespace. */
+    public final ExecutorService watchers;
+
+    /** Builds the replies that contain node lists. */
+    public final ExecutorService lists;
+
+    /**
+     * @param watchdog monitors the shared threads for hangs, except for {@link #fetchers}, whose threads may wait a
+     *     long time for remote hosts
+     */
+    public SharedExecutors(Watchdog watchdog) {
+        watchers = new WatchedThreadPool("gateway-watch", WATCH_THREADS, watchdog);
+        lists = new WatchedThreadPool("gateway-lists", LIST_THREADS, watchdog);
+        // A timer thread sends watchdog heartbeats only when it runs a task. Schedule an empty task so that the thread
+        // is not considered hung when it has nothing else to do.
+        repeat(() -> {}, IDLE_HEARTBEAT_INTERVAL);
+        watchdog.watch(timers.heartbeat());
+        watchdog.watch(sweeps.heartbeat());
+    }
+
+    /** Schedules a periodic task on the {@link #timers} thread. The first run is after one interval. */
+    public void repeat(Runnable task, Duration interval) {
+        long millis = interval.toMillis();
+        timers.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns a factory of daemon threads that all have the given name. */
+    static ThreadFactory daemon(String name) {
+        return task -> {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            return thread;
+        };
+    }
+
+    /** Lets queued replies and watch events complete, and cancels all other tasks. Does not block. */
+    @Override
+    public void close() {
+        watchers.shutdown();
+        lists.shutdown();
+        timers.shutdownNow();
+        sweeps.shutdownNow();
+        fetchers.shutdownNow();
+    }
+}

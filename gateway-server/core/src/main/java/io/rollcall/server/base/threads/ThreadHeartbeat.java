@@ -1,0 +1,123 @@
+package io.rollcall.server.base.threads;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the progress of one thread, so that the {@link Watchdog} can detect a hang. The thread records heartbeats
+ * while it works. The watchdog checks once a second (a tick) and counts the ticks since the last heartbeat.
+ *
+ * <pre>
+ *   state of the thread                            does this time count toward a hang?
+ *   working, after beat()                          yes, until the next beat()
+ *   waiting for work, after markIdle()             no
+ *   waiting for I/O, inside whileWaitingFor()      no
+ * </pre>
+ *
+ * <p>One thread at a time records heartbeats, and any thread may read the state. Only the watchdog uses the tick
+ * counts.
+ */
+public final class ThreadHeartbeat {
+    private static final ThreadLocal<ThreadHeartbeat> CURRENT = new ThreadLocal<>();
+
+    private final String name;
+    private final AtomicInteger beats = new AtomicInteger();
+    private volatile @Nullable Thread thread;
+    private volatile @Nullable String waitsFor;
+    private volatile boolean isIdle;
+    private int beatsAtLastTick;
+    private int stalledTicks;
+    private int deadTicks;
+
+    /** @param name the thread name to show to operators */
+    public ThreadHeartbeat(String name) {
+        this.name = name;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    /** Returns the thread that recorded the last heartbeat, or null if there has been none. */
+    public @Nullable Thread thread() {
+        return thread;
+    }
+
+    /** Records a heartbeat from the current thread and marks the thread as busy. */
+    public void beat() {
+        Thread current = Thread.currentThread();
+        if (thread != current) {
+            thread = current;
+            CURRENT.set(this);
+        }
+        isIdle = false;
+        beats.incrementAndGet();
+    }
+
+    /** Records progress between two steps of a long task. Does nothing if the current thread is not monitored. */
+    public static void reportProgress() {
+        ThreadHeartbeat current = CURRENT.get();
+        if (current != null) {
+            current.beats.incrementAndGet();
+        }
+    }
+
+    /** Marks the thread as idle. The watchdog does not consider an idle thread hung, however long it waits for work. */
+    public void markIdle() {
+        isIdle = true;
+    }
+
+    /**
+     * Runs a task that may block for a long time. The watchdog does not count that time against the current thread.
+     * Calls may be nested.
+     *
+     * @param resource the resource that the task waits for, such as "the store"
+     */
+    public static void whileWaitingFor(String resource, Runnable task) {
+        ThreadHeartbeat current = CURRENT.get();
+        if (current == null) {
+            task.run();
+        } else {
+            current.runWaiting(resource, task);
+        }
+    }
+
+    private void runWaiting(String resource, Runnable task) {
+        String outer = waitsFor;
+        waitsFor = resource;
+        try {
+            task.run();
+        } finally {
+            // Record a heartbeat before leaving the waiting state, so that the wait is not counted as a hang.
+            beats.incrementAndGet();
+            waitsFor = outer;
+        }
+    }
+
+    /** Returns the resource that the thread is waiting for, or null if it is not waiting. */
+    @Nullable
+    String waitsFor() {
+        return waitsFor;
+    }
+
+    /**
+     * Counts how many consecutive ticks the thread has gone without progress, and how many ticks it has been dead. The
+     * watchdog calls this method once a second.
+     */
+    void tick() {
+        int now = beats.get();
+        boolean isCounted = now == beatsAtLastTick && !isIdle && waitsFor == null;
+        beatsAtLastTick = now;
+        stalledTicks = isCounted ? stalledTicks + 1 : 0;
+        Thread last = thread;
+        deadTicks = last == null || last.isAlive() ? 0 : deadTicks + 1;
+    }
+
+    int stalledTicks() {
+        return stalledTicks;
+    }
+
+    int deadTicks() {
+        return deadTicks;
+    }
+}

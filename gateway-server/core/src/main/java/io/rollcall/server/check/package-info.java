@@ -1,5 +1,0 @@
-/** Checks a configuration without starting a gateway. */
-@NullMarked
-package io.rollcall.server.check;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * The gateway configuration: the declarations of all settings, and their parsing from a YAML file and the command line.
- */
-@NullMarked
-package io.rollcall.server.config;
-
-import org.jspecify.annotations.NullMarked;

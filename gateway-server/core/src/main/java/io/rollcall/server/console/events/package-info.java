@@ -1,5 +1,0 @@
-/** Connects the console to the audit log: records console actions, and describes records for the Events page. */
-@NullMarked
-package io.rollcall.server.console.events;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Implements {@code ConsoleBackend}, which gives the console access to the gateway's state. */
-@NullMarked
-package io.rollcall.server.console;
-
-import org.jspecify.annotations.NullMarked;

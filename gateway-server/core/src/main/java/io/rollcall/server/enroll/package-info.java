@@ -1,5 +1,0 @@
-/** Enrollment and renewal: decides which identity a key gets, and serves managed namespaces (E1 to E5). */
-@NullMarked
-package io.rollcall.server.enroll;
-
-import org.jspecify.annotations.NullMarked;

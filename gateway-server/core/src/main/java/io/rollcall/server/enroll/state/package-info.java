@@ -1,5 +1,0 @@
-/** The stored state of enrollment, and the changes that administrators make to it. */
-@NullMarked
-package io.rollcall.server.enroll.state;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Admission control: limits each namespace's request rates, open calls and unread replies, so that one namespace has
- * little effect on the others.
- */
-@NullMarked
-package io.rollcall.server.limits.admission;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Per-namespace quotas on the gateway's resources, and an estimate of the memory needed if all quotas are fully used.
- */
-@NullMarked
-package io.rollcall.server.limits;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Detects changes to configuration and credential files and applies them without a restart. */
-@NullMarked
-package io.rollcall.server.ops.reload;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Access to the operating system and the process: files and their permissions, limits, native libraries, version. */
-@NullMarked
-package io.rollcall.server.ops.system;
-
-import org.jspecify.annotations.NullMarked;

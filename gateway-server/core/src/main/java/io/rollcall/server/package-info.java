@@ -1,5 +1,0 @@
-/** Wires the components of a gateway in dependency order. */
-@NullMarked
-package io.rollcall.server;
-
-import org.jspecify.annotations.NullMarked;

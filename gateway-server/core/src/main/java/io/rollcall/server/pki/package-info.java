@@ -1,5 +1,0 @@
-/** The issuance and renewal of the gateway's own server certificate and peer certificate. */
-@NullMarked
-package io.rollcall.server.pki;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,134 @@
+package io.rollcall.server.registry.liveness;
+
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.NamespaceRegistry;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Renews leases. Every heartbeat passes through this class, whether it arrives as a unary call, on a KeepAlive stream,
+ * from another gateway, or as a repeated registration. The outcome depends on the owner and on the {@link Lease}:
+ *
+ * <pre>
+ *   owner             lease              outcome
+ *   this gateway      running            renewed
+ *   this gateway      sealed             deferred until the expiry has been committed, or has failed to commit (T2)
+ *   this gateway      ended or unknown   not renewed, once the store has confirmed this gateway's ownership
+ *   uncertain         any                refused with NOT_OWNER, because another gateway may have taken over (T1)
+ *   another gateway                      forwarded to the owner through {@link RemoteLeases}
+ * </pre>
+ *
+ * <p>In all methods, {@code incarnationNumber} is the value from the request, or 0 if the request had none. This class
+ * is thread-safe and never blocks.
+ */
+public final class LeaseRenewer {
+    private final Leases leases;
+    private final RemoteLeases remoteLeases;
+    private final Executor deferredExecutor;
+
+    /** A successful renewal of a session's lease, and the time of the heartbeat on this gateway's monotonic clock. */
+    public record Renewal(RenewableSession session, long at) {}
+
+    /** @param deferredExecutor completes the futures of {@link #renew} whose outcome was not known immediately */
+    public LeaseRenewer(Leases leases, RemoteLeases remoteLeases, Executor deferredExecutor) {
+        this.leases = leases;
+        this.remoteLeases = remoteLeases;
+        this.deferredExecutor = deferredExecutor;
+    }
+
+    /** Returns the current time in nanoseconds, on the monotonic clock that the leases use. */
+    public long now() {
+        return leases.now();
+    }
+
+    /**
+     * Renews a running lease of a namespace that this gateway owns. This is the fast path, which allocates nothing and
+     * acquires no lock.
+     *
+     * @return the session if the heartbeat can be acknowledged immediately, or null if the caller must obtain the
+     *     outcome from {@link #renew}
+     */
+    public @Nullable RenewableSession tryRenew(NamespaceName namespace, NodeId node, long incarnationNumber, long now) {
+        NamespaceLeases owned = leases.find(namespace);
+        if (owned == null) {
+            return null;
+        }
+        Lease lease = owned.find(node, incarnationNumber);
+        boolean isRenewed = lease != null && lease.renew(now) == Lease.RenewResult.RENEWED;
+        return isRenewed && owned.ownership().covers(now) ? lease : null;
+    }
+
+    /**
+     * Renews a lease at this gateway if it owns the namespace, and otherwise forwards the heartbeat to the owner.
+     *
+     * @return a future with the renewal, or with an empty value if the session has ended, which is permanent (T2). A
+     *     deferred value is never delivered on the registry's writer thread. The future fails with a
+     *     {@link io.rollcall.server.base.error.RefusedException} if the outcome is unknown
+     */
+    public CompletableFuture<Optional<Renewal>> renew(NamespaceName namespace, NodeId node, long incarnationNumber) {
+        NamespaceLeases owned = leases.find(namespace);
+        if (owned == null) {
+            long now = now();
+            return remoteLeases
+                    .renew(namespace, node, incarnationNumber)
+                    .thenApply(session -> session.map(it -> new Renewal(it, now)));
+        }
+        CompletableFuture<Optional<Renewal>> outcome = renew(owned, node, incarnationNumber);
+        return outcome.isDone() ? outcome : outcome.thenApplyAsync(renewal -> renewal, deferredExecutor);
+    }
+
+    /**
+     * Like {@link #renew}, but never forwards the request, because it has already been routed to the owner.
+     * The future fails if this gateway is not the owner. A deferred value may be delivered on the registry's writer
+     * thread.
+     */
+    public CompletableFuture<Optional<Renewal>> renewAsOwner(
+            NamespaceName namespace, NodeId node, long incarnationNumber) {
+        NamespaceLeases owned = leases.find(namespace);
+        return owned == null
+                ? CompletableFuture.failedFuture(NamespaceRegistry.notOwner())
+                : renew(owned, node, incarnationNumber);
+    }
+
+    private CompletableFuture<Optional<Renewal>> renew(NamespaceLeases owned, NodeId node, long incarnationNumber) {
+        Lease lease = owned.find(node, incarnationNumber);
+        if (lease == null) {
+            return confirmEnded(owned);
+        }
+        long now = now();
+        return lease.renewAsync(now)
+                .thenCompose(isRenewed ->
+                        isRenewed ? acknowledgeIfOwner(owned, new Renewal(lease, now)) : confirmEnded(owned));
+    }
+
+    private CompletableFuture<Optional<Renewal>> acknowledgeIfOwner(NamespaceLeases owned, Renewal renewal) {
+        return owned.ownership().covers(now())
+                ? CompletableFuture.completedFuture(Optional.of(renewal))
+                : CompletableFuture.failedFuture(NamespaceRegistry.notOwner());
+    }
+
+    /**
+     * Reports a session as ended, after confirming with the store that this gateway still owns the namespace. If
+     * another gateway had taken over, the session could still be alive at that gateway.
+     */
+    private static CompletableFuture<Optional<Renewal>> confirmEnded(NamespaceLeases owned) {
+        return owned.ownership().confirm().thenApply(confirmed -> Optional.empty());
+    }
+
+    /**
+     * Records that a session's heartbeat stream to another gateway has closed. Does nothing if this gateway does not
+     * hold the session's lease.
+     *
+     * @param lastHeartbeat the {@link Renewal#at} time of the last heartbeat that was forwarded from that stream
+     */
+    public void recordBrokenStream(NamespaceName namespace, NodeId node, long incarnationNumber, long lastHeartbeat) {
+        NamespaceLeases owned = leases.find(namespace);
+        Lease lease = owned == null ? null : owned.find(node, incarnationNumber);
+        if (lease != null) {
+            lease.recordBrokenStream(lastHeartbeat, now());
+        }
+    }
+}

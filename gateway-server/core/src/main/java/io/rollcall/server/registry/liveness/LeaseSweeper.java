@@ -1,0 +1,169 @@
+package io.rollcall.server.registry.liveness;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.collect.Comparators;
+import io.rollcall.server.base.config.LeaseSettings;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.threads.SharedTimer;
+import io.rollcall.server.base.threads.ThreadHeartbeat;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.Registry;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Periodically checks all leases and submits the resulting node status changes to the registry's writer thread. Each
+ * such check is called a sweep.
+ *
+ * <p>A node is suspected when it misses heartbeats, or when its heartbeat stream closes and no heartbeat follows within
+ * a grace period. The node becomes active again with its next heartbeat. The node's lease expires, and the node is
+ * marked failed, when no heartbeat has arrived for longer than {@link LeaseSettings#nodeTimeout}, excluding the
+ * gateway's own pauses ({@link GatewayPauses}). A failed node is removed from the node list after
+ * {@link LeaseSettings#failedRetention}.
+ *
+ * <p>A dedicated thread checks the leases and seals those that have timed out. A sealed lease cannot be renewed while
+ * its expiry is being committed. The registry's writer thread then commits the status changes and ends the sealed
+ * leases.
+ */
+public final class LeaseSweeper implements AutoCloseable {
+    private static final Duration MAX_PERIOD = Duration.ofSeconds(1);
+    private static final Duration MIN_PERIOD = Duration.ofMillis(20);
+
+    /**
+     * The number of sweeps (checks of all leases) per node timeout. With 20 sweeps, a timed-out lease goes undetected
+     * for at most 5% of the timeout.
+     */
+    private static final int SWEEPS_PER_TIMEOUT = 20;
+
+    private final Registry registry;
+    private final Leases leases;
+    private final LeaseSettings settings;
+    private final GatewayPauses pauses;
+    private final LeaseRules rules;
+    private final Clock clock;
+    private final Map<NamespaceName, NamespaceSweep> sweeps = new ConcurrentHashMap<>();
+    private CompletableFuture<?> nextSweep = CompletableFuture.completedFuture(null);
+    private volatile BooleanSupplier hasHandshakeBacklog = () -> false;
+    private volatile boolean isClosed;
+    private final SharedTimer executor = new SharedTimer("lease-sweeper");
+
+    public LeaseSweeper(Registry registry, Leases leases, LeaseSettings settings, Ticker ticker, Clock clock) {
+        this.registry = registry;
+        this.leases = leases;
+        this.settings = settings;
+        this.pauses = new GatewayPauses(ticker, period(settings.nodeTimeout()), settings.nodeTimeout());
+        this.rules = new LeaseRules(settings, pauses);
+        this.clock = clock;
+        registry.onDeleted(sweeps::remove);
+    }
+
+    /**
+     * Returns the interval between two sweeps (checks of all leases). A timed-out lease can go undetected for at most
+     * this long (T2).
+     */
+    public static Duration period(Duration nodeTimeout) {
+        Duration period = nodeTimeout.dividedBy(SWEEPS_PER_TIMEOUT);
+        return Comparators.max(MIN_PERIOD, Comparators.min(period, MAX_PERIOD));
+    }
+
+    /**
+     * Starts the periodic sweeps. Each sweep first waits for the event loops, so that it counts the heartbeats that
+     * have already arrived. If the loops are overloaded, the sweep is late, and the delay counts as a gateway pause
+     * (T4).
+     *
+     * @param eventLoopsCaughtUp returns a future that completes once the event loops have handled their pending input
+     * @param hasHandshakeBacklog returns whether new connections of nodes have to wait for their TLS handshakes
+     */
+    public void start(Supplier<CompletableFuture<?>> eventLoopsCaughtUp, BooleanSupplier hasHandshakeBacklog) {
+        this.hasHandshakeBacklog = hasHandshakeBacklog;
+        long period = period(settings.nodeTimeout()).toNanos();
+        executor.scheduleWithFixedDelay(() -> sweepAfter(eventLoopsCaughtUp), period, period, TimeUnit.NANOSECONDS);
+    }
+
+    /** Schedules a sweep, unless the previous one is still waiting for the event loops. */
+    private void sweepAfter(Supplier<CompletableFuture<?>> eventLoopsCaughtUp) {
+        if (nextSweep.isDone()) {
+            nextSweep = eventLoopsCaughtUp.get().thenRun(() -> executor.execute(this::sweep));
+        }
+    }
+
+    /**
+     * Checks all leases immediately instead of waiting for the next period, for callers that have advanced the clock.
+     * May be called from any thread.
+     *
+     * @return a future that completes when the resulting changes have been committed or have failed
+     */
+    public CompletableFuture<Void> sweepNow() {
+        return CompletableFuture.runAsync(this::sweep, executor)
+                .thenComposeAsync(
+                        swept -> CompletableFuture.allOf(sweeps.values().stream()
+                                .map(NamespaceSweep::whenCommitted)
+                                .toArray(CompletableFuture<?>[]::new)),
+                        executor);
+    }
+
+    /** Returns the sweeper thread's progress signal, which is used to detect that the thread has hung. */
+    public ThreadHeartbeat threadHeartbeat() {
+        return executor.heartbeat();
+    }
+
+    /**
+     * Checks the leases of each namespace in turn. Does nothing while the store is unwritable, because no change could
+     * be committed and an expired node could not register again. The time until the store recovers counts as a gateway
+     * pause, and so does not count against any lease (T4).
+     */
+    void sweep() {
+        if (!registry.storeHealth().isWritable()) {
+            return;
+        }
+        pauses.tick();
+        boolean hasBacklog = hasHandshakeBacklog.getAsBoolean();
+        for (NamespaceRegistry namespace : registry.all()) {
+            NamespaceSweep sweep = sweepOf(namespace);
+            if (hasBacklog) {
+                sweep.recordHandshakeBacklog();
+            }
+            sweep.sweep();
+        }
+    }
+
+    private NamespaceSweep sweepOf(NamespaceRegistry namespace) {
+        return sweeps.computeIfAbsent(
+                namespace.name(), name -> new NamespaceSweep(namespace, leases, rules, clock, () -> isClosed));
+    }
+
+    /**
+     * Returns whether this gateway has owned the namespace for longer than the node timeout, excluding gateway pauses
+     * and an initial backlog of handshakes. After that much time, every live node has contacted the gateway, so the node
+     * list is complete even if the registry started empty. May be called from any thread.
+     */
+    public boolean hasCompleteNodeList(NamespaceName namespace) {
+        Long promotedAt = leases.promotedAt(namespace);
+        NamespaceSweep sweep = sweeps.get(namespace);
+        return promotedAt != null
+                && !rules.isWithinTimeout(promotedAt)
+                && (sweep == null || sweep.recentBacklog() == null);
+    }
+
+    /**
+     * Returns the namespace's ongoing mass failure, if any, for display in the console. In a mass failure, many nodes
+     * stop sending heartbeats at the same time (T5). May be called from any thread.
+     */
+    public Optional<MassFailure> massFailure(NamespaceName namespace) {
+        return Optional.ofNullable(sweeps.get(namespace)).flatMap(NamespaceSweep::massFailure);
+    }
+
+    /** Stops sweeping. Status changes that have not yet been submitted to the registry's writer are discarded. */
+    @Override
+    public void close() {
+        isClosed = true;
+        executor.shutdownNow();
+    }
+}

@@ -1,0 +1,210 @@
+package io.rollcall.server.registry.liveness;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
+import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.registry.RegistryListener;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the leases of all nodes, live or failed, in the namespaces that this gateway owns. As with etcd's lessor, a
+ * gateway tracks a namespace's leases only from the time it becomes the owner until it loses ownership. A failed node
+ * keeps its expired lease until the node is removed from the node list. For example:
+ *
+ * <pre>
+ *   namespace   node   lease
+ *   alpha       1      renewed at 81.2 s
+ *   alpha       2      renewed at 12.0 s, expired at 27.3 s
+ *   beta        9      renewed at 79.9 s
+ * </pre>
+ *
+ * <p>The registry's writer thread adds and removes leases as it commits changes, before any caller receives a reply.
+ * The {@link LeaseRenewer} and the {@link LeaseSweeper} only read the maps, so heartbeats of different nodes never
+ * contend for a lock.
+ */
+public final class Leases implements RegistryListener {
+    private final Ticker ticker;
+    private final Map<NamespaceName, NamespaceLeases> namespaces = new ConcurrentHashMap<>();
+    private final RemoteHeartbeatAges remoteAges;
+
+    public Leases(Ticker ticker) {
+        this.ticker = ticker;
+        this.remoteAges = new RemoteHeartbeatAges(ticker);
+    }
+
+    /**
+     * Returns the cache of heartbeat ages (the time since each node's last heartbeat) for namespaces that other
+     * gateways own. Those gateways report the values.
+     */
+    public RemoteHeartbeatAges remoteAges() {
+        return remoteAges;
+    }
+
+    /**
+     * Creates the leases of a namespace when this gateway becomes its owner. Each lease starts with the full timeout,
+     * so that gateway downtime does not count against the lease (T4). The previous owner may keep acknowledging
+     * heartbeats for a limited time after the takeover, so each lease is also extended by that time (T1).
+     */
+    @Override
+    public void promoted(NamespaceName namespace, NamespaceState state, Ownership ownership) {
+        long now = ticker.read();
+        Map<NodeId, Lease> leases = new ConcurrentHashMap<>(state.nodes().size());
+        long extendedStart = now + ownership.credit().toNanos();
+        state.nodes().values().forEach(node -> update(leases, node, extendedStart, now));
+        leases.values().forEach(Lease::markRestored);
+        namespaces.put(namespace, new NamespaceLeases(leases, ownership, now));
+    }
+
+    /** Discards the leases of a namespace when this gateway stops being its owner. The new owner creates new leases. */
+    @Override
+    public void demoted(NamespaceName namespace) {
+        namespaces.remove(namespace);
+    }
+
+    @Override
+    public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
+        NamespaceLeases owned = namespaces.get(namespace);
+        if (owned == null) {
+            return; // this gateway does not own the namespace, or no longer serves it
+        }
+        Map<NodeId, Lease> leases = owned.byNode();
+        long now = ticker.read();
+        for (LogEntry entry : entries) {
+            Change change = entry.change();
+            if (change instanceof Change.NodeChanged changed) {
+                update(leases, changed.node(), now, now);
+            } else if (change instanceof Change.NodeRemoved removal) {
+                Optional.ofNullable(leases.remove(removal.node())).ifPresent(lease -> lease.end(now));
+            }
+        }
+    }
+
+    /**
+     * Brings a node's lease up to date with the node's session and status, creating a lease if the session is new.
+     *
+     * @param renewedAt the initial renewal time, used only if a lease is created
+     */
+    private static void update(Map<NodeId, Lease> leases, Node node, long renewedAt, long now) {
+        Lease lease = leases.get(node.id());
+        if (lease == null || !lease.session().equals(node.session())) {
+            Lease fresh = new Lease(node.session(), renewedAt);
+            Optional.ofNullable(leases.put(node.id(), fresh)).ifPresent(replaced -> replaced.end(now));
+            lease = fresh;
+        }
+        lease.setSuspected(node.status() == NodeStatus.SUSPECTED);
+        if (!node.isLive()) {
+            lease.end(now);
+        }
+    }
+
+    /** Returns the leases of a namespace, or null if this gateway is not its owner. */
+    @Nullable
+    NamespaceLeases find(NamespaceName namespace) {
+        return namespaces.get(namespace);
+    }
+
+    /**
+     * Returns the {@link Ticker} time at which this gateway became the namespace's owner, or null if this gateway is
+     * not the owner.
+     */
+    @Nullable
+    Long promotedAt(NamespaceName namespace) {
+        NamespaceLeases owned = namespaces.get(namespace);
+        return owned == null ? null : owned.promotedAt();
+    }
+
+    /** Returns the current {@link Ticker} time. */
+    long now() {
+        return ticker.read();
+    }
+
+    /**
+     * Returns the time since the session's last heartbeat, even if its lease has expired. Returns empty if that time is
+     * not available, for example because another gateway owns the namespace.
+     */
+    public Optional<Duration> timeSinceHeartbeat(NamespaceName namespace, Session session) {
+        return Optional.ofNullable(namespaces.get(namespace))
+                .map(owned -> owned.byNode().get(session.node()))
+                .filter(lease -> lease.session().equals(session))
+                .map(lease -> Duration.ofNanos(lease.heartbeatAge(ticker.read())));
+    }
+
+    /**
+     * Returns the time of the node's last heartbeat, for display. If that time is not available, it is estimated from
+     * the node's status: an active node is assumed to have just sent a heartbeat.
+     */
+    public Instant lastSeen(NamespaceName namespace, Node node, Instant now) {
+        NamespaceLeases owned = namespaces.get(namespace);
+        Lease lease = owned == null ? null : owned.byNode().get(node.id());
+        if (lease != null && lease.session().equals(node.session())) {
+            return now.minusNanos(lease.heartbeatAge(ticker.read()));
+        }
+        Optional<Duration> remoteAge = owned == null ? remoteAges.heartbeatAge(namespace, node.id()) : Optional.empty();
+        if (remoteAge.isPresent() && node.isLive()) {
+            return now.minus(remoteAge.get());
+        }
+        return node.status() == NodeStatus.ACTIVE ? now : node.statusSince();
+    }
+
+    /**
+     * Returns the 99th percentile of the heartbeat ages (times since the last heartbeat) of a namespace's live nodes,
+     * in milliseconds. Returns -1 if there are no live nodes. Scans all leases of the namespace, which takes a few
+     * milliseconds for 10,000 nodes.
+     */
+    public int heartbeatAgeP99Millis(NamespaceName namespace) {
+        long now = ticker.read();
+        long[] ages = StreamSupport.stream(all(namespace).spliterator(), false)
+                .filter(lease -> !lease.hasEnded())
+                .mapToLong(lease -> lease.heartbeatAge(now))
+                .sorted()
+                .toArray();
+        int outliers = ages.length / 100;
+        return ages.length == 0
+                ? -1
+                : (int) Duration.ofNanos(ages[ages.length - 1 - outliers]).toMillis();
+    }
+
+    /**
+     * Returns, for each namespace that this gateway owns, the heartbeat ages above {@code healthyAge} of at most
+     * {@code maxNodes} live nodes. Scans all leases, which can take several milliseconds.
+     */
+    public Map<NamespaceName, Map<NodeId, Duration>> heartbeatAgesAbove(Duration healthyAge, int maxNodes) {
+        Map<NamespaceName, Map<NodeId, Duration>> byNamespace = new HashMap<>();
+        namespaces.forEach((namespace, owned) -> {
+            Map<NodeId, Duration> ages = new HashMap<>();
+            long now = ticker.read();
+            owned.byNode().forEach((node, lease) -> {
+                long age = lease.heartbeatAge(now);
+                if (!lease.hasEnded() && age > healthyAge.toNanos() && ages.size() < maxNodes) {
+                    ages.put(node, Duration.ofNanos(age));
+                }
+            });
+            byNamespace.put(namespace, ages);
+        });
+        return byNamespace;
+    }
+
+    /**
+     * Returns a live view of a namespace's leases, which is empty unless this gateway is the owner. Leases may change
+     * during iteration.
+     */
+    Iterable<Lease> all(NamespaceName namespace) {
+        NamespaceLeases owned = namespaces.get(namespace);
+        return owned == null ? List.of() : owned.byNode().values();
+    }
+}

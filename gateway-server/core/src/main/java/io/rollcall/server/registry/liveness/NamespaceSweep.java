@@ -1,0 +1,251 @@
+package io.rollcall.server.registry.liveness;
+
+import io.rollcall.server.registry.ApplyLeaseVerdicts;
+import io.rollcall.server.registry.LeaseVerdict;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks the leases of one namespace and submits the resulting node status changes. Each periodic check is called a
+ * sweep. If many nodes of the namespace stop sending heartbeats at the same time (a mass failure), a network problem is
+ * more likely than a crash of all those nodes. The nodes are then marked as suspected and only a few expire per sweep,
+ * so that most keep their leases if the network recovers (T5). For example, in a namespace of 40 nodes:
+ *
+ * <ul>
+ *   <li>If 4 nodes are unresponsive, each expires at its timeout.
+ *   <li>If 12 nodes are unresponsive, only one expires per sweep. Normal expiry resumes once fewer than 5 nodes, or
+ *       less than 20% of the live nodes, are unresponsive.
+ * </ul>
+ *
+ * <p>Sweeps run only on the sweeper thread. {@link #massFailure()} and {@link #recentBacklog()} may be called from
+ * any thread.
+ */
+final class NamespaceSweep {
+    private static final Logger log = LoggerFactory.getLogger(NamespaceSweep.class);
+
+    /**
+     * The maximum number of node status changes per commit. All namespaces share the registry's writer thread, so this
+     * limit bounds how long one sweep can delay other namespaces.
+     */
+    static final int MAX_BATCH_SIZE = 64;
+
+    /**
+     * How long after a restart or takeover a backlog of handshakes can postpone expiry. Without this bound, a flood of
+     * connections could keep failed nodes in the list forever.
+     */
+    static final Duration MAX_RECONNECT_TIME = Duration.ofMinutes(5);
+
+    private final NamespaceRegistry namespace;
+    private final Leases leases;
+    private final LeaseRules rules;
+    private final Clock clock;
+    private final BooleanSupplier isClosed;
+    private volatile @Nullable MassFailure massFailure;
+    private volatile @Nullable Long backlogAt;
+    private CompletableFuture<?> pendingCommit = CompletableFuture.completedFuture(null);
+
+    /** @param isClosed whether the gateway is shutting down, in which case the remaining batches are not submitted */
+    NamespaceSweep(
+            NamespaceRegistry namespace, Leases leases, LeaseRules rules, Clock clock, BooleanSupplier isClosed) {
+        this.namespace = namespace;
+        this.leases = leases;
+        this.rules = rules;
+        this.clock = clock;
+        this.isClosed = isClosed;
+    }
+
+    /**
+     * A node status change that is due, and the lease to which it applies. If the change is an expiry, the lease stays
+     * sealed (renewals are blocked) until the commit succeeds or fails.
+     */
+    private record Finding(LeaseVerdict verdict, Lease lease) {
+        boolean expires() {
+            return verdict.kind() == LeaseVerdict.Kind.EXPIRE;
+        }
+
+        /**
+         * Returns whether this status change should still be committed. A node must not be marked as suspected if it
+         * has sent a heartbeat since its lease was checked.
+         */
+        boolean isStillValid() {
+            return verdict.kind() != LeaseVerdict.Kind.SUSPECT || !lease.wasRenewedSinceSuspected();
+        }
+    }
+
+    /** A node that is still listed as live although its last heartbeat is older than the node timeout. */
+    private record Overdue(Node node, Lease lease, long heartbeatAge) {}
+
+    Optional<MassFailure> massFailure() {
+        return Optional.ofNullable(massFailure);
+    }
+
+    /**
+     * Returns a future that completes normally once the status changes from the last sweep have been committed or have
+     * failed.
+     */
+    CompletableFuture<?> whenCommitted() {
+        return pendingCommit.handle((result, failure) -> true);
+    }
+
+    /**
+     * Records that TLS handshakes are waiting for their turn. After a restart or takeover, the nodes that have not sent
+     * a heartbeat yet may be among those waiting, so their timeouts start only when the backlog is over (T4). A
+     * backlog that begins after those nodes have had a whole timeout to reconnect is ignored.
+     */
+    void recordHandshakeBacklog() {
+        Long promotedAt = leases.promotedAt(namespace.name());
+        if (promotedAt == null || leases.now() - promotedAt > MAX_RECONNECT_TIME.toNanos()) {
+            return;
+        }
+        if (rules.isWithinTimeout(promotedAt) || recentBacklog() != null) {
+            backlogAt = leases.now();
+        }
+    }
+
+    /** Returns the monotonic time of the last recorded backlog, or null if that is over a node timeout ago. */
+    @Nullable
+    Long recentBacklog() {
+        Long last = backlogAt;
+        return last != null && rules.isWithinTimeout(last) ? last : null;
+    }
+
+    /** Checks every lease, and submits the resulting status changes to the registry without waiting for the commit. */
+    void sweep() {
+        if (!pendingCommit.isDone()) {
+            return; // the previous sweep is still being committed, so do not add load to a slow store
+        }
+        List<Finding> findings = scan(namespace.state());
+        if (!findings.isEmpty()) {
+            pendingCommit = commitInBatches(findings).whenComplete((settled, failure) -> {
+                if (failure != null) {
+                    log.atWarn()
+                            .addKeyValue("namespace", namespace.name())
+                            .setCause(failure)
+                            .log("{}: failed to commit lease changes; the next sweep will retry", namespace.name());
+                }
+            });
+        }
+    }
+
+    /**
+     * Submits the status changes in batches, each after the previous batch is committed. If a batch fails, the
+     * remaining batches are discarded.
+     */
+    private CompletableFuture<?> commitInBatches(List<Finding> findings) {
+        if (isClosed.getAsBoolean()) {
+            release(findings);
+            return CompletableFuture.completedFuture(null);
+        }
+        List<Finding> batch = findings.subList(0, Math.min(MAX_BATCH_SIZE, findings.size()));
+        List<Finding> rest = findings.subList(batch.size(), findings.size());
+        List<LeaseVerdict> verdicts = batch.stream()
+                .filter(Finding::isStillValid)
+                .map(Finding::verdict)
+                .toList();
+        CompletableFuture<Integer> committed = namespace
+                .submit(new ApplyLeaseVerdicts(verdicts, clock.instant()))
+                .whenComplete((settled, failure) -> release(failure == null ? batch : findings));
+        return rest.isEmpty() ? committed : committed.thenCompose(settled -> commitInBatches(rest));
+    }
+
+    private void release(List<Finding> settled) {
+        settled.stream().filter(Finding::expires).map(Finding::lease).forEach(this::release);
+    }
+
+    /**
+     * Cleans up after an attempt to expire a lease, during which renewals were blocked. If the session is still live in
+     * the registry, allows renewals again. If the session is no longer live, ends the lease.
+     */
+    private void release(Lease lease) {
+        if (namespace.state().live(lease.session()).isPresent()) {
+            lease.unseal();
+        } else {
+            lease.end(leases.now());
+        }
+    }
+
+    private List<Finding> scan(NamespaceState state) {
+        List<Finding> findings = new ArrayList<>();
+        List<Overdue> overdue = new ArrayList<>();
+        int unresponsive = 0;
+        long now = leases.now();
+        Long recentBacklog = recentBacklog();
+        for (Lease lease : leases.all(namespace.name())) {
+            if (rules.canSkip(lease, now)) {
+                continue;
+            }
+            if (lease.isSealed()) {
+                // The lease is still sealed (renewals are blocked) although no expiry is being committed. An earlier
+                // sweep must have failed after sealing the lease.
+                release(lease);
+            }
+            Node node = state.node(lease.session().node()).orElse(null);
+            if (node == null || !node.session().equals(lease.session())) {
+                continue;
+            }
+            unresponsive += node.isLive() && rules.isNearlyOverdue(lease) ? 1 : 0;
+            if (node.isLive() && recentBacklog != null && lease.awaitsFirstHeartbeat()) {
+                rules.evaluateAfterBacklog(node, lease, recentBacklog)
+                        .ifPresent(verdict -> findings.add(new Finding(verdict, lease)));
+            } else if (node.isLive() && rules.isOverdue(lease)) {
+                overdue.add(new Overdue(node, lease, rules.heartbeatAge(lease)));
+            } else {
+                rules.evaluate(node, lease).ifPresent(verdict -> findings.add(new Finding(verdict, lease)));
+            }
+        }
+        updateMassFailure(unresponsive, state.liveCount(), overdue.size());
+        expire(overdue, massFailure == null ? overdue.size() : MassFailure.expiryLimit(state.liveCount()), findings);
+        return findings;
+    }
+
+    private void expire(List<Overdue> overdue, int limit, List<Finding> findings) {
+        overdue.sort(Comparator.comparingLong(Overdue::heartbeatAge).reversed());
+        for (int i = 0; i < overdue.size(); i++) {
+            Overdue candidate = overdue.get(i);
+            (i < limit
+                            ? rules.evaluate(candidate.node(), candidate.lease())
+                            : rules.evaluatePostponed(candidate.node(), candidate.lease()))
+                    .ifPresent(verdict -> findings.add(new Finding(verdict, candidate.lease())));
+        }
+    }
+
+    private void updateMassFailure(int unresponsive, int live, int overdue) {
+        MassFailure current = massFailure;
+        boolean meetsThreshold = MassFailure.meetsThreshold(unresponsive, live);
+        if (current != null && meetsThreshold) {
+            massFailure = current.updated(unresponsive, live, overdue);
+        } else if (current != null) {
+            massFailure = null;
+            log.atInfo()
+                    .addKeyValue("namespace", namespace.name())
+                    .log(
+                            "{}: the mass failure is over, with {} of {} nodes still unresponsive; normal expiry resumes",
+                            namespace.name(),
+                            unresponsive,
+                            live);
+        } else if (meetsThreshold && overdue > 0) {
+            massFailure = new MassFailure(clock.instant(), unresponsive, live, overdue);
+            log.atWarn()
+                    .addKeyValue("namespace", namespace.name())
+                    .log(
+                            "{}: {} of {} nodes stopped sending heartbeats at the same time; they are marked as suspected,"
+                                    + " and at most {} will expire in each periodic lease check",
+                            namespace.name(),
+                            unresponsive,
+                            live,
+                            MassFailure.expiryLimit(live));
+        }
+    }
+}

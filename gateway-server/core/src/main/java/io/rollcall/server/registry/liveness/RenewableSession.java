@@ -1,0 +1,16 @@
+package io.rollcall.server.registry.liveness;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+
+/**
+ * A node session that a heartbeat stream keeps alive. The session's lease is held by the gateway that owns the
+ * namespace, which may be this gateway or another one. Thread-safe.
+ */
+public interface RenewableSession {
+    /**
+     * Records that the heartbeat stream closed while the session was still registered.
+     *
+     * @param lastHeartbeat the {@link Ticker} time of the last heartbeat on the stream
+     */
+    void recordBrokenStream(long lastHeartbeat, long now);
+}

@@ -1,0 +1,159 @@
+package io.rollcall.server.registry.watch;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Ownership;
+import io.rollcall.server.registry.RegistryListener;
+import io.rollcall.server.registry.RegistryStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.ToIntFunction;
+
+/**
+ * A registry listener that sends the changes of each namespace to its watchers. Thread-safe.
+ *
+ * <p>The registry's writer thread only appends changes to a {@link History} buffer and never waits for watchers.
+ * Messages are sent on a thread pool, by one thread at a time per stream, and only when the stream is ready.
+ */
+public final class Feed implements RegistryListener, AutoCloseable {
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(15);
+
+    private final Map<NamespaceName, History> histories = new ConcurrentHashMap<>();
+    private final int maxEntries;
+    private final long maxBytes;
+    private final ToIntFunction<NamespaceName> maxWatchers;
+    private final long idleNanos;
+    private final Executor pool;
+    private final Ticker ticker;
+
+    /**
+     * Creates a feed that retains the latest {@link RegistryStore#RETAINED_ENTRIES} changes of each namespace, up to
+     * {@link RegistryStore#RETAINED_BYTES} bytes. Idle watchers receive a progress notification about every 15 s.
+     *
+     * @param maxWatchers returns the maximum number of watchers for a namespace
+     * @param pool the executor that sends messages; it must accept tasks until the registry is closed
+     */
+    public Feed(ToIntFunction<NamespaceName> maxWatchers, Executor pool, Ticker ticker) {
+        this(
+                RegistryStore.RETAINED_ENTRIES,
+                RegistryStore.RETAINED_BYTES,
+                maxWatchers,
+                PROGRESS_INTERVAL,
+                pool,
+                ticker);
+    }
+
+    public Feed(
+            int maxEntries,
+            long maxBytes,
+            ToIntFunction<NamespaceName> maxWatchers,
+            Duration idle,
+            Executor pool,
+            Ticker ticker) {
+        this.maxEntries = maxEntries;
+        this.maxBytes = maxBytes;
+        this.maxWatchers = maxWatchers;
+        this.idleNanos = idle.toNanos();
+        this.pool = pool;
+        this.ticker = ticker;
+    }
+
+    @Override
+    public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> entries) {
+        histories.put(
+                namespace,
+                new History(
+                        namespace,
+                        state,
+                        entries,
+                        maxEntries,
+                        maxBytes,
+                        () -> maxWatchers.applyAsInt(namespace),
+                        pool));
+    }
+
+    /**
+     * Passes the namespace's current state to its {@link History} when this gateway becomes the namespace's owner. A
+     * new owner starts a new branch of revisions (like a PostgreSQL timeline). Watchers must receive the id of this
+     * branch even if no change has been made on the branch yet.
+     */
+    @Override
+    public void promoted(NamespaceName namespace, NamespaceState state, Ownership ownership) {
+        committed(namespace, state, List.of());
+    }
+
+    /** Closes the remaining watch streams of a namespace that is no longer served, and discards its history. */
+    @Override
+    public void end(NamespaceName namespace) {
+        History history = histories.remove(namespace);
+        if (history != null) {
+            history.close(RefusedException.namespaceNotServed());
+        }
+    }
+
+    @Override
+    public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
+        History history = histories.get(namespace);
+        if (history != null) { // null if the namespace has just been removed
+            history.append(after, entries);
+        }
+    }
+
+    /** Sends a progress notification to idle watchers. Should be called every few seconds. */
+    public void notifyProgress() {
+        notifyProgress(idleNanos);
+    }
+
+    /** Sends a message to every watcher. A watcher that has no pending changes receives a progress notification. */
+    void notifyAllWatchers() {
+        notifyProgress(Long.MIN_VALUE);
+    }
+
+    private void notifyProgress(long minIdleNanos) {
+        long now = ticker.read();
+        histories.values().forEach(history -> history.watchers()
+                .forEach(watcher -> watcher.notifyProgress(now, minIdleNanos)));
+    }
+
+    /** Closes all streams with {@link Refusal#SHUTTING_DOWN} and refuses new watchers. Does not block. */
+    @Override
+    public void close() {
+        RefusedException shuttingDown =
+                Refusal.SHUTTING_DOWN.because("the gateway is shutting down; resume the watch at another gateway");
+        histories.values().forEach(history -> history.close(shuttingDown));
+    }
+
+    /** Returns the executor that sends messages. */
+    public Executor pool() {
+        return pool;
+    }
+
+    /** Adds a watcher. Nothing is sent until the caller invokes {@link Watcher#wake} on the returned subscription. */
+    public Subscription subscribe(NamespaceName namespace, ResumePoint from, WatchSink sink) {
+        Subscription subscription = new Subscription(of(namespace), from, sink, ticker);
+        subscription.start();
+        return subscription;
+    }
+
+    /** Returns the number of watchers of a namespace. */
+    public int watchers(NamespaceName namespace) {
+        History history = histories.get(namespace);
+        return history == null ? 0 : history.watchers().size();
+    }
+
+    /** @throws io.rollcall.server.base.error.RefusedException if this gateway does not serve the namespace */
+    History of(NamespaceName namespace) {
+        History history = histories.get(namespace);
+        if (history == null) {
+            throw Refusal.NOT_PERMITTED.because("the namespace is not served by this gateway");
+        }
+        return history;
+    }
+}

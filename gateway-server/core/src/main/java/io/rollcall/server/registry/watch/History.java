@@ -1,0 +1,241 @@
+package io.rollcall.server.registry.watch;
+
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.threads.CatchAll;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.NamespaceState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A ring buffer of a namespace's latest changes, from which watchers catch up. All watchers share the buffer, and each
+ * keeps only a cursor: the last revision that it has received. For example, a buffer with a capacity of 4 holds
+ * revisions 6 to 9, and has dropped (compacted) the earlier ones:
+ *
+ * <pre>
+ *   a watcher at revision 9   is up to date
+ *   a watcher at revision 6   receives revisions 7, 8 and 9
+ *   a watcher at revision 4   must resync (start again from a snapshot), because revision 5 was dropped
+ * </pre>
+ *
+ * <p>Both the number of changes and their total size are bounded. The oldest changes are dropped first.
+ *
+ * <p>The registry's writer thread calls {@link #append}, which copies a batch of changes into the ring and submits a
+ * single task to the thread pool, regardless of the number of watchers. That task submits one sending task per
+ * {@value #GROUP_SIZE} watchers. Any thread may read the history. The namespace state and the ring are updated
+ * atomically, so a watcher cannot miss a change when switching from a snapshot to the later changes.
+ */
+final class History {
+    private static final Logger log = LoggerFactory.getLogger(History.class);
+
+    private static final int GROUP_SIZE = 32;
+    private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(10);
+
+    private final NamespaceName namespace;
+    private final Executor pool;
+    private final IntSupplier maxWatchers;
+    private final @Nullable LogEntry[] ring;
+    private final long maxBytes;
+    private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isWakeScheduled = new AtomicBoolean();
+
+    private NamespaceState state; // guarded by this, as are the following fields
+    private long compactedRevision;
+    private long bytes;
+    private @Nullable RefusedException closeReason;
+
+    /**
+     * @param entries the most recent changes; the last one has the revision of {@code state}
+     * @param capacity the maximum number of retained changes
+     * @param maxBytes the maximum total size of the retained changes
+     */
+    History(
+            NamespaceName namespace,
+            NamespaceState state,
+            List<LogEntry> entries,
+            int capacity,
+            long maxBytes,
+            IntSupplier maxWatchers,
+            Executor pool) {
+        this.namespace = namespace;
+        this.state = state;
+        this.compactedRevision = state.revision() - entries.size();
+        this.ring = new LogEntry[capacity];
+        this.maxBytes = maxBytes;
+        entries.forEach(this::retain);
+        this.maxWatchers = maxWatchers;
+        this.pool = pool;
+    }
+
+    void append(NamespaceState after, List<LogEntry> entries) {
+        synchronized (this) {
+            long last = state.revision();
+            for (LogEntry entry : entries) {
+                if (entry.revision() != ++last) {
+                    log.atError()
+                            .addKeyValue("namespace", namespace)
+                            .log(
+                                    "the watch history received revision {} but expected {}; all watchers must resync",
+                                    entry.revision(),
+                                    last);
+                    break;
+                }
+                retain(entry);
+            }
+            if (last != after.revision()) {
+                compactTo(after.revision());
+            }
+            state = after;
+        }
+        scheduleWakeAll();
+    }
+
+    /** Schedules a task that sends pending messages to all watchers. Never blocks. */
+    void scheduleWakeAll() {
+        if (isWakeScheduled.compareAndSet(false, true)) {
+            pool.execute(this::wakeAll);
+        }
+    }
+
+    /** Returns the executor that sends messages. */
+    NamespaceName namespace() {
+        return namespace;
+    }
+
+    Executor pool() {
+        return pool;
+    }
+
+    private void retain(LogEntry entry) {
+        compactTo(entry.revision() - ring.length);
+        ring[slot(entry.revision())] = entry;
+        bytes += entry.estimatedBytes();
+        while (bytes > maxBytes) {
+            compactTo(compactedRevision + 1);
+        }
+    }
+
+    private void compactTo(long revision) {
+        // An erasure can skip any number of revisions, so visit each slot at most once.
+        compactedRevision = Math.max(compactedRevision, revision - ring.length);
+        for (; compactedRevision < revision; compactedRevision++) {
+            int oldest = slot(compactedRevision + 1);
+            LogEntry entry = ring[oldest];
+            if (entry != null) {
+                bytes -= entry.estimatedBytes();
+                ring[oldest] = null;
+            }
+        }
+    }
+
+    /**
+     * Sends pending messages to all watchers, with one pool task per group of watchers. A separate task for each
+     * watcher would take about as long to schedule as to run.
+     */
+    private void wakeAll() {
+        isWakeScheduled.set(false); // reset before the loop, so that a concurrent append schedules this method again
+        List<Watcher> group = new ArrayList<>(GROUP_SIZE);
+        for (Watcher watcher : watchers) {
+            if (watcher.signal()) {
+                group.add(watcher);
+            }
+            if (group.size() == GROUP_SIZE) {
+                run(group);
+                group = new ArrayList<>(GROUP_SIZE);
+            }
+        }
+        run(group);
+    }
+
+    private void run(List<Watcher> group) {
+        if (!group.isEmpty()) {
+            pool.execute(() -> group.forEach(this::runOne));
+        }
+    }
+
+    private void runOne(Watcher watcher) {
+        // Catch everything, so that the remaining watchers of the group still run.
+        CatchAll.failureOf(watcher::run).ifPresent(e -> log.atError()
+                .addKeyValue("namespace", namespace)
+                .setCause(e)
+                .log("failed to send to a watcher"));
+    }
+
+    /** Returns the namespace's state as of the latest change in the history. */
+    synchronized NamespaceState state() {
+        return state;
+    }
+
+    /**
+     * Returns the changes after {@code revision}, oldest first.
+     *
+     * @return a list of up to {@code limit} changes, which is empty if {@code revision} is the latest revision. The
+     *     Optional itself is empty if the requested changes are no longer retained.
+     */
+    synchronized Optional<List<LogEntry>> after(long revision, int limit) {
+        if (revision < compactedRevision) {
+            return Optional.empty();
+        }
+        List<LogEntry> entries = new ArrayList<>();
+        for (long next = revision + 1; next <= state.revision() && entries.size() < limit; next++) {
+            entries.add(Objects.requireNonNull(ring[slot(next)]));
+        }
+        return Optional.of(entries);
+    }
+
+    /** Returns whether all changes after the given revision are still retained. */
+    synchronized boolean retainsChangesAfter(long revision) {
+        return revision >= compactedRevision;
+    }
+
+    /**
+     * @throws io.rollcall.server.base.error.RefusedException if the namespace has reached its limit of watchers, or the
+     *     history is closed
+     */
+    synchronized void admit(Watcher watcher) {
+        if (closeReason != null) {
+            throw closeReason;
+        }
+        if (watchers.size() >= maxWatchers.getAsInt()) {
+            throw Refusal.TOO_MANY_WATCHERS
+                    .because("this namespace already has " + watchers.size()
+                            + " open watches (quota-watchers allows "
+                            + maxWatchers.getAsInt() + ")")
+                    .retryAfter(RETRY_WHEN_FULL);
+        }
+        watchers.add(watcher);
+    }
+
+    void release(Watcher watcher) {
+        watchers.remove(watcher);
+    }
+
+    Set<Watcher> watchers() {
+        return watchers;
+    }
+
+    /** Closes all streams with the given refusal, and refuses new watchers. */
+    void close(RefusedException refusal) {
+        synchronized (this) {
+            closeReason = refusal;
+        }
+        watchers.forEach(watcher -> watcher.stop(refusal));
+    }
+
+    private int slot(long revision) {
+        return (int) (revision % ring.length);
+    }
+}

@@ -1,0 +1,237 @@
+package io.rollcall.server.store.audit;
+
+import io.grpc.Attributes;
+import io.rollcall.server.access.auth.IdentityListener;
+import io.rollcall.server.access.auth.LastRefusal;
+import io.rollcall.server.access.auth.LastRefusal.Evidence;
+import io.rollcall.server.access.auth.LastRefusal.Stage;
+import io.rollcall.server.access.auth.LastRefusals;
+import io.rollcall.server.access.cert.HandshakeFailure;
+import io.rollcall.server.access.cert.PresentedCertificate;
+import io.rollcall.server.access.grpc.ConnectionIdentifier;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusalListener;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.store.audit.AuditEvent.Kind;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Audits accepted and refused access: every new connection, the first use of a token on a connection, and every
+ * refusal. Accepted calls are not logged. This class runs on event loops, so it only counts and queues events and never
+ * blocks. It also updates the {@link LastRefusals}, to which the rate limits of the log do not apply.
+ */
+final class AccessAudit implements IdentityListener, RefusalListener {
+    private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(10, 10);
+
+    /**
+     * Limits how many connection and token events are logged individually. The burst size is large because all nodes of
+     * a large namespace may reconnect at the same time.
+     */
+    private static final AuditRateLimiter.Budget CONNECTION_BUDGET = new AuditRateLimiter.Budget(10_000, 20);
+
+    /**
+     * Limits the refusals that repeat for as long as a gateway is cut off from etcd. That gateway refuses the callers
+     * of all namespaces once it is behind, and its peers refuse its pings once its etcd lease has expired.
+     */
+    private static final AuditRateLimiter.Budget OUTAGE_BUDGET =
+            new AuditRateLimiter.Budget(10, 1.0 / 60, Duration.ofMinutes(1));
+
+    /** The refusals that occur before the caller has presented a valid token. Their records omit the token ID. */
+    private static final Set<Refusal> BEFORE_TOKEN = EnumSet.of(
+            Refusal.CERTIFICATE_REQUIRED,
+            Refusal.TOKEN_MISSING,
+            Refusal.TOKEN_MALFORMED,
+            Refusal.TOKEN_EXPIRED,
+            Refusal.TOKEN_INVALID,
+            Refusal.TOKEN_UNBOUND,
+            Refusal.KEYS_UNAVAILABLE,
+            Refusal.METHOD_UNKNOWN);
+
+    /**
+     * The handshake failures that are reported only for a certificate that a CA of the claimed namespace has signed.
+     * The namespace's users may see these failures. The namespace in any other refused certificate may be forged.
+     */
+    private static final Set<HandshakeFailure.Reason> SIGNED_CERTIFICATE_REASONS = EnumSet.of(
+            HandshakeFailure.Reason.CERTIFICATE_EXPIRED,
+            HandshakeFailure.Reason.CERTIFICATE_NOT_YET_VALID,
+            HandshakeFailure.Reason.CERTIFICATE_REVOKED,
+            HandshakeFailure.Reason.CERTIFICATE_BLOCKED,
+            HandshakeFailure.Reason.KEY_NOT_ENROLLED);
+
+    private final AuditTrail trail;
+    private final AuditRateLimiter limiter;
+    private final LastRefusals lastRefusals;
+    private final Clock clock;
+    private final Map<Enum<?>, LongAdder> counts = new ConcurrentHashMap<>();
+
+    AccessAudit(AuditTrail trail, AuditRateLimiter limiter, LastRefusals lastRefusals, Clock clock) {
+        this.trail = trail;
+        this.limiter = limiter;
+        this.lastRefusals = lastRefusals;
+        this.clock = clock;
+    }
+
+    /** Returns the number of times since startup that a call was refused or a handshake failed for this reason. */
+    long count(Enum<?> reason) {
+        return counter(reason).sum();
+    }
+
+    private LongAdder counter(Enum<?> reason) {
+        return counts.computeIfAbsent(reason, absent -> new LongAdder());
+    }
+
+    @Override
+    public void connected(CallIdentity identity) {
+        lastRefusals.passed(identity.caller(), Stage.CERTIFICATE);
+        logAccepted(Kind.CONNECTION, identity);
+    }
+
+    @Override
+    public void tokenAccepted(CallIdentity identity) {
+        lastRefusals.passed(identity.caller(), Stage.TOKEN);
+        logAccepted(Kind.TOKEN, identity);
+    }
+
+    @Override
+    public void tokenRefused(CallIdentity identity, RefusedException reason) {
+        remember(identity, reason);
+    }
+
+    private void remember(CallIdentity identity, RefusedException reason) {
+        lastRefusals.put(identity.caller(), LastRefusal.of(identity, reason, clock.instant()));
+    }
+
+    private void logAccepted(Kind kind, CallIdentity identity) {
+        if (limiter.tryAcquire(kind, identity.namespace(), "ACCEPTED", CONNECTION_BUDGET)) {
+            trail.enqueue(AuditEvent.of(clock.instant(), kind)
+                    .in(identity.namespace())
+                    .by(identity)
+                    .accepted());
+        }
+    }
+
+    @Override
+    public void disconnected(CallIdentity identity, RefusedException cause) {
+        remember(identity, cause);
+        String reason = cause.refusal().name();
+        if (limiter.tryAcquire(Kind.DISCONNECTED, identity.namespace(), reason, CONNECTION_BUDGET)) {
+            AuditEvent event = AuditEvent.of(clock.instant(), Kind.DISCONNECTED).in(identity.namespace());
+            trail.enqueue(withRefusal(event.by(identity), cause));
+        }
+    }
+
+    @Override
+    public void keysFetched(NamespaceName namespace) {
+        trail.enqueue(AuditEvent.of(clock.instant(), Kind.CONFIGURATION)
+                .in(namespace)
+                .with("type", "token_keys")
+                .accepted());
+    }
+
+    @Override
+    public void keysIgnored(NamespaceName namespace, int used, int ignored, List<String> reasons) {
+        trail.enqueue(AuditEvent.of(clock.instant(), Kind.CONFIGURATION)
+                .in(namespace)
+                .with("type", "key_set")
+                .accepted()
+                .with("used", used)
+                .with("ignored", ignored)
+                .with("reasons", reasons.stream().map(AuditEvent::truncate).toList()));
+    }
+
+    @Override
+    public void connectionLimitReached(String port, String address) {
+        counter(Refusal.TOO_MANY_CONNECTIONS).increment();
+        if (limiter.tryAcquire(Kind.CONNECTION, null, Refusal.TOO_MANY_CONNECTIONS.name(), REFUSAL_BUDGET)) {
+            trail.enqueue(AuditEvent.of(clock.instant(), Kind.CONNECTION)
+                    .with("from", address)
+                    .refused(Refusal.TOO_MANY_CONNECTIONS.name())
+                    .with("message", "the " + port + " has reached its limit of open connections"));
+        }
+    }
+
+    /**
+     * Counts a failed TLS handshake, and logs the failure if it was caused by the client certificate. Other handshake
+     * failures are not logged, because they are not security decisions and often come from port scanners.
+     *
+     * <p>The logged event has no namespace field, because the namespace named in a refused certificate cannot be
+     * trusted. However, logging is rate-limited separately for each named namespace, and for certificates that its
+     * CA has signed. A flood of forged certificates therefore cannot suppress the events about signed certificates.
+     */
+    @Override
+    public void handshakeFailed(HandshakeFailure failure) {
+        counter(failure.reason()).increment();
+        PresentedCertificate presented = failure.certificate();
+        NamespaceName claimed = presented == null ? null : presented.claimedNamespace();
+        boolean isSigned = SIGNED_CERTIFICATE_REASONS.contains(failure.reason());
+        if (presented != null) {
+            lastRefusals.put(
+                    presented.claimedCaller(),
+                    new LastRefusal(
+                            Stage.CERTIFICATE,
+                            failure.reason(),
+                            // An unknown client chooses the text of its certificate, and may belong to another tenant.
+                            isSigned ? failure.detail() : "the gateway refused a certificate that names this node",
+                            isSigned ? Evidence.SIGNED : Evidence.CLAIMED,
+                            isSigned ? failure.address() : "",
+                            presented.serial(),
+                            clock.instant()));
+        }
+        String limitedAs = isSigned ? failure.reason().name() : "CERTIFICATE_REFUSED";
+        if (failure.reason().isCertificateFailure()
+                && limiter.tryAcquire(Kind.CERTIFICATE_REFUSED, claimed, limitedAs, REFUSAL_BUDGET)) {
+            AuditEvent event = AuditEvent.of(clock.instant(), Kind.CERTIFICATE_REFUSED)
+                    .with("from", failure.address())
+                    .showTo(isSigned ? claimed : null);
+            if (presented != null) {
+                event.with("claimed", presented.claimedId())
+                        .with("serial", presented.serial())
+                        .with("subject", presented.subject())
+                        .with("issuer", presented.issuer());
+            }
+            trail.enqueue(event.refused(failure.reason().name()).with("message", failure.detail()));
+        }
+    }
+
+    @Override
+    public void onRefused(Attributes connection, String method, RefusedException refusal) {
+        refused(ConnectionIdentifier.identityOf(connection), method, refusal);
+    }
+
+    /** Counts and logs a refused request, which may be a gRPC call or a request in another protocol. */
+    void refused(CallIdentity caller, String method, RefusedException refusal) {
+        Refusal reason = refusal.refusal();
+        counter(reason).increment();
+        // SESSION_ENDED is only the consequence of a removal or of missed heartbeats.
+        if (method.endsWith("/RegisterNode") && reason != Refusal.SESSION_ENDED) {
+            remember(caller, refusal);
+        }
+        // A caller on the peer port has no namespace.
+        boolean isOutage =
+                reason == Refusal.GATEWAY_BEHIND || (reason == Refusal.NOT_PERMITTED && caller.namespace() == null);
+        boolean isWithinBudget = isOutage
+                ? limiter.tryAcquire(Kind.REFUSAL, null, reason.name(), OUTAGE_BUDGET)
+                : limiter.tryAcquire(Kind.REFUSAL, caller.namespace(), reason.name(), REFUSAL_BUDGET);
+        if (isWithinBudget) {
+            CallIdentity identity = BEFORE_TOKEN.contains(reason) ? caller.withoutToken() : caller;
+            AuditEvent event = AuditEvent.of(clock.instant(), Kind.REFUSAL).in(caller.namespace());
+            trail.enqueue(withRefusal(event.by(identity).with("method", method), refusal));
+        }
+    }
+
+    private static AuditEvent withRefusal(AuditEvent event, RefusedException refusal) {
+        event.refused(refusal.refusal().name()).with("message", String.valueOf(refusal.getMessage()));
+        return refusal.diagnosis()
+                .map(diagnosis -> event.with("cause", diagnosis.cause().name()).with("detail", diagnosis.detail()))
+                .orElse(event);
+    }
+}

@@ -1,0 +1,357 @@
+package io.rollcall.server.store.audit;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.access.auth.IdentityListener;
+import io.rollcall.server.access.auth.LastRefusals;
+import io.rollcall.server.access.cert.HandshakeFailure;
+import io.rollcall.server.access.expiry.Lockout;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusalListener;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.reload.ReloadListener;
+import io.rollcall.server.base.threads.SharedTimer;
+import io.rollcall.server.base.threads.ThreadHeartbeat;
+import io.rollcall.server.registry.AuditSink;
+import io.rollcall.server.registry.RegistryListener;
+import io.rollcall.server.store.audit.AuditEvent.Kind;
+import io.rollcall.server.store.sqlite.AuditDatabase;
+import io.rollcall.server.store.sqlite.Database;
+import io.rollcall.server.store.sqlite.SqliteStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The audit log, which has one record for each change and each security decision. The records are rows in SQLite, and
+ * form one hash chain per namespace. Other packages declare listener interfaces for their events, and this class
+ * provides the implementations.
+ *
+ * <pre>
+ *   registry ───────────▶ ChangeAudit ─┐                                          ┌─▶ Events page
+ *   identity, refusals ─▶ AccessAudit ─┤                                          ├─▶ AuditStream
+ *   xDS clients ────────▶ XdsAudit ────┼─▶ AuditTrail ─▶ AuditTables  AuditReader ┼─▶ AuditExport
+ *   reloaded files ─────▶ ReloadAudit ─┤   (queue)            │            ▲      └─▶ LogVerification
+ *   console ───────────────────────────┤                      └─▶ SQLite ──┘
+ *   Checkpoints, AuditRetention ───────┘
+ * </pre>
+ *
+ * <p>While the log cannot be written, the gateway refuses registry changes and console actions. Reads and heartbeats
+ * keep working, because they are not logged when they succeed. This class is thread-safe.
+ */
+public final class Audit implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Audit.class);
+
+    private static final String DISK = "the audit log's disk";
+    private static final Duration FLUSH_PERIOD = Duration.ofMillis(100);
+    private static final Duration RETENTION_PERIOD = Duration.ofSeconds(1);
+    private static final Duration CHECKPOINT_PERIOD = Duration.ofMinutes(5);
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final AuditRateLimiter limiter;
+    private final AuditTrail trail;
+    private final AuditReader reader;
+    private final Checkpoints checkpoints;
+    private final AuditRetention retention;
+    private final ChangeAudit changes;
+    private final AccessAudit access;
+    private final LastRefusals lastRefusals;
+    private final Clock clock;
+    private final FlushMonitor flushes = new FlushMonitor(WRITE_TIMEOUT);
+    private final SharedTimer writer = new SharedTimer("audit-writer");
+    private final SharedTimer changeWriter = new SharedTimer("audit-changes");
+    private final SharedTimer maintenance = new SharedTimer("audit-maintenance");
+
+    /** The database that this class has opened and must close, or null if the database is the embedded store's. */
+    private final @Nullable Database ownDatabase;
+
+    private @Nullable AuditStream stream;
+
+    /** Opens the database, but writes nothing and starts no thread. */
+    Audit(Path dataDir, @Nullable SqliteStore store, AuditSettings settings, Clock clock, Ticker ticker, Alarms alarms)
+            throws IOException {
+        Database database = store == null ? AuditDatabase.open(dataDir) : store.database();
+        String name = store == null ? AuditDatabase.FILE : SqliteStore.FILE;
+        this.ownDatabase = store == null ? database : null;
+        this.limiter = new AuditRateLimiter(clock, ticker);
+        this.trail = new AuditTrail(database, limiter, alarms, clock);
+        this.reader = new AuditReader(database.path());
+        this.checkpoints = new Checkpoints(dataDir, name, trail, reader, alarms, clock);
+        this.retention = new AuditRetention(settings, trail, reader, checkpoints, alarms, clock);
+        this.changes = new ChangeAudit(trail, limiter, clock, store != null);
+        this.lastRefusals = new LastRefusals(clock);
+        this.access = new AccessAudit(trail, limiter, lastRefusals, clock);
+        this.clock = clock;
+        if (store != null) {
+            store.commitThrough(changes::commit);
+        }
+    }
+
+    /**
+     * Opens the log in the gateway's data directory and records the startup.
+     *
+     * @param store the embedded store, whose database then holds the log; empty with any other store. It must be closed
+     *     after the log.
+     * @param clock the wall clock, for timestamps
+     * @param ticker the monotonic clock, for rate limits
+     * @param version the gateway's version
+     * @throws IOException if the log cannot be written; the message includes a remedy
+     */
+    public static Audit open(
+            Path dataDir,
+            Optional<SqliteStore> store,
+            AuditSettings settings,
+            Clock clock,
+            Ticker ticker,
+            String version,
+            Alarms alarms)
+            throws IOException {
+        Audit audit = new Audit(dataDir, store.orElse(null), settings, clock, ticker, alarms);
+        try {
+            if (settings.isStreamed()) {
+                audit.stream = new AuditStream(audit.reader, System.out, dataDir, CLOSE_TIMEOUT);
+            }
+            audit.recordStartup(version);
+        } catch (IOException | RuntimeException | Error e) {
+            try {
+                audit.release();
+            } catch (IOException suppressed) {
+                e.addSuppressed(suppressed);
+            }
+            throw e;
+        }
+        audit.startThreads();
+        return audit;
+    }
+
+    void recordStartup(String version) throws IOException {
+        checkpoints.start(AuditEvent.of(clock.instant(), Kind.GATEWAY_STARTED)
+                .with("version", version)
+                .with("process", ProcessHandle.current().pid()));
+    }
+
+    private void startThreads() {
+        repeat(writer, FLUSH_PERIOD, () -> flushes.run(trail::flushIfDue));
+        repeat(maintenance, RETENTION_PERIOD, () -> maintain(retention::enforce));
+        repeat(maintenance, CHECKPOINT_PERIOD, () -> maintain(checkpoints::writeIfChanged));
+        if (stream != null) {
+            stream.start();
+        }
+    }
+
+    private static void repeat(SharedTimer timer, Duration period, Runnable task) {
+        timer.scheduleWithFixedDelay(
+                () -> ThreadHeartbeat.whileWaitingFor(DISK, task),
+                period.toMillis(),
+                period.toMillis(),
+                TimeUnit.MILLISECONDS);
+    }
+
+    private interface Maintenance {
+        void run() throws IOException;
+    }
+
+    private void maintain(Maintenance task) {
+        try {
+            if (trail.isWritable()) {
+                task.run();
+            }
+        } catch (IOException e) {
+            log.warn("audit log maintenance failed and will be retried: {}", e.getMessage());
+        }
+    }
+
+    /** Returns the writer, for events that have no listener here. */
+    public AuditTrail trail() {
+        return trail;
+    }
+
+    /** Returns the rate limiter for the events that are passed to {@link #trail}. */
+    public AuditRateLimiter limiter() {
+        return limiter;
+    }
+
+    public AuditReader reader() {
+        return reader;
+    }
+
+    Checkpoints checkpoints() {
+        return checkpoints;
+    }
+
+    AuditRetention retention() {
+        return retention;
+    }
+
+    /** Returns the head of the latest checkpoint, in the form that {@code audit verify --head} accepts. */
+    public String head() {
+        return checkpoints.head().toString();
+    }
+
+    /** Returns the sink that records the registry's changes. */
+    public AuditSink changes() {
+        return changes;
+    }
+
+    /**
+     * Starts to mark the log as unwritable whenever a write takes more than five seconds. Call this method only once.
+     *
+     * @return a replacement for {@link #changes} whose writes fail after that time
+     */
+    public AuditSink limitWriteTime() {
+        repeat(changeWriter, FlushMonitor.CHECK_INTERVAL, () -> {
+            if (flushes.check()) {
+                trail.failed(TimeLimitedAuditSink.timedOut(WRITE_TIMEOUT));
+            }
+        });
+        return new TimeLimitedAuditSink(changes, changeWriter, WRITE_TIMEOUT, trail::failed);
+    }
+
+    /** Returns the listener that records when the gateway starts and stops serving a namespace. */
+    public RegistryListener namespaces() {
+        return changes;
+    }
+
+    /** Returns the listener that records new connections and accepted tokens. */
+    public IdentityListener access() {
+        return access;
+    }
+
+    /** Returns the listener that records refused calls, for use by the outermost gRPC server interceptor. */
+    public RefusalListener refusals() {
+        return access;
+    }
+
+    public LastRefusals lastRefusals() {
+        return lastRefusals;
+    }
+
+    /**
+     * Sets a listener to call after each logged event, except for registry changes. The listener receives the event's
+     * namespace, if any, and must not block.
+     */
+    public void onEvent(Consumer<Optional<NamespaceName>> listener) {
+        trail.onEvent(listener);
+    }
+
+    /**
+     * Returns whether the audit log is writable. While the log is unwritable, registry changes are refused and other
+     * audit events wait in a queue. Never blocks.
+     */
+    public boolean isWritable() {
+        return trail.isWritable();
+    }
+
+    /** Returns the number of writes that have failed since startup. Never blocks. */
+    public long failures() {
+        return trail.failures();
+    }
+
+    /**
+     * Returns the number of audit events that were dropped because the queue was full. The count is reset once it has
+     * been written to the audit log.
+     */
+    public long lost() {
+        return trail.lost();
+    }
+
+    /**
+     * Returns the number of calls refused for this reason since startup, including refusals that were not logged
+     * individually because of rate limiting.
+     */
+    public long refusals(Refusal reason) {
+        return access.count(reason);
+    }
+
+    /** Returns the number of handshakes that failed for this reason since startup. */
+    public long handshakeFailures(HandshakeFailure.Reason reason) {
+        return access.count(reason);
+    }
+
+    /** Logs the pending summaries now, so that none of them is dated after a namespace's deletion. Never blocks. */
+    public void flushSummaries() {
+        trail.enqueueGuaranteed(limiter.drainAll());
+    }
+
+    /** Returns the listener that records reloads of configuration files. */
+    public ReloadListener reloads() {
+        return new ReloadAudit(trail, clock);
+    }
+
+    /** Records the likely cause for nodes that were suspected or have failed. Never blocks. */
+    public void recordLockout(Lockout lockout) {
+        List<Integer> nodes = lockout.nodes().stream().map(NodeId::value).toList();
+        trail.enqueue(AuditEvent.of(clock.instant(), AuditEvent.Kind.LIKELY_CAUSE)
+                .in(lockout.namespace())
+                .with("nodes", nodes)
+                .with("status", lockout.status().name().toLowerCase(Locale.ROOT))
+                .with("cause", lockout.cause().code())
+                .with("message", lockout.describe()));
+    }
+
+    /** Returns the listener that records each NACK, which an xDS client sends when it rejects an update. */
+    public NackListener xds() {
+        return new XdsAudit(trail, limiter);
+    }
+
+    /** Returns the progress signals of the audit threads, which the watchdog uses to detect a hung thread. */
+    public List<ThreadHeartbeat> threadHeartbeats() {
+        return List.of(writer.heartbeat(), maintenance.heartbeat());
+    }
+
+    /** Records the shutdown and closes the log. */
+    @Override
+    public void close() throws IOException {
+        if (writer.isShutdown()) {
+            return;
+        }
+        retention.stop();
+        // Do not interrupt the threads, because an interrupt would make a running disk flush fail.
+        writer.shutdown();
+        changeWriter.shutdown();
+        maintenance.shutdown();
+        try {
+            awaitTermination(writer);
+            awaitTermination(changeWriter);
+            awaitTermination(maintenance);
+            trail.flush();
+            changes.finishSummaries();
+            flushSummaries();
+            trail.record(AuditEvent.of(clock.instant(), Kind.GATEWAY_STOPPED));
+            checkpoints.writeIfChanged();
+        } finally {
+            release();
+        }
+    }
+
+    private static void awaitTermination(SharedTimer timer) {
+        try {
+            if (!timer.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                log.warn("{} is still waiting for the disk", timer.heartbeat().name());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Closes the readers before the writer, because only the last connection can merge the write-ahead log. */
+    private void release() throws IOException {
+        try (ownDatabase;
+                reader) {
+            if (stream != null) {
+                stream.close();
+            }
+        }
+    }
+}

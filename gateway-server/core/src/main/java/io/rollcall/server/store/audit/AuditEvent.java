@@ -1,0 +1,240 @@
+package io.rollcall.server.store.audit;
+
+import io.rollcall.server.base.identity.CallIdentity;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.text.Printable;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An audit event that has not been added to its hash chain yet: an ordered set of named fields. Empty values are
+ * omitted. One thread builds an event and then hands it off.
+ *
+ * <p>Values are strings, numbers, booleans, or lists or maps of these. Strings are truncated to
+ * {@value #MAX_STRING_LENGTH} characters and made {@link Printable}, because untrusted callers supply some of them.
+ */
+public final class AuditEvent {
+    /** The scope of the events that no tenant may see. No namespace can have this name. */
+    public static final String GATEWAY_SCOPE = "gateway";
+
+    static final int MAX_STRING_LENGTH = 300;
+    private static final DateTimeFormatter RFC_3339 = DateTimeFormatter.ofPattern(
+                    "uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+
+    private final Instant time;
+    private final Kind kind;
+    private final Map<String, Object> fields = new LinkedHashMap<>();
+    private String chain = Chain.GATEWAY;
+    private @Nullable NamespaceName visibleTo;
+
+    private AuditEvent(Instant time, Kind kind) {
+        this.time = time.truncatedTo(ChronoUnit.MILLIS);
+        this.kind = kind;
+    }
+
+    /**
+     * The event types. Each constant's name is written to the log in lower case with hyphens, so renaming a constant
+     * changes the log's format.
+     */
+    public enum Kind {
+        GATEWAY_STARTED,
+        GATEWAY_STOPPED,
+        /** A backup was restored. */
+        RESTORED,
+        /** The gateway started to serve a namespace. The event records the namespace's revision at that time. */
+        NAMESPACE_OPENED,
+        /** A namespace is no longer served. */
+        NAMESPACE_CLOSED,
+        /** A deleted namespace's nodes and history were erased. The event has the revisions that the erasure used. */
+        NAMESPACE_ERASED,
+        /** The audit log was found to be modified, corrupted or incomplete. */
+        CHAIN_BROKEN,
+        /** The heads of all chains. */
+        CHECKPOINT,
+        /** Retention deleted the oldest records of the chain that contains this event. */
+        RECORDS_DELETED,
+        /** The audit log is writable again after a write failure. */
+        RESUMED,
+        /** Events were dropped because the queue was full. */
+        DROPPED,
+        CHANGE,
+        /**
+         * Registry changes were written to the audit log, but then failed to commit. The event identifies the records
+         * that describe those changes.
+         */
+        NOT_COMMITTED,
+        /** Nodes were suspected or have failed, probably because their credentials had expired or were refused. */
+        LIKELY_CAUSE,
+        REFUSAL,
+        /** A summary of events that were not logged individually because they exceeded a rate limit. */
+        SUMMARY,
+        CONNECTION,
+        /** An open connection was closed because its credentials are no longer valid. */
+        DISCONNECTED,
+        CERTIFICATE_REFUSED,
+        TOKEN,
+        /** An xDS client rejected an update. */
+        NACK,
+        /** A key was enrolled, or a request on the enrollment port was refused. */
+        ENROLLMENT,
+        SIGN_IN,
+        SIGN_OUT,
+        CONSOLE_ACTION,
+        CONFIGURATION;
+
+        private final String logName = name().toLowerCase(Locale.ROOT).replace('_', '-');
+
+        /** Returns the value of the {@code event} field. */
+        public String logName() {
+            return logName;
+        }
+    }
+
+    /** The groups by which the Events page finds records. The names are stored in the table. */
+    public enum Category {
+        CHANGE,
+        ACCESS,
+        REFUSAL,
+        CONFIGURATION,
+        CONSOLE,
+        /** Changes to accounts and API tokens, which a search must find even after a flood of console events. */
+        ACCOUNT,
+        GATEWAY
+    }
+
+    /** Creates an event that happened at the given wall-clock time. */
+    public static AuditEvent of(Instant time, Kind kind) {
+        return new AuditEvent(time, kind).with("time", format(time)).with("event", kind.logName());
+    }
+
+    static String format(Instant time) {
+        return RFC_3339.format(time);
+    }
+
+    /** Assigns the event to a namespace's chain, and lets the namespace's users see it. Null has no effect. */
+    public AuditEvent in(@Nullable NamespaceName namespace) {
+        return namespace == null
+                ? this
+                : inChain(namespace.value()).showTo(namespace).with("namespace", namespace.value());
+    }
+
+    /** Assigns the event to the chain of account changes, from which no tenant can displace it. */
+    public AuditEvent inAccounts() {
+        return inChain(Chain.ACCOUNTS);
+    }
+
+    AuditEvent inChain(String name) {
+        chain = name;
+        return this;
+    }
+
+    /** Lets a namespace's users see the event, regardless of its chain. */
+    AuditEvent showTo(@Nullable NamespaceName namespace) {
+        visibleTo = namespace;
+        return this;
+    }
+
+    /** Adds the caller's identity, address, certificate serial number and token ID. */
+    AuditEvent by(CallIdentity identity) {
+        return with("caller", identity.id())
+                .with("from", identity.address())
+                .with("serial", identity.serial())
+                .with("token", identity.tokenId());
+    }
+
+    public AuditEvent accepted() {
+        return with("outcome", "accepted");
+    }
+
+    /** Records that the audited request was refused. {@code reason} is a stable, machine-readable code. */
+    public AuditEvent refused(String reason) {
+        return with("outcome", "refused").with("reason", reason);
+    }
+
+    public AuditEvent with(String name, Object value) {
+        if (!isEmpty(value)) {
+            fields.put(name, value instanceof String text ? truncate(text) : value);
+        }
+        return this;
+    }
+
+    private static boolean isEmpty(Object value) {
+        if (value instanceof String text) {
+            return text.isEmpty();
+        }
+        return value instanceof List<?> list && list.isEmpty();
+    }
+
+    static String truncate(String text) {
+        return Printable.line(text.length() <= MAX_STRING_LENGTH ? text : text.substring(0, MAX_STRING_LENGTH) + "…");
+    }
+
+    /** Returns the time of the event, truncated to milliseconds as in the log. */
+    Instant time() {
+        return time;
+    }
+
+    String chain() {
+        return chain;
+    }
+
+    Optional<NamespaceName> visibleTo() {
+        return Optional.ofNullable(visibleTo);
+    }
+
+    /** Returns the name of the namespace whose users may see the event, or {@link #GATEWAY_SCOPE}. */
+    String scope() {
+        return visibleTo == null ? GATEWAY_SCOPE : visibleTo.value();
+    }
+
+    /** Returns empty if the Events page does not list the event. */
+    Optional<Category> category() {
+        return Optional.ofNullable(
+                switch (kind) {
+                    case CHANGE, NOT_COMMITTED, LIKELY_CAUSE -> Category.CHANGE;
+                    case CONNECTION, TOKEN, ENROLLMENT ->
+                        fields.containsKey("reason") ? Category.REFUSAL : Category.ACCESS;
+                    case REFUSAL, CERTIFICATE_REFUSED, DISCONNECTED, NACK -> Category.REFUSAL;
+                    case SUMMARY ->
+                        Kind.CHANGE.logName().equals(fields.get("summarized_event"))
+                                ? Category.CHANGE
+                                : Category.REFUSAL;
+                    case CONFIGURATION -> Category.CONFIGURATION;
+                    case SIGN_IN, SIGN_OUT, CONSOLE_ACTION ->
+                        chain.equals(Chain.ACCOUNTS) ? Category.ACCOUNT : Category.CONSOLE;
+                    case GATEWAY_STARTED,
+                            GATEWAY_STOPPED,
+                            RESTORED,
+                            NAMESPACE_OPENED,
+                            NAMESPACE_CLOSED,
+                            NAMESPACE_ERASED,
+                            CHAIN_BROKEN,
+                            RECORDS_DELETED,
+                            RESUMED,
+                            DROPPED -> Category.GATEWAY;
+                    case CHECKPOINT -> null;
+                });
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    boolean hasKind(Kind expected) {
+        return kind == expected;
+    }
+
+    Map<String, Object> fields() {
+        return Collections.unmodifiableMap(fields);
+    }
+}

@@ -1,0 +1,225 @@
+package io.rollcall.server.store.audit;
+
+import io.rollcall.server.store.audit.AuditEvent.Category;
+import io.rollcall.server.store.sqlite.AuditDatabase;
+import io.rollcall.server.store.sqlite.Queries;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+
+/**
+ * Reads the audit tables, also while a gateway writes to them. Every query is short, because SQLite cannot reuse its
+ * write-ahead log while a query is open. Long scans therefore consist of many queries, between which retention may
+ * delete records.
+ *
+ * <p>Thread-safe. Concurrent queries use separate connections, so one tenant's query never waits for another's (I1).
+ */
+public final class AuditReader implements AutoCloseable {
+    private static final int MAX_IDLE_CONNECTIONS = 3;
+    private static final int MAX_BATCH_BYTES = 1 << 20;
+
+    private static final String AFTER_ID = "WHERE id > ? ORDER BY id";
+    private static final String IN_SCOPES = "scope IN " + Queries.LIST + " AND category IN " + Queries.LIST;
+
+    /** Finds the distinct scopes with one index lookup each, instead of scanning the index. */
+    private static final String SELECT_SCOPES = """
+            WITH RECURSIVE found (name) AS (
+              SELECT min(scope) FROM audit_record WHERE category IS NOT NULL
+              UNION ALL
+              SELECT (SELECT min(scope) FROM audit_record WHERE category IS NOT NULL AND scope > name)
+              FROM found WHERE name IS NOT NULL
+            ) SELECT name FROM found WHERE name IS NOT NULL""";
+
+    /** SQLite reads each scope's part of the index only until its entries are too old to be in the result. */
+    static final String SELECT_LISTED = "SELECT id, seq, text, scope, category, number FROM audit_record WHERE id IN"
+            + " (SELECT id FROM audit_record WHERE " + IN_SCOPES
+            + " AND number > ? AND number <= ? AND (number < ? OR scope < ?)"
+            + " ORDER BY number DESC, scope DESC LIMIT ?)";
+
+    static final String SELECT_OLDEST = "SELECT min(number) FROM audit_record WHERE " + IN_SCOPES + " AND number > ?";
+
+    /** Subtracts the pages of all other tables from the pages in use, which avoids reading the audit tables. */
+    private static final String SELECT_DISK_BYTES = """
+            SELECT (page_count - freelist_count) * page_size - (
+              SELECT total((SELECT pgsize FROM dbstat WHERE name = other.name AND aggregate = TRUE))
+              FROM sqlite_schema AS other WHERE tbl_name NOT IN ('audit_record', 'audit_chain')
+            ) FROM pragma_page_count, pragma_freelist_count, pragma_page_size""";
+
+    private static final String SELECT_OVERSTATED_BYTES = """
+            SELECT total(bytes - (SELECT total(length(text)) FROM audit_record WHERE chain = name))
+            FROM audit_chain WHERE name = ?""";
+
+    private final Path database;
+    private final BlockingQueue<Connection> idle = new ArrayBlockingQueue<>(MAX_IDLE_CONNECTIONS);
+    private volatile boolean isClosed;
+
+    AuditReader(Path database) {
+        this.database = database;
+    }
+
+    /** A stored record, whose text may have been tampered with. */
+    record Row(long id, long seq, String text) {
+        private static Row of(ResultSet row) throws SQLException {
+            return new Row(row.getLong(1), row.getLong(2), row.getString(3));
+        }
+    }
+
+    /**
+     * A record that is listed on the Events page.
+     *
+     * @param scope the namespace whose users may see the record, or {@link AuditEvent#GATEWAY_SCOPE}
+     * @param number the record's time in microseconds, raised if necessary to be unique within the scope
+     * @param text the record as JSON
+     */
+    public record ListedRecord(long id, long seq, String text, String scope, Category category, long number) {
+        public static final Comparator<ListedRecord> NEWEST_FIRST = Comparator.comparingLong(ListedRecord::number)
+                .thenComparing(ListedRecord::scope)
+                .reversed();
+
+        /** Returns whether the text is a record that matches its own hash. */
+        public boolean isIntact() {
+            return AuditRecord.parse(text).filter(AuditRecord::isHashValid).isPresent();
+        }
+
+        private static ListedRecord of(ResultSet row) throws SQLException {
+            Category category = Category.valueOf(row.getString(5));
+            return new ListedRecord(
+                    row.getLong(1), row.getLong(2), row.getString(3), row.getString(4), category, row.getLong(6));
+        }
+    }
+
+    /** Receives stored records. No query is open during a call, so the consumer may block. */
+    interface RowConsumer {
+        void accept(Row row) throws IOException;
+    }
+
+    /** Passes all records after the given ID to the consumer in order, including those that are added meanwhile. */
+    void forEachAfter(long id, RowConsumer consumer) throws IOException {
+        List<Row> batch = batch(AFTER_ID, id);
+        while (!batch.isEmpty()) {
+            for (Row row : batch) {
+                consumer.accept(row);
+            }
+            boolean isFull =
+                    batch.stream().mapToLong(row -> row.text().length()).sum() >= MAX_BATCH_BYTES;
+            batch = isFull ? batch(AFTER_ID, batch.get(batch.size() - 1).id()) : List.of();
+        }
+    }
+
+    /** Returns one batch of the log's last records, newest first. */
+    List<Row> newest() throws IOException {
+        return batch("ORDER BY id DESC");
+    }
+
+    /** Returns at most one batch of a chain's first records, oldest first. */
+    List<Row> oldest(String chain, int limit) throws IOException {
+        return batch("WHERE chain = ? ORDER BY seq LIMIT ?", chain, limit);
+    }
+
+    /** Returns the record with the given head, or empty if that record is missing or was modified. */
+    Optional<AuditRecord> find(String chain, ChainHead head) throws IOException {
+        return batch("WHERE chain = ? AND seq = ? LIMIT 1", chain, head.seq()).stream()
+                .flatMap(row -> AuditRecord.parse(row.text()).stream())
+                .filter(record -> record.head().equals(head) && record.isHashValid())
+                .findFirst();
+    }
+
+    Map<String, Chain> chains() throws IOException {
+        return read(Chain::readAll);
+    }
+
+    long lastId() throws IOException {
+        return read(connection -> Queries.number(connection, "SELECT max(id) FROM audit_record"));
+    }
+
+    /** Returns the disk space that the audit tables and their indexes occupy. Reads all other tables. */
+    long diskBytes() throws IOException {
+        return read(connection -> Queries.number(connection, SELECT_DISK_BYTES));
+    }
+
+    /** Returns the amount by which a chain's stored size exceeds the length of its records. Reads the whole chain. */
+    long overstatedBytes(String chain) throws IOException {
+        return read(connection -> Queries.number(connection, SELECT_OVERSTATED_BYTES, chain));
+    }
+
+    /** Returns the scopes that have listed records. */
+    public List<String> scopes() throws IOException {
+        return read(connection -> Queries.strings(connection, SELECT_SCOPES));
+    }
+
+    /**
+     * Returns the newest listed records that precede a position, ordered by descending number and scope. The cost
+     * depends on the limit and on the number of scopes, but not on the size of the log.
+     *
+     * @param after only records with a higher number are returned
+     */
+    public List<ListedRecord> listedBefore(
+            long after, long number, String scope, Collection<String> scopes, Set<Category> categories, int limit)
+            throws IOException {
+        List<ListedRecord> found = read(connection -> Queries.rows(
+                connection, SELECT_LISTED, ListedRecord::of, scopes, categories, after, number, number, scope, limit));
+        found.sort(ListedRecord.NEWEST_FIRST);
+        return found;
+    }
+
+    /** Returns the lowest number above {@code after} of a listed record in the scopes, or 0 if there is none. */
+    public long oldestListed(long after, Collection<String> scopes) throws IOException {
+        return read(
+                connection -> Queries.number(connection, SELECT_OLDEST, scopes, EnumSet.allOf(Category.class), after));
+    }
+
+    /** Returns the records that the SQL clauses select, until their total length reaches the size of a batch. */
+    private List<Row> batch(String clauses, Object... parameters) throws IOException {
+        String sql = "SELECT id, seq, text FROM audit_record " + clauses;
+        AtomicLong bytes = new AtomicLong();
+        Predicate<Row> isLast = row -> bytes.addAndGet(row.text().length()) >= MAX_BATCH_BYTES;
+        return read(connection -> Queries.rowsUntil(connection, sql, Row::of, isLast, parameters));
+    }
+
+    private interface Query<T> {
+        T run(Connection connection) throws SQLException;
+    }
+
+    private <T> T read(Query<T> query) throws IOException {
+        try {
+            Connection pooled = idle.poll();
+            Connection connection = pooled == null ? AuditDatabase.connectReadOnly(database) : pooled;
+            try {
+                return query.run(connection);
+            } finally {
+                if (!idle.offer(connection)) {
+                    connection.close();
+                } else if (isClosed) {
+                    close();
+                }
+            }
+        } catch (SQLException e) {
+            throw new IOException("the audit log in " + database + " cannot be read (" + e.getMessage() + ")", e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        isClosed = true;
+        try {
+            for (Connection connection = idle.poll(); connection != null; connection = idle.poll()) {
+                connection.close();
+            }
+        } catch (SQLException e) {
+            throw new IOException("a connection to " + database + " cannot be closed", e);
+        }
+    }
+}

@@ -1,0 +1,255 @@
+package io.rollcall.server.store.audit;
+
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.base.alarm.Alarm.Subject;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.threads.ThreadHeartbeat;
+import io.rollcall.server.store.audit.AuditEvent.Kind;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes the oldest records of a chain when they expire, or when the log exceeds its size limit. Each chain is
+ * guaranteed an equal share of the limit, and may also use space that other chains leave unused. A chain that stays
+ * within its share never loses records to the size limit.
+ *
+ * <p>Records are deleted in small transactions, so the registry's writer never waits long. Each transaction appends a
+ * {@code records-deleted} record to the same chain, which is the only excuse for a gap that the verifier accepts.
+ *
+ * <p>Used by the thread that writes the {@link Checkpoints}.
+ */
+final class AuditRetention {
+    private static final int BATCH_SIZE = 256;
+
+    /** Expired records are deleted only this often, because each deletion adds a record. */
+    private static final Duration MAX_EXPIRY_PERIOD = Duration.ofHours(1);
+
+    private static final Duration MEASUREMENT_PERIOD = Duration.ofSeconds(10);
+
+    /** The largest ratio of disk space to record length. SQLite merges pages that are less than a third full. */
+    private static final double MAX_OVERHEAD = 4;
+
+    /** Once the log is full, a twentieth of it is deleted, but no more than this. */
+    private static final long MAX_HEADROOM_BYTES = 1 << 20;
+
+    /** The fraction of the size limit above which an alarm is raised for each chain that exceeds its share. */
+    private static final double ALARM_THRESHOLD = 0.9;
+
+    /** Checkpoints grow with the number of chains, so their share is this fixed fraction of the size limit. */
+    private static final double CHECKPOINT_SHARE = 0.1;
+
+    private final AuditSettings settings;
+    private final AuditTrail trail;
+    private final AuditReader reader;
+    private final Checkpoints checkpoints;
+    private final Alarms alarms;
+    private final Clock clock;
+    private Instant expiredAt = Instant.EPOCH;
+    private Instant measuredAt = Instant.EPOCH;
+    private double overhead = 1;
+    private Set<Subject> raised = Set.of();
+    private volatile boolean isStopped;
+
+    AuditRetention(
+            AuditSettings settings,
+            AuditTrail trail,
+            AuditReader reader,
+            Checkpoints checkpoints,
+            Alarms alarms,
+            Clock clock) {
+        this.settings = settings;
+        this.trail = trail;
+        this.reader = reader;
+        this.checkpoints = checkpoints;
+        this.alarms = alarms;
+        this.clock = clock;
+    }
+
+    /** Makes a running {@link #enforce} call return after its current transaction. Thread-safe. */
+    void stop() {
+        isStopped = true;
+    }
+
+    void enforce() throws IOException {
+        Duration expiryPeriod =
+                Collections.min(List.of(MAX_EXPIRY_PERIOD, settings.retention().dividedBy(10)));
+        if (hasElapsed(expiryPeriod, expiredAt)) {
+            deleteExpired();
+            expiredAt = clock.instant();
+        }
+        Collection<Chain> chains = reader.chains().values();
+        long budget = budget(totalBytes(chains));
+        updateAlarms(totalBytes(chains) > budget * ALARM_THRESHOLD ? overShare(chains, budget) : List.of());
+        if (totalBytes(chains) > budget) {
+            shrinkTo(budget - Math.min(budget / 20, MAX_HEADROOM_BYTES));
+        }
+    }
+
+    private boolean hasElapsed(Duration period, Instant since) {
+        return Duration.between(since, clock.instant()).abs().compareTo(period) >= 0;
+    }
+
+    private void deleteExpired() throws IOException {
+        Instant limit = clock.instant().minus(settings.retention());
+        for (Chain chain : reader.chains().values()) {
+            Optional<Chain> remaining = Optional.of(chain);
+            while (remaining.isPresent()) {
+                remaining = deleteBatch(remaining.get(), "age", limit, Long.MAX_VALUE);
+            }
+        }
+    }
+
+    /** Returns the total length of records that fits into the size limit, with their indexes and unused page space. */
+    private long budget(long totalBytes) throws IOException {
+        if (totalBytes * MAX_OVERHEAD > settings.maxBytes() && hasElapsed(MEASUREMENT_PERIOD, measuredAt)) {
+            overhead = Math.max(1, Math.min(MAX_OVERHEAD, (double) reader.diskBytes() / totalBytes));
+            measuredAt = clock.instant();
+        }
+        return (long) (settings.maxBytes() / overhead);
+    }
+
+    private void shrinkTo(long target) throws IOException {
+        for (boolean hasDeleted = true; hasDeleted; ) {
+            hasDeleted = false;
+            Collection<Chain> chains = reader.chains().values();
+            long excess = totalBytes(chains) - target;
+            for (Excess over : excess > 0 ? overShare(chains, target) : List.<Excess>of()) {
+                if (deleteBatch(over.chain(), "size", null, Math.min(excess, over.bytes()))
+                        .isPresent()) {
+                    hasDeleted = true;
+                    break;
+                }
+            }
+        }
+    }
+
+    /** The number of bytes by which a chain exceeds its share. */
+    private record Excess(Chain chain, long bytes) {}
+
+    /** Returns the chains that exceed their share of the budget, the largest excess first. */
+    private static List<Excess> overShare(Collection<Chain> chains, long budget) {
+        List<Chain> others = chains.stream()
+                .filter(chain -> !chain.name().equals(Chain.CHECKPOINTS))
+                .toList();
+        long checkpointShare = Math.min(totalBytes(chains) - totalBytes(others), (long) (budget * CHECKPOINT_SHARE));
+        long share = (budget - checkpointShare) / Math.max(1, others.size());
+        return chains.stream()
+                .map(chain -> new Excess(
+                        chain, chain.bytes() - (chain.name().equals(Chain.CHECKPOINTS) ? checkpointShare : share)))
+                .filter(excess -> excess.bytes() > 0)
+                .sorted(Comparator.comparingLong(Excess::bytes).reversed())
+                .toList();
+    }
+
+    private static long totalBytes(Collection<Chain> chains) {
+        return chains.stream().mapToLong(Chain::bytes).sum();
+    }
+
+    /**
+     * Deletes one batch of a chain's oldest records. Damaged records are reported first, because their deletion would
+     * hide the damage from the verifier.
+     *
+     * @param before the time of the oldest record to keep, or null to delete records of any age
+     * @param wantedBytes the total length after which no further records are deleted
+     * @return the chain without the deleted records, or empty if nothing was deleted
+     */
+    private Optional<Chain> deleteBatch(Chain chain, String reason, @Nullable Instant before, long wantedBytes)
+            throws IOException {
+        ThreadHeartbeat.reportProgress();
+        List<AuditReader.Row> batch = new ArrayList<>();
+        long freedBytes = 0;
+        for (AuditReader.Row row : isStopped ? List.<AuditReader.Row>of() : reader.oldest(chain.name(), BATCH_SIZE)) {
+            AuditRecord record = AuditRecord.parse(row.text()).orElse(null);
+            boolean isLatestCheckpoint = chain.name().equals(Chain.CHECKPOINTS)
+                    && row.seq() >= checkpoints.head().seq();
+            boolean isTooYoung = before != null && record != null && !record.isBefore(before);
+            if (freedBytes >= wantedBytes || isLatestCheckpoint || isTooYoung) {
+                break;
+            }
+            batch.add(row);
+            // The record of an earlier deletion frees no space, because the record of this deletion replaces it.
+            freedBytes += record != null && record.hasKind(Kind.RECORDS_DELETED)
+                    ? 0
+                    : row.text().length();
+        }
+        if (freedBytes == 0 && batch.size() < BATCH_SIZE) {
+            return Optional.empty();
+        }
+        ChainHead last = headOf(batch.get(batch.size() - 1));
+        long bytes = batch.stream().mapToLong(row -> row.text().length()).sum();
+        if (!isIntact(chain, batch)) {
+            checkpoints.reportDamage(
+                    chain.name(),
+                    "some of the records " + (chain.deletedSeq() + 1) + " to " + last.seq() + " of chain "
+                            + chain.name() + " were missing or modified when retention deleted them");
+            // Records that were deleted by hand would otherwise count toward the chain's share permanently.
+            bytes += reader.overstatedBytes(chain.name());
+        }
+        AuditEvent deletion = AuditEvent.of(clock.instant(), Kind.RECORDS_DELETED)
+                .inChain(chain.name())
+                .with("first_seq", batch.get(0).seq())
+                .with("last_seq", last.seq())
+                .with("last_hash", last.hash())
+                .with("limit", reason);
+        trail.delete(deletion, last.seq(), bytes);
+        return Optional.of(chain.afterDeleting(last.seq(), bytes));
+    }
+
+    /** Returns whether the batch has valid records that continue from the chain's last deleted record. */
+    private static boolean isIntact(Chain chain, List<AuditReader.Row> batch) {
+        long seq = chain.deletedSeq();
+        String previousHash = null;
+        for (AuditReader.Row row : batch) {
+            AuditRecord record = AuditRecord.parse(row.text())
+                    .filter(AuditRecord::isHashValid)
+                    .orElse(null);
+            if (record == null
+                    || record.seq() != seq + 1
+                    || (previousHash != null && !record.prev().equals(previousHash))) {
+                return false;
+            }
+            seq = row.seq();
+            previousHash = record.hash();
+        }
+        return true;
+    }
+
+    private static ChainHead headOf(AuditReader.Row row) {
+        return new ChainHead(
+                row.seq(), AuditRecord.parse(row.text()).map(AuditRecord::hash).orElse(ChainHead.NONE.hash()));
+    }
+
+    /** The alarm omits the size of a share, from which a tenant could compute the number of namespaces (I1). */
+    private void updateAlarms(List<Excess> overShare) {
+        Set<Subject> current = new HashSet<>();
+        for (Excess excess : overShare) {
+            String chain = excess.chain().name();
+            Subject subject = NamespaceName.parse(chain)
+                    .map(namespace -> Subject.of(AlarmType.AUDIT_SHARE, namespace))
+                    .orElse(Subject.of(AlarmType.AUDIT_SHARE));
+            if (current.add(subject)) {
+                alarms.raise(
+                        subject,
+                        "the audit records of " + chain + " exceed their share of audit-max-size",
+                        "the oldest of these records are deleted earlier than audit-retention specifies;"
+                                + " other records are not affected",
+                        "raise audit-max-size, or look on the Events page for the caller that generates the most"
+                                + " events; to keep the old records, save them with rollcall-gateway audit export");
+            }
+        }
+        raised.stream().filter(subject -> !current.contains(subject)).forEach(alarms::clear);
+        raised = current;
+    }
+}

@@ -1,0 +1,122 @@
+package io.rollcall.server.store.audit;
+
+import io.rollcall.server.base.system.OwnerOnly;
+import io.rollcall.text.Printable;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies committed records to standard output, for log collectors. A thread of its own reads the records from the
+ * table, so a blocked pipe delays only this thread, and the table serves as the buffer.
+ *
+ * <p>The ID of the last copied record is saved in a file, and the next start continues from there. A crash can
+ * therefore repeat records, but does not lose them. Records that retention deletes before they were copied are reported
+ * in the gateway's log.
+ */
+final class AuditStream implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(AuditStream.class);
+
+    static final String POSITION_FILE = "audit-stdout.position";
+    private static final long POLL_MILLIS = 100;
+
+    private final AuditReader reader;
+    private final PrintStream out;
+    private final Path positionFile;
+    private final Duration closeTimeout;
+    private final Thread thread = new Thread(this::run, "audit-stdout");
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile long position;
+
+    /**
+     * Must be called before the startup is recorded, because a stream without a saved position begins after the log's
+     * current end.
+     *
+     * @param closeTimeout how long {@link #close} waits for the remaining records to be copied
+     */
+    AuditStream(AuditReader reader, PrintStream out, Path dataDir, Duration closeTimeout) throws IOException {
+        this.reader = reader;
+        this.out = out;
+        this.positionFile = dataDir.resolve(POSITION_FILE);
+        this.closeTimeout = closeTimeout;
+        OwnerOnly.createFile(positionFile);
+        String saved =
+                Files.readString(positionFile, StandardCharsets.ISO_8859_1).strip();
+        position = Math.min(reader.lastId(), saved.matches("\\d{1,18}") ? Long.parseLong(saved) : Long.MAX_VALUE);
+        savePosition();
+    }
+
+    void start() {
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void run() {
+        try {
+            boolean isFailing = false;
+            for (boolean isLast = false; !isLast; ) {
+                isLast = closed.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+                try {
+                    copyNewRecords();
+                    isFailing = false;
+                } catch (IOException e) {
+                    if (!isFailing) {
+                        log.error("audit records are not being streamed: {}", e.getMessage());
+                    }
+                    isFailing = true;
+                    isLast |= out.checkError(); // a PrintStream never recovers from an error
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void copyNewRecords() throws IOException {
+        long before = position;
+        reader.forEachAfter(position, row -> {
+            if (row.id() > position + 1) {
+                log.warn(
+                        "{} audit records were deleted before they could be written to standard output; check that"
+                                + " the log collector keeps up",
+                        row.id() - position - 1);
+            }
+            out.println(Printable.line(row.text()));
+            if (out.checkError()) {
+                throw new IOException("standard output cannot be written; streaming resumes after a restart");
+            }
+            position = row.id();
+        });
+        if (position != before) {
+            savePosition();
+        }
+    }
+
+    /** Overwrites the file in place with a number of fixed width, so that a crash cannot leave the file empty. */
+    private synchronized void savePosition() throws IOException {
+        Files.writeString(positionFile, String.format(Locale.ROOT, "%018d\n", position), StandardOpenOption.WRITE);
+    }
+
+    @Override
+    public void close() throws IOException {
+        closed.countDown();
+        try {
+            thread.join(closeTimeout.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (thread.isAlive()) {
+            log.warn("standard output is blocked; the remaining audit records are streamed after the next start");
+            savePosition();
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.rollcall.server.store.audit;
+
+import io.rollcall.server.store.audit.AuditEvent.Category;
+import io.rollcall.server.store.audit.AuditEvent.Kind;
+import io.rollcall.server.store.sqlite.Queries;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Writes to the audit tables on one connection. All methods must be called in a transaction.
+ *
+ * <pre>
+ *   audit_record   id                        the order of all records
+ *                  chain, seq                the record's place in its hash chain
+ *                  scope, category, number   the record's place on the Events page; an unlisted record has no category
+ *                  text                      the {@link AuditRecord}, which is the only column that is evidence
+ *   audit_chain    one row for each {@link Chain}
+ * </pre>
+ *
+ * <p>An instance caches the state of the chains. After a failed transaction, it is discarded with its connection. Not
+ * thread-safe.
+ */
+final class AuditTables {
+    private final Connection connection;
+    private final PreparedStatement insertRecord;
+    private final PreparedStatement putChain;
+    private final Map<String, Chain> chains;
+
+    /** The number of the last event in each scope. A scope is loaded when it is first used. */
+    private final Map<String, Long> lastNumbers = new HashMap<>();
+
+    private long lastId;
+
+    AuditTables(Connection connection) throws SQLException {
+        this.connection = connection;
+        insertRecord = connection.prepareStatement("INSERT INTO audit_record"
+                + " (id, chain, seq, scope, category, number, text) VALUES (?, ?, ?, ?, ?, ?, ?)");
+        putChain = connection.prepareStatement(
+                "INSERT OR REPLACE INTO audit_chain (name, seq, hash, deleted_seq, bytes) VALUES (?, ?, ?, ?, ?)");
+        chains = Chain.readAll(connection);
+        lastId = Queries.number(connection, "SELECT max(id) FROM audit_record");
+    }
+
+    /** The place of a record in the log ({@code id}) and in its chain ({@code head}). */
+    record Position(long id, ChainHead head) {}
+
+    boolean uses(Connection other) {
+        return connection == other;
+    }
+
+    long lastId() {
+        return lastId;
+    }
+
+    /** Appends each event to its chain, and returns the positions of the new records. */
+    List<Position> append(List<AuditEvent> events) throws SQLException, IOException {
+        List<Position> positions = new ArrayList<>(events.size());
+        Map<String, Chain> changed = new HashMap<>();
+        for (AuditEvent event : events) {
+            Chain chain = insert(event.hasKind(Kind.CHECKPOINT) ? event.with("heads", heads()) : event);
+            changed.put(chain.name(), chain);
+            positions.add(new Position(lastId, chain.head()));
+        }
+        for (Chain chain : changed.values()) {
+            Queries.update(
+                    putChain, chain.name(), chain.head().seq(), chain.head().hash(), chain.deletedSeq(), chain.bytes());
+        }
+        return positions;
+    }
+
+    private Chain insert(AuditEvent event) throws SQLException, IOException {
+        Chain before = chains.computeIfAbsent(event.chain(), Chain::empty);
+        String text = AuditRecord.format(before.name(), before.head(), event.fields());
+        Chain after = before.afterAppending(text);
+        chains.put(after.name(), after);
+        String category = event.category().map(Category::name).orElse(null);
+        Queries.update(
+                insertRecord, ++lastId, after.name(), after.head().seq(), event.scope(), category, number(event), text);
+        return after;
+    }
+
+    private Map<String, String> heads() {
+        Map<String, String> heads = new TreeMap<>();
+        chains.forEach((name, chain) -> heads.put(name, chain.head().toString()));
+        heads.remove(Chain.CHECKPOINTS);
+        return heads;
+    }
+
+    /**
+     * Returns the event's time in microseconds, raised if necessary so that the numbers of a scope strictly increase.
+     * The number depends on no other scope, so it reveals nothing about other tenants (I1).
+     */
+    private long number(AuditEvent event) throws SQLException {
+        Long last = lastNumbers.get(event.scope());
+        if (last == null) {
+            last = Queries.number(
+                    connection,
+                    "SELECT max(number) FROM audit_record WHERE scope = ? AND category IN " + Queries.LIST,
+                    event.scope(),
+                    EnumSet.allOf(Category.class));
+        }
+        long number = Math.max(last + 1, event.time().toEpochMilli() * 1_000);
+        lastNumbers.put(event.scope(), number);
+        return number;
+    }
+
+    /** Deletes the oldest records of a chain. The same transaction must then append the record of the deletion. */
+    void delete(String chain, long lastSeq, long bytes) throws SQLException {
+        Queries.execute(connection, "DELETE FROM audit_record WHERE chain = ? AND seq <= ?", chain, lastSeq);
+        chains.put(chain, chains.computeIfAbsent(chain, Chain::empty).afterDeleting(lastSeq, bytes));
+    }
+
+    /** Removes records from the Events page. They remain in the log. */
+    void unlist(long firstId, long lastUnlistedId) throws SQLException {
+        Queries.execute(
+                connection,
+                "UPDATE audit_record SET category = NULL WHERE id BETWEEN ? AND ?",
+                firstId,
+                lastUnlistedId);
+    }
+}

@@ -1,0 +1,53 @@
+package io.rollcall.server.store.audit;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The state of one hash chain, as stored in the table {@code audit_chain}. Each namespace has a chain with its own
+ * name, so that its oldest records can be deleted without affecting another tenant. The names of the other chains start
+ * with an underscore, which no namespace name contains.
+ *
+ * @param deletedSeq the number of the last record that retention has deleted, or 0 if there is none
+ * @param bytes the total length of the chain's remaining records
+ */
+record Chain(String name, ChainHead head, long deletedSeq, long bytes) {
+    /** The chain of restores, and of administrators' changes to accounts and API tokens. No tenant can add to it. */
+    static final String ACCOUNTS = "_accounts";
+
+    /** The chain of checkpoints, each of which lists the heads of all other chains. */
+    static final String CHECKPOINTS = "_checkpoints";
+
+    /** The chain of all other records that belong to no namespace. */
+    static final String GATEWAY = "_gateway";
+
+    static Chain empty(String name) {
+        return new Chain(name, ChainHead.NONE, 0, 0);
+    }
+
+    /** Reads all chains, by name. */
+    static Map<String, Chain> readAll(Connection connection) throws SQLException {
+        Map<String, Chain> chains = new TreeMap<>();
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT name, seq, hash, deleted_seq, bytes FROM audit_chain")) {
+            while (row.next()) {
+                ChainHead head = new ChainHead(row.getLong(2), row.getString(3));
+                chains.put(row.getString(1), new Chain(row.getString(1), head, row.getLong(4), row.getLong(5)));
+            }
+        }
+        return chains;
+    }
+
+    Chain afterAppending(String record) {
+        ChainHead next = new ChainHead(head.seq() + 1, AuditRecord.hashOf(record));
+        return new Chain(name, next, deletedSeq, bytes + record.length());
+    }
+
+    Chain afterDeleting(long lastSeq, long deletedBytes) {
+        return new Chain(name, head, lastSeq, bytes - deletedBytes);
+    }
+}

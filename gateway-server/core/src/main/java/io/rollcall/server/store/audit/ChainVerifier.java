@@ -1,0 +1,215 @@
+package io.rollcall.server.store.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.server.store.audit.AuditEvent.Kind;
+import io.rollcall.text.Printable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies the hash chains of an audit log, whose records it receives in order. Each record must continue its chain,
+ * and each checkpoint must list the heads that the chains have at that point.
+ *
+ * <p>Records may be missing only if a {@code records-deleted} record of their chain covers them. That record comes
+ * later, so gaps are judged at the end. A gap may also appear in the middle of a chain, if a running gateway deletes
+ * records while they are being read.
+ *
+ * <p>The hash chains by themselves cannot reveal that the latest records were removed, or that all records after some
+ * point were rewritten with recomputed hashes. To detect these attacks, pass the head of a checkpoint that was saved
+ * outside the log.
+ *
+ * <p>Each instance is used only once, by a single thread.
+ */
+final class ChainVerifier {
+    private final @Nullable ChainHead savedHead;
+    private final boolean isTail;
+    private final Map<String, ChainState> chains = new TreeMap<>();
+    private @Nullable String fault;
+    private ChainHead lastCheckpoint = ChainHead.NONE;
+    private String lastRecord = "the start of the log";
+    private boolean isSavedHeadSeen;
+    private long records;
+
+    /** @param savedHead a checkpoint that the log must contain, or null to skip this check */
+    ChainVerifier(@Nullable ChainHead savedHead) {
+        this(savedHead, false);
+    }
+
+    private ChainVerifier(@Nullable ChainHead savedHead, boolean isTail) {
+        this.savedHead = savedHead;
+        this.isTail = isTail;
+    }
+
+    /** Returns a verifier for the last records of a log, among which a chain may start with any record. */
+    static ChainVerifier ofTail() {
+        return new ChainVerifier(null, true);
+    }
+
+    private static final class ChainState {
+        private ChainHead head = ChainHead.NONE;
+
+        /** The first record after the latest gap, and the number of records from there on. */
+        private @Nullable AuditRecord first;
+
+        private long records;
+
+        /** A warning about the latest damage that the gateway has recorded in this chain. */
+        private @Nullable String warning;
+
+        /** The latest gap, from the number of its first record to the head that follows from its last record. */
+        private long missingFrom;
+
+        private ChainHead missingTo = ChainHead.NONE;
+
+        /** The last record that was deleted according to the chain's {@code records-deleted} records. */
+        private ChainHead deletedTo = ChainHead.NONE;
+
+        private long lastDeletionSeq;
+    }
+
+    /** Verifies the next record. {@link #fault} returns the result. */
+    void accept(String text) {
+        AuditRecord record = AuditRecord.parse(text).orElse(null);
+        if (record == null) {
+            fail("the entry after " + lastRecord + " is not a valid audit record");
+        } else if (!record.isHashValid()) {
+            fail(record + " was edited: its hash does not match its content");
+        } else if (fault == null) {
+            try {
+                accept(record);
+            } catch (IOException e) {
+                fail(record + " is not valid JSON");
+            }
+        }
+    }
+
+    private void accept(AuditRecord record) throws IOException {
+        ChainState chain = advance(record.chain(), record.previousHead(), record);
+        chain.head = record.head();
+        chain.first = chain.first == null ? record : chain.first;
+        chain.records++;
+        records++;
+        lastRecord = record.toString();
+        if (record.hasKind(Kind.RECORDS_DELETED)) {
+            acceptDeletion(record, chain);
+        } else if (record.hasKind(Kind.CHAIN_BROKEN)) {
+            chain.warning = "Warning: " + record + " reports earlier damage: "
+                    + Printable.line(record.json().path("message").asText());
+        } else if (record.hasKind(Kind.CHECKPOINT) && record.chain().equals(Chain.CHECKPOINTS)) {
+            record.checkpointHeads().forEach((name, head) -> advance(name, head, record));
+            lastCheckpoint = record.head();
+        }
+        if (savedHead != null && record.chain().equals(Chain.CHECKPOINTS) && record.seq() == savedHead.seq()) {
+            isSavedHeadSeen = true;
+            if (!record.head().equals(savedHead)) {
+                fail("the log was rewritten: checkpoint " + record.seq() + " does not have the hash given in --head");
+            }
+        }
+    }
+
+    /** Checks that a chain has the head that {@code witness} states, or notes the gap up to that head. */
+    private ChainState advance(String name, ChainHead expected, AuditRecord witness) {
+        boolean isStartOfTail = isTail && !chains.containsKey(name);
+        ChainState chain = chains.computeIfAbsent(name, absent -> new ChainState());
+        if (expected.seq() < chain.head.seq()) {
+            fail(witness + " is out of order: it comes after record " + chain.head.seq() + " of chain " + name);
+        } else if (expected.seq() == chain.head.seq() && !expected.equals(chain.head)) {
+            fail("record " + expected.seq() + " of chain " + name + " does not have the hash that " + witness
+                    + " states");
+        } else if (expected.seq() > chain.head.seq() && !isStartOfTail) {
+            if (chain.missingTo.seq() < chain.head.seq() || chain.missingFrom == 0) {
+                chain.missingFrom = chain.head.seq() + 1;
+            }
+            chain.missingTo = expected;
+            // A forged deletion could leave the oldest records in place, so that the chain seems to be complete.
+            chain.first = null;
+            chain.records = 0;
+        }
+        chain.head = expected;
+        return chain;
+    }
+
+    private void acceptDeletion(AuditRecord record, ChainState chain) throws IOException {
+        JsonNode fields = record.json();
+        long first = fields.path("first_seq").asLong();
+        long last = fields.path("last_seq").asLong();
+        // A gap after the previous deletion's record may have contained the records of further deletions.
+        boolean skipsRecords = chain.missingTo.seq() < chain.lastDeletionSeq && first != chain.deletedTo.seq() + 1;
+        if (skipsRecords || last >= record.seq()) {
+            fail(record + " states a deletion that does not continue the chain's earlier deletions");
+        }
+        chain.lastDeletionSeq = record.seq();
+        chain.deletedTo = new ChainHead(last, fields.path("last_hash").asText());
+    }
+
+    private void fail(String problem) {
+        fault = fault == null ? problem : fault;
+    }
+
+    /** Returns the first fault, or empty if the log is intact. Must be called after the last record. */
+    Optional<String> fault() {
+        chains.forEach((name, chain) -> {
+            if (chain.missingTo.seq() > chain.deletedTo.seq()) {
+                long from = Math.max(chain.missingFrom, chain.deletedTo.seq() + 1);
+                fail("chain " + name + " lacks the records " + from + " to " + chain.missingTo.seq()
+                        + ", and their deletion was not recorded");
+            } else if (chain.missingTo.seq() == chain.deletedTo.seq() && !chain.missingTo.equals(chain.deletedTo)) {
+                fail("chain " + name + " does not continue from the hash of its last deleted record");
+            }
+        });
+        if (savedHead != null && !isSavedHeadSeen) {
+            fail(
+                    savedHead.seq() > lastCheckpoint.seq()
+                            ? "the log may have been truncated: its last checkpoint is " + lastCheckpoint.seq()
+                                    + ", but --head refers to checkpoint " + savedHead.seq()
+                            : "checkpoint " + savedHead.seq()
+                                    + " is no longer retained, so it cannot be compared with --head");
+        }
+        if (records == 0 && !isTail) {
+            fail("the log has no records");
+        }
+        return Optional.ofNullable(fault);
+    }
+
+    /** Returns the head of the last checkpoint. */
+    ChainHead head() {
+        return lastCheckpoint;
+    }
+
+    long records() {
+        return records;
+    }
+
+    /**
+     * Returns a sentence for each chain that states where its unbroken history begins. A warning follows if the gateway
+     * has recorded damage, because retention or a new log may have removed all other evidence of that damage.
+     */
+    List<String> summaries() {
+        List<String> summaries = new ArrayList<>();
+        chains.forEach((name, chain) -> {
+            if (chain.first != null) {
+                String deleted = chain.deletedTo.seq() == 0
+                        ? ""
+                        : "; retention deleted its records up to " + chain.deletedTo.seq() + ", as recorded in the log";
+                summaries.add(String.format(
+                        Locale.ROOT,
+                        "Chain %s starts at record %d (%s) and has %,d records%s",
+                        name,
+                        chain.first.seq(),
+                        chain.first.time(),
+                        chain.records,
+                        deleted));
+            }
+            if (chain.warning != null) {
+                summaries.add(chain.warning);
+            }
+        });
+        return summaries;
+    }
+}

@@ -1,0 +1,97 @@
+package io.rollcall.server.store.audit;
+
+import io.rollcall.server.base.identity.Incarnation;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
+import io.rollcall.server.registry.Bootstrap;
+import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.LogEntry;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.SessionEnd;
+import io.rollcall.server.registry.leader.LeaderRegister;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts a registry change to audit log fields, with enough detail to follow a namespace's history. A node's address
+ * is included, but its metadata and capabilities are not.
+ *
+ * <pre>
+ * {"revision":7,"epoch":1,"node":3,"incarnation":8831,"status":"failed","ended":"expired","ended_incarnation":8831}
+ * {"revision":8,"epoch":1,"term":4,"leader":2,"leader_incarnation":5310}
+ * </pre>
+ */
+public final class ChangeFields {
+    private final Map<String, Object> fields = new LinkedHashMap<>();
+
+    private ChangeFields() {}
+
+    public static Map<String, Object> of(LogEntry entry) {
+        ChangeFields fields = new ChangeFields();
+        fields.put("revision", entry.revision());
+        fields.put("epoch", entry.epoch());
+        Change change = entry.change();
+        if (change instanceof Change.NodeChanged changed) {
+            fields.node(changed.node());
+            changed.ended().ifPresent(fields::ended);
+        } else if (change instanceof Change.NodeRemoved removal) {
+            fields.put("node", removal.node().value());
+            fields.put("status", "removed");
+            removal.ended().ifPresent(fields::ended);
+        } else if (change instanceof Change.LeaderChanged changed) {
+            fields.leader(changed.leader());
+        } else if (change instanceof Change.BootstrapChanged changed) {
+            fields.bootstrap(changed.bootstrap());
+        } else {
+            throw new IllegalStateException("unknown change " + change.getClass());
+        }
+        return fields.fields;
+    }
+
+    private void node(Node node) {
+        put("node", node.id().value());
+        put("incarnation", number(node.session().incarnation()));
+        put("status", lowerCaseName(node.status()));
+        put("address", AuditEvent.truncate(node.details().address()));
+        put("joining", node.role().isJoining() ? true : null);
+        put("leader_ineligible", node.role().isLeaderEligible() ? null : true);
+    }
+
+    private void leader(LeaderRegister leader) {
+        put("term", leader.term());
+        Session current = leader.leader();
+        put("leader", current == null ? null : current.node().value());
+        put("leader_incarnation", current == null ? null : number(current.incarnation()));
+        NodeId claimant = leader.conflict() == null ? null : leader.conflict().claimant();
+        put("conflict_with", claimant == null ? null : claimant.value());
+    }
+
+    private void bootstrap(Bootstrap bootstrap) {
+        Session bootstrapNode = bootstrap.bootstrapNode();
+        put(
+                "bootstrap_node",
+                bootstrapNode == null ? null : bootstrapNode.node().value());
+        put("confirmed", bootstrap.confirmed());
+    }
+
+    private void ended(SessionEnd end) {
+        put("ended", lowerCaseName(end.reason()));
+        put("ended_incarnation", number(end.incarnation()));
+    }
+
+    private static Number number(Incarnation incarnation) {
+        return Incarnation.unsigned(incarnation.number());
+    }
+
+    private void put(String name, @Nullable Object value) {
+        if (value != null) {
+            fields.put(name, value);
+        }
+    }
+
+    private static String lowerCaseName(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,161 @@
+package io.rollcall.server.store.backup;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.hash.Hashing;
+import io.rollcall.server.store.StoreContent;
+import io.rollcall.server.store.sqlite.StoreCopy;
+import io.rollcall.server.store.sqlite.UnusableDatabaseException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The format of a backup, which is a ZIP file with two entries. ZIP's checksums cover both entries.
+ *
+ * <pre>
+ *   backup.json   the format's version and the time
+ *   registry.db   the registry and the records, as an SQLite database without audit records
+ * </pre>
+ */
+final class BackupArchive {
+    /** Unreleased builds wrote lower formats, or only an SQLite database. */
+    private static final int FORMAT = 3;
+
+    private static final String MANIFEST = "backup.json";
+    private static final String REGISTRY = "registry.db";
+
+    private static final byte[] ZIP_START = {'P', 'K', 3, 4};
+    private static final byte[] ZIP_END = {'P', 'K', 5, 6};
+    private static final int ZIP_END_RECORD_BYTES = 22;
+    private static final byte[] SQLITE_START = "SQLite format 3".getBytes(StandardCharsets.US_ASCII);
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private BackupArchive() {}
+
+    /** The names of the components are stored, so they must not change. */
+    private record Manifest(int format, String time) {}
+
+    /** A verified backup, and the SHA-256 hash of its file in hex. */
+    record Verified(BackupContent content, String sha256) {}
+
+    static byte[] write(BackupContent content, SecureRandom random) throws IOException {
+        Manifest manifest = new Manifest(FORMAT, content.time().toString());
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (TemporaryDirectory temporary = new TemporaryDirectory();
+                ZipOutputStream zip = new ZipOutputStream(bytes)) {
+            zip.putNextEntry(new ZipEntry(MANIFEST));
+            zip.write(JSON.writeValueAsBytes(manifest));
+            zip.putNextEntry(new ZipEntry(REGISTRY));
+            StoreCopy.write(content.store(), temporary.database(), random);
+            Files.copy(temporary.database(), zip);
+        }
+        return bytes.toByteArray();
+    }
+
+    static Verified read(Path file) throws IOException {
+        if (Files.notExists(file) || Files.isDirectory(file)) {
+            throw new IOException(file + " is not a file; specify a file that 'rollcall-gateway backup' wrote");
+        }
+        if (!Files.isReadable(file)) {
+            throw new IOException(file + " cannot be read by this user; check the permissions of the file and its"
+                    + " directory, or specify - and redirect standard input from the file");
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            return read(in, file.toString());
+        }
+    }
+
+    /** @param name describes the input in error messages */
+    static Verified read(InputStream in, String name) throws IOException {
+        PushbackInputStream input = new PushbackInputStream(in, SQLITE_START.length);
+        byte[] head = input.readNBytes(SQLITE_START.length);
+        input.unread(head);
+        try (TemporaryDirectory temporary = new TemporaryDirectory()) {
+            if (startsWith(head, SQLITE_START)) {
+                throw unsupported(name, "it is an SQLite database, like the backups of some unreleased builds");
+            }
+            if (!startsWith(head, ZIP_START)) {
+                throw unusable(name, head.length == 0 ? "it is empty" : "it is not a ZIP file", null);
+            }
+            byte[] zip = input.readAllBytes();
+            Manifest manifest = unpack(zip, temporary.database(), name);
+            BackupContent content =
+                    new BackupContent(Instant.parse(manifest.time()), readStore(temporary.database(), name));
+            return new Verified(content, Hashing.sha256().hashBytes(zip).toString());
+        }
+    }
+
+    private static Manifest unpack(byte[] zip, Path database, String name) throws IOException {
+        // ZipInputStream never reads the end of the file, so it would not notice every truncation.
+        int end = Math.max(0, zip.length - ZIP_END_RECORD_BYTES);
+        if (!startsWith(Arrays.copyOfRange(zip, end, zip.length), ZIP_END)) {
+            throw unusable(name, "it is truncated, or has extra data at its end", null);
+        }
+        try (ZipInputStream entries = new ZipInputStream(new ByteArrayInputStream(zip), StandardCharsets.ISO_8859_1)) {
+            requireEntry(entries, MANIFEST);
+            JsonNode manifest = JSON.readTree(entries.readAllBytes());
+            if (manifest.path("format").asInt() > FORMAT) {
+                throw unusable(name, "it was written by a newer version", null);
+            }
+            if (manifest.path("format").asInt() < FORMAT) {
+                throw unsupported(name, "it was written by an unreleased build");
+            }
+            if (!manifest.hasNonNull("time")) {
+                throw unusable(name, MANIFEST + " is incomplete", null);
+            }
+            requireEntry(entries, REGISTRY);
+            Files.copy(entries, database);
+            return JSON.treeToValue(manifest, Manifest.class);
+        } catch (ZipException | EOFException | IllegalArgumentException e) {
+            throw unusable(name, "it is damaged: " + e.getMessage(), e);
+        } catch (JsonProcessingException e) {
+            // Omit the parser's message, which may quote a secret.
+            throw unusable(name, MANIFEST + " is malformed", null);
+        }
+    }
+
+    private static void requireEntry(ZipInputStream entries, String expected) throws IOException {
+        ZipEntry entry = entries.getNextEntry();
+        if (entry == null || !entry.getName().equals(expected)) {
+            throw new ZipException(expected + " is missing");
+        }
+    }
+
+    private static StoreContent readStore(Path file, String name) throws IOException {
+        try {
+            return StoreCopy.read(file);
+        } catch (UnusableDatabaseException e) {
+            throw unusable(name, e.problem(), e);
+        }
+    }
+
+    private static boolean startsWith(byte[] bytes, byte[] prefix) {
+        return bytes.length >= prefix.length && Arrays.equals(bytes, 0, prefix.length, prefix, 0, prefix.length);
+    }
+
+    private static IOException unusable(String name, String problem, @Nullable Exception cause) {
+        return new IOException(
+                name + " is not a usable backup (" + problem + "); copy the file again, or use another backup", cause);
+    }
+
+    private static IOException unsupported(String name, String problem) {
+        return new IOException(name + " is not a usable backup (" + problem + "); use a backup that this version made");
+    }
+}

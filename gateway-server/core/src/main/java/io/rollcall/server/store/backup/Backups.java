@@ -1,0 +1,170 @@
+package io.rollcall.server.store.backup;
+
+import io.rollcall.server.base.config.ConfigException;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.system.FileFailure;
+import io.rollcall.server.store.DataDirectory;
+import io.rollcall.server.store.DurableFiles;
+import io.rollcall.server.store.RawRecord;
+import io.rollcall.server.store.RegistryIds;
+import io.rollcall.server.store.RestoreRecord;
+import io.rollcall.server.store.StoreContent;
+import io.rollcall.server.store.etcd.EtcdRegistry;
+import io.rollcall.server.store.etcd.SeenRevision;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.sqlite.UnreleasedData;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Backs up and restores a gateway's store. A backup has every kind of record that is not excluded, so a new kind needs
+ * no change here. Each method returns a report for the operator. Not thread-safe.
+ */
+public final class Backups implements Closeable {
+    private static final List<Kind> EXCLUDED = List.of(Kind.SESSION, Kind.COOKIE_KEY, Kind.RESTORE);
+
+    private final BackupStore store;
+    private final Path dataDir;
+    private final Clock clock;
+    private final SecureRandom random;
+
+    Backups(BackupStore store, Path dataDir, Clock clock, SecureRandom random) {
+        this.store = store;
+        this.dataDir = dataDir;
+        this.clock = clock;
+        this.random = random;
+    }
+
+    /**
+     * Returns an instance for the SQLite store in a data directory.
+     *
+     * @throws IOException if the directory's gateway may be using etcd, and would then ignore the SQLite store
+     */
+    public static Backups of(Path dataDir, Clock clock, SecureRandom random) throws IOException {
+        if (SeenRevision.hasUsedEtcd(dataDir)) {
+            throw new IOException(dataDir + " has been used with etcd; add --config, which selects the store");
+        }
+        return new Backups(new SqliteBackupStore(dataDir), dataDir, clock, random);
+    }
+
+    /** Returns an instance for the configured store, and connects to etcd if that is the store. */
+    public static Backups of(GatewayConfig config, Clock clock, SecureRandom random) throws IOException {
+        if (!config.isShared() && !config.isEmbedded()) {
+            throw new ConfigException(List.of("store: " + config.get(Setting.STORE) + " (expected: sqlite or etcd)"));
+        }
+        Path dataDir = config.get(Setting.DATA_DIR);
+        BackupStore store = config.isShared()
+                ? new EtcdBackupStore(EtcdRegistry.connect(config), config.get(Setting.ETCD_PREFIX))
+                : new SqliteBackupStore(dataDir);
+        return new Backups(store, dataDir, clock, random);
+    }
+
+    /** Writes a backup to a new file, which gets its name only when it is complete and durable. */
+    public String backUp(Path file) throws IOException {
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            throw new IOException(file + " already exists; specify another file");
+        }
+        BackupContent content = read();
+        byte[] archive = BackupArchive.write(content, random);
+        try {
+            DurableFiles.write(file, archive);
+        } catch (IOException e) {
+            throw new IOException(
+                    file + " "
+                            + FileFailure.describe(
+                                    "cannot be written",
+                                    e,
+                                    "check that its directory exists, is writable and has free space"),
+                    e);
+        }
+        return describeBackup(file.toString(), content);
+    }
+
+    /** Writes a backup to standard output. Nothing is written unless the whole store could be read. */
+    public String backUp(OutputStream standardOutput) throws IOException {
+        BackupContent content = read();
+        standardOutput.write(BackupArchive.write(content, random));
+        standardOutput.flush();
+        return describeBackup("standard output", content);
+    }
+
+    private BackupContent read() throws IOException {
+        Instant time = clock.instant().truncatedTo(ChronoUnit.SECONDS);
+        StoreContent all = store.read();
+        List<RawRecord> records = all.records().stream()
+                .filter(record -> EXCLUDED.stream().noneMatch(record::hasKind))
+                .toList();
+        return new BackupContent(time, new StoreContent(all.namespaces(), records));
+    }
+
+    private String describeBackup(String destination, BackupContent content) {
+        return "Backup written to " + destination + ": " + content.summary()
+                + (content.hasManagedNamespaces()
+                        ? "\nThe backup does not contain the master key. Keep a copy of that file in a separate place:"
+                                + " without it, restored namespaces cannot issue credentials."
+                        : "");
+    }
+
+    /**
+     * Verifies a backup, and then restores it into an empty store, under a new registry id.
+     *
+     * @throws io.rollcall.server.store.UnfinishedException if the restore has begun, and must be repeated
+     * @throws IOException if nothing was restored; the message explains what to do
+     */
+    public String restore(Path file) throws IOException {
+        return restore(BackupArchive.read(file));
+    }
+
+    /** Like {@link #restore(Path)}, but reads the backup from standard input. */
+    public String restore(InputStream standardInput) throws IOException {
+        return restore(BackupArchive.read(standardInput, "standard input"));
+    }
+
+    private String restore(BackupArchive.Verified verified) throws IOException {
+        BackupContent backup = verified.content();
+        RestoreRecord record = new RestoreRecord(
+                RegistryIds.newId(random),
+                clock.instant(),
+                System.getProperty("user.name", ""),
+                backup.time(),
+                verified.sha256());
+        List<RawRecord> records = new ArrayList<>(backup.store().records());
+        records.add(record.toRaw());
+        DataDirectory lock = DataDirectory.lockForCommand(dataDir);
+        try (lock) {
+            UnreleasedData.requireNone(dataDir);
+            store.restore(new StoreContent(backup.store().namespaces(), records), record);
+        }
+        return describeRestore(backup, record.registry());
+    }
+
+    private String describeRestore(BackupContent backup, String registryId) {
+        String report = """
+                Restored the backup of %1$s into %2$s: %3$s
+                Everything after %1$s is undone, including revocations, certificate blocks, uses of join tokens,
+                password changes and deletions. To find what you must repeat, read the audit log of each old gateway:
+                  rollcall-gateway audit export OLD_DATA_DIR --since %1$s
+                If that directory has moved from SQLite to etcd, specify OLD_DATA_DIR/registry.db instead.
+                The new registry id is %4$s. Start gateways on this store after all old gateways have stopped.""".formatted(backup.time(), store.name(), backup.summary(), registryId);
+        return backup.hasManagedNamespaces()
+                ? report + "\nThe gateways need the master key that was in use when the backup was made."
+                : report;
+    }
+
+    @Override
+    public void close() throws IOException {
+        store.close();
+    }
+}

@@ -1,0 +1,36 @@
+package io.rollcall.server.store.backup;
+
+import io.rollcall.server.store.RestoreRecord;
+import io.rollcall.server.store.StoreContent;
+import io.rollcall.server.store.etcd.Etcd;
+import io.rollcall.server.store.etcd.EtcdKeys;
+import io.rollcall.server.store.etcd.EtcdRegistry;
+import io.rollcall.server.store.etcd.EtcdRestore;
+import java.io.IOException;
+
+/**
+ * The keys that a gateway cluster shares in etcd.
+ *
+ * @param etcd the client, which this object closes
+ */
+record EtcdBackupStore(Etcd etcd, String prefix) implements BackupStore {
+    @Override
+    public String name() {
+        return "etcd under " + prefix;
+    }
+
+    @Override
+    public StoreContent read() throws IOException {
+        return new EtcdRegistry(etcd, prefix).read();
+    }
+
+    @Override
+    public void restore(StoreContent content, RestoreRecord record) throws IOException {
+        new EtcdRestore(etcd, new EtcdKeys(prefix)).run(content, record.registry());
+    }
+
+    @Override
+    public void close() {
+        etcd.close();
+    }
+}

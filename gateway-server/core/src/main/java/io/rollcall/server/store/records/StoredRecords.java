@@ -1,0 +1,298 @@
+package io.rollcall.server.store.records;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A write-through cache of all records of one kind in a {@link RecordStore}. Changes made by other gateways that share
+ * the store appear automatically. Each write names the record that it replaces, and is refused if the store no longer
+ * has that record. Thread-safe.
+ *
+ * @param <T> the Java record type that is stored
+ */
+public final class StoredRecords<T> {
+
+    private static final Logger log = LoggerFactory.getLogger(StoredRecords.class);
+
+    /**
+     * The JSON mapper for stored records. It writes only a Java record's components. When reading, it ignores unknown
+     * fields, because a newer gateway version may have added some.
+     */
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .addModule(new JavaTimeModule())
+            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .visibility(PropertyAccessor.GETTER, Visibility.NONE)
+            .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
+            .visibility(PropertyAccessor.FIELD, Visibility.ANY)
+            .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+            .build();
+
+    private final RecordStore store;
+    private final Kind kind;
+    private final Class<T> type;
+    private final Listener<T> listener;
+    private final Map<String, Cached<T>> byKey = new ConcurrentHashMap<>();
+
+    /**
+     * A lock is held while the store is accessed. With a single lock, a long series of writes, such as those for a
+     * deleted namespace, would delay another tenant's revocation (I2).
+     */
+    private final Object[] locks = Stream.generate(Object::new).limit(256).toArray();
+
+    /**
+     * The keys whose cached value may be newer than the store's next notification. The set is bounded, because a store
+     * that is not shared never sends the notification that removes a key.
+     */
+    private final Set<String> aheadOfNotifications = Collections.newSetFromMap(
+            Caffeine.newBuilder().maximumSize(1_000).<String, Boolean>build().asMap());
+
+    /** @param json the value in the store, which is older than {@code value} or null if a best-effort write failed */
+    private record Cached<T>(T value, @Nullable String json) {}
+
+    /**
+     * Receives each change after it is visible, and before {@link #replace} returns. The listener may run on any
+     * thread, also concurrently for different records, and must not block or throw.
+     */
+    @FunctionalInterface
+    public interface Listener<T> {
+        /**
+         * @param record the new record, or the removed one
+         * @param before the previous record, or null if there was none
+         * @param after the new record, or null if it was removed
+         */
+        void changed(T record, @Nullable T before, @Nullable T after);
+    }
+
+    /** @throws IOException if the store cannot be read or contains a record that cannot be parsed as {@code type} */
+    public StoredRecords(RecordStore store, Kind kind, Class<T> type) throws IOException {
+        this(store, kind, type, (record, before, after) -> {});
+    }
+
+    /** Loads the records and registers a listener for later changes. */
+    public StoredRecords(RecordStore store, Kind kind, Class<T> type, Listener<T> listener) throws IOException {
+        this.store = store;
+        this.kind = kind;
+        this.type = type;
+        this.listener = listener;
+        synchronized (this) { // Holding this lock makes onStoreChange() wait for the initial load.
+            for (Map.Entry<String, String> stored :
+                    store.all(kind, this::onStoreChange).entrySet()) {
+                try {
+                    byKey.put(
+                            stored.getKey(), new Cached<>(JSON.readValue(stored.getValue(), type), stored.getValue()));
+                } catch (JsonProcessingException e) {
+                    if (store.quarantine(kind, stored.getKey(), stored.getValue())) {
+                        continue;
+                    }
+                    throw new IOException(
+                            "the stored " + kind + " record '" + stored.getKey() + "' is damaged; restore a backup", e);
+                }
+            }
+        }
+    }
+
+    /**
+     * Applies a change reported by the store. After this gateway has written a record twice, the notification of the
+     * first write must not undo the second write in the cache, so the latest value is read from the store instead.
+     */
+    private synchronized void onStoreChange(String key, @Nullable String json) {
+        synchronized (lockOf(key)) {
+            String latest = json;
+            if (Objects.equals(json, cachedJson(key))) {
+                aheadOfNotifications.remove(key);
+            } else if (aheadOfNotifications.contains(key)) {
+                try {
+                    latest = store.get(kind, key);
+                } catch (IOException e) {
+                    log.warn("Cannot read a stored {} record; using the last reported value: {}", kind, e.getMessage());
+                }
+            }
+            try {
+                load(key, latest);
+            } catch (JsonProcessingException e) {
+                log.error(
+                        "Cannot parse the {} record '{}' that another gateway wrote; keeping the previous version",
+                        kind,
+                        key,
+                        e);
+            }
+        }
+    }
+
+    public Optional<T> get(String key) {
+        return Optional.ofNullable(byKey.get(key)).map(Cached::value);
+    }
+
+    /** Returns a copy of all records, in no particular order. */
+    public Collection<T> all() {
+        return byKey.values().stream().map(Cached::value).toList();
+    }
+
+    /** Returns a copy of the matching records, by key. */
+    public Map<String, T> matching(Predicate<T> filter) {
+        return byKey.entrySet().stream()
+                .map(entry -> Map.entry(entry.getKey(), entry.getValue().value()))
+                .filter(entry -> filter.test(entry.getValue()))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    /**
+     * Returns a condition for another write. The condition holds if the record passes the test now, and is still
+     * unchanged at the time of the write.
+     */
+    public Change condition(String key, Predicate<T> test) {
+        Cached<T> cached = byKey.get(key);
+        // No record has an empty value, so a condition that expects one always fails.
+        return Change.check(kind, key, cached != null && test.test(cached.value()) ? cached.json() : "");
+    }
+
+    /**
+     * Creates, replaces or removes a record, first in the store and then in the cache.
+     *
+     * @param expected the record on which the caller based its decision, or null if there was none
+     * @param value the new record, or null to remove the record
+     * @param others conditions on other records, and changes to uncached records, for the same transaction
+     * @throws WriteConflictException if the record is no longer {@code expected}, or one of the other conditions fails;
+     *     {@link #get} then returns the latest record
+     */
+    public void replace(String key, @Nullable T expected, @Nullable T value, List<Change> others) throws IOException {
+        synchronized (lockOf(key)) {
+            if (!Objects.equals(expected, get(key).orElse(null))) {
+                throw new WriteConflictException();
+            }
+            String json = value == null ? null : toJson(value);
+            List<Change> changes = new ArrayList<>(others);
+            changes.add(new Change(kind, key, cachedJson(key), json));
+            if (!store.commit(changes)) {
+                refresh(key);
+                throw new WriteConflictException();
+            }
+            aheadOfNotifications.add(key);
+            cache(key, value, json);
+        }
+    }
+
+    /** Removes the matching records, each in its own transaction with the given conditions. */
+    public void removeAll(Predicate<T> filter, List<Change> conditions) throws IOException {
+        for (Map.Entry<String, T> record : matching(filter).entrySet()) {
+            replace(record.getKey(), record.getValue(), null, conditions);
+        }
+    }
+
+    /**
+     * Like {@link #replace}, but if the store is unwritable, changes only the cache. That change is lost on restart.
+     *
+     * @return false if the write was refused because of a conflict
+     */
+    public boolean replaceBestEffort(String key, @Nullable T expected, @Nullable T value, List<Change> others) {
+        synchronized (lockOf(key)) {
+            try {
+                replace(key, expected, value, others);
+            } catch (WriteConflictException e) {
+                return false;
+            } catch (IOException e) {
+                log.warn(
+                        "Cannot store a change to a {} record, so it will be lost when the gateway restarts: {}",
+                        kind,
+                        e.getMessage());
+                cache(key, value, cachedJson(key));
+            }
+            return true;
+        }
+    }
+
+    /**
+     * Returns a change for the {@code others} of another cache's {@link #replace}. Call {@link #refresh} afterwards,
+     * whether or not the write succeeded.
+     *
+     * @throws WriteConflictException if the record is no longer {@code expected}
+     */
+    public Change change(String key, @Nullable T expected, @Nullable T value) throws WriteConflictException {
+        Cached<T> cached = byKey.get(key);
+        if (!Objects.equals(expected, cached == null ? null : cached.value())) {
+            throw new WriteConflictException();
+        }
+        return new Change(kind, key, cached == null ? null : cached.json(), value == null ? null : toJson(value));
+    }
+
+    /** Reads a record from the store, without waiting for the notification of another gateway's change. */
+    public void refresh(String key) throws IOException {
+        synchronized (lockOf(key)) {
+            String latest = store.get(kind, key);
+            if (!Objects.equals(latest, cachedJson(key))) {
+                aheadOfNotifications.add(key);
+                load(key, latest);
+            }
+        }
+    }
+
+    private Object lockOf(String key) {
+        return locks[Math.floorMod(key.hashCode(), locks.length)];
+    }
+
+    private @Nullable String cachedJson(String key) {
+        Cached<T> cached = byKey.get(key);
+        return cached == null ? null : cached.json();
+    }
+
+    private void load(String key, @Nullable String json) throws JsonProcessingException {
+        cache(key, json == null ? null : JSON.readValue(json, type), json);
+    }
+
+    private void cache(String key, @Nullable T value, @Nullable String json) {
+        if (value != null) {
+            Cached<T> before = byKey.put(key, new Cached<>(value, json));
+            listener.changed(value, before == null ? null : before.value(), value);
+            return;
+        }
+        Cached<T> removed = byKey.remove(key);
+        if (removed != null) {
+            listener.changed(removed.value(), removed.value(), null);
+        }
+    }
+
+    /** Returns the form in which a record is stored. */
+    public static String toJson(Object value) {
+        try {
+            return JSON.writeValueAsString(value);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("cannot serialize a record", e);
+        }
+    }
+
+    /** Reverses {@link #toJson}. The error omits the parser's message, which may quote a secret. */
+    public static <T> T fromJson(Kind kind, String json, Class<T> type) throws IOException {
+        try {
+            return JSON.readValue(json, type);
+        } catch (JsonProcessingException damaged) {
+            throw new IOException("the stored " + kind + " record is damaged; restore a backup");
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.rollcall.server.tenant.deletion;
+
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.reload.Reloadable;
+import io.rollcall.server.base.threads.SharedExecutors;
+import io.rollcall.server.cluster.Cluster;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.store.DamagedRecords;
+import io.rollcall.server.tenant.enroll.Enrollment;
+import io.rollcall.server.tenant.state.CertificateBlocklist;
+import io.rollcall.server.tenant.state.QuotaOverrides;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Creates and connects the parts that delete namespaces and that report damaged namespaces. Thread-safe. */
+public final class DeletionService implements Reloadable, AutoCloseable {
+    private static final Duration DAMAGE_CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    private final Deletions deletions;
+    private final NameUses nameUses;
+    private final NamespaceDeleter deleter;
+    private final DeletionWorker worker;
+    private final DamageAlarms damage;
+    private final List<NamespaceRecords> kinds;
+
+    /**
+     * Stops serving the namespaces that are being deleted or have a damaged record. All other records of namespaces
+     * must already have been loaded, so that their damage is known.
+     *
+     * @param onChange called when a deletion begins or ends at this gateway, and must not block
+     * @throws IOException if the store is unreadable or corrupt
+     */
+    public DeletionService(
+            GatewayConfig config,
+            DamagedRecords records,
+            Registry registry,
+            Cluster cluster,
+            Enrollment enrollment,
+            CertificateBlocklist blocklist,
+            QuotaOverrides quotaOverrides,
+            Alarms alarms,
+            Consumer<Optional<NamespaceName>> onChange,
+            Clock clock)
+            throws IOException {
+        deletions = new Deletions(records, registry, cluster.audit(), alarms, onChange, clock);
+        nameUses = new NameUses(
+                config,
+                registry,
+                cluster::status,
+                () -> Stream.concat(blocklist.namespaces(), quotaOverrides.namespaces()));
+        deleter = new NamespaceDeleter(deletions, enrollment.state().namespaces(), nameUses, records, clock);
+        worker = new DeletionWorker(deletions, registry, enrollment, cluster::status, clock);
+        damage = new DamageAlarms(registry, alarms);
+        kinds = List.of(
+                blocklist::removeAll,
+                quotaOverrides::removeAll,
+                (namespace, conditions) -> records.discardAll(new NamespaceName(namespace)));
+        records.problems().forEach(registry::markRecordsDamaged);
+        registry.onDeleted(records::forget);
+        enrollment.deferNewNamespacesWhile(nameUses::mayHaveMissedADeletion);
+    }
+
+    /**
+     * Starts to carry out deletions. Call this method once all features have subscribed to {@link Registry#onDeleted}.
+     *
+     * @param roles the roles of accounts and API tokens
+     */
+    public void start(NamespaceRecords roles, SharedExecutors threads) {
+        // The roles are removed first, so that the namespace's administrators cannot add another block.
+        worker.start(Stream.concat(Stream.of(roles), kinds.stream()).toList());
+        damage.check();
+        threads.repeat(damage::check, DAMAGE_CHECK_INTERVAL);
+    }
+
+    public NamespaceDeleter deleter() {
+        return deleter;
+    }
+
+    /** Returns the time until which the audit events under a name may belong to another tenant (I1), if any may. */
+    public Optional<Instant> deletedUntil(NamespaceName name) {
+        return deletions.deletedUntil(name);
+    }
+
+    @Override
+    public void configure(GatewayConfig changed) {
+        nameUses.configure(changed);
+    }
+
+    @Override
+    public void close() {
+        worker.close();
+    }
+}

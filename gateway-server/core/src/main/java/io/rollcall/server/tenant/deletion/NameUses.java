@@ -1,0 +1,73 @@
+package io.rollcall.server.tenant.deletion;
+
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.cluster.ClusterStatus;
+import io.rollcall.server.registry.Registry;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Finds out what uses a namespace name at any gateway, apart from a managed namespace. Thread-safe. */
+final class NameUses {
+    private final Registry registry;
+    private final Supplier<Optional<ClusterStatus>> cluster;
+    private final Supplier<Stream<String>> withRecords;
+    private volatile Set<NamespaceName> configured;
+
+    /**
+     * @param cluster supplies the state of the gateway cluster, or empty for a standalone gateway
+     * @param withRecords supplies the namespaces that have certificate blocks or quota overrides
+     */
+    NameUses(
+            GatewayConfig config,
+            Registry registry,
+            Supplier<Optional<ClusterStatus>> cluster,
+            Supplier<Stream<String>> withRecords) {
+        this.registry = registry;
+        this.cluster = cluster;
+        this.withRecords = withRecords;
+        this.configured = config.namespaceSettings().keySet();
+    }
+
+    void configure(GatewayConfig changed) {
+        configured = changed.namespaceSettings().keySet();
+    }
+
+    /** Describes a running gateway whose configuration file defines the namespace, if there is one. */
+    Optional<String> configuredAt(NamespaceName name) {
+        if (configured.contains(name)) {
+            return Optional.of("this gateway");
+        }
+        return cluster.get().stream()
+                .flatMap(ClusterStatus::peers)
+                .filter(peer -> peer.fitness().hasConfigured(name.value()))
+                .map(peer -> "gateway " + peer.nodes())
+                .findFirst();
+    }
+
+    /** Returns the names that have stored data, each with its number of nodes. */
+    Map<NamespaceName, Integer> withData() {
+        Map<NamespaceName, Integer> nodes = new HashMap<>();
+        withRecords.get().forEach(name -> nodes.put(new NamespaceName(name), 0));
+        registry.withData()
+                .forEach((name, state) -> nodes.put(name, state.nodes().size()));
+        registry.damaged().keySet().forEach(name -> nodes.put(name, 0));
+        return nodes;
+    }
+
+    /**
+     * Returns whether the name has registry data while this gateway is not known to be current. That data may belong
+     * to a namespace that was deleted in the meantime, because the records arrive on separate watches.
+     */
+    boolean mayHaveMissedADeletion(NamespaceName name) {
+        return !registry.freshness().age().isZero() && registry.withData().containsKey(name);
+    }
+
+    boolean isDamaged(NamespaceName name) {
+        return registry.damaged().containsKey(name);
+    }
+}

@@ -1,0 +1,140 @@
+package io.rollcall.server.tenant.deletion;
+
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.store.DamagedRecords;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.tenant.state.Administrator;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.ManagedNamespaces;
+import io.rollcall.server.tenant.state.NamespaceDeletion;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Starts deletions, and keeps a name from being used again while anything of its last user remains. Thread-safe. */
+public final class NamespaceDeleter {
+    private static final long WAIT_SECONDS = 10;
+
+    private final Deletions deletions;
+    private final ManagedNamespaces managed;
+    private final NameUses uses;
+    private final DamagedRecords damaged;
+    private final Clock clock;
+
+    /** The reason why a namespace that has data is not served. */
+    public enum Cause {
+        UNCONFIGURED,
+        DAMAGED,
+        DELETING
+    }
+
+    /** @param nodes the number of stored nodes, or 0 if they cannot be read */
+    public record Unserved(NamespaceName name, Cause cause, int nodes) {}
+
+    NamespaceDeleter(
+            Deletions deletions, ManagedNamespaces managed, NameUses uses, DamagedRecords damaged, Clock clock) {
+        this.deletions = deletions;
+        this.managed = managed;
+        this.uses = uses;
+        this.damaged = damaged;
+        this.clock = clock;
+    }
+
+    /** Returns the namespaces that are damaged, are being deleted, or have data although nothing defines them. */
+    public List<Unserved> unserved() {
+        Set<NamespaceName> deleting = deletions.pending();
+        SortedMap<NamespaceName, Integer> candidates = new TreeMap<>(uses.withData());
+        deleting.forEach(name -> candidates.putIfAbsent(name, 0));
+        List<Unserved> unserved = new ArrayList<>();
+        candidates.forEach((name, nodes) -> {
+            if (deleting.contains(name)) {
+                unserved.add(new Unserved(name, Cause.DELETING, nodes));
+            } else if (uses.isDamaged(name)) {
+                unserved.add(new Unserved(name, Cause.DAMAGED, nodes));
+            } else if (managed.find(name.value()).isEmpty()
+                    && uses.configuredAt(name).isEmpty()) {
+                unserved.add(new Unserved(name, Cause.UNCONFIGURED, nodes));
+            }
+        });
+        return unserved;
+    }
+
+    /**
+     * Starts to delete a namespace, unless that is already in progress, and waits a few seconds for the result.
+     *
+     * @return false if the deletion continues in the background
+     * @throws ChangeRefusedException if a configuration file defines the namespace, or there is nothing to delete
+     */
+    public boolean delete(Administrator by, NamespaceName name) throws IOException, ChangeRefusedException {
+        if (uses.configuredAt(name).isEmpty()) {
+            // These records are replaced first. A damaged revocation is discarded only once the deletion is stored.
+            damaged.discard(name, EnumSet.of(Kind.MANAGED_NAMESPACE, Kind.NAMESPACE_DELETION));
+        }
+        NamespaceDeletion previous = deletions.refresh(name).orElse(null);
+        if (previous == null || previous.isComplete()) {
+            start(by, name, previous);
+        }
+        damaged.discardAll(name);
+        return awaitEnd(name);
+    }
+
+    private void start(Administrator by, NamespaceName name, @Nullable NamespaceDeletion previous)
+            throws IOException, ChangeRefusedException {
+        NamespaceDeletion deletion = new NamespaceDeletion(name.value(), by.name(), clock.instant(), null);
+        Optional<ManagedNamespace> namespace = managed.findLatest(name.value());
+        if (namespace.isPresent()) {
+            managed.remove(namespace.get(), by.and(List.of(deletions.change(name, previous, deletion))));
+            deletions.refresh(name);
+            return;
+        }
+        requireNotConfigured(name, "; remove it from the configuration files of all gateways first");
+        if (!uses.withData().containsKey(name) && !deletions.pending().contains(name)) {
+            throw new ChangeRefusedException("the namespace " + name + " has no data to delete");
+        }
+        deletions.replace(
+                previous, deletion, by.and(List.of(Change.check(Kind.MANAGED_NAMESPACE, name.value(), null))));
+    }
+
+    /** Implements {@link ManagedNamespaces.NameCheck}. */
+    public List<Change> requireUnused(NamespaceName name) throws IOException, ChangeRefusedException {
+        requireNotConfigured(name, "; choose another name");
+        deletions.refresh(name);
+        boolean hasEnded = awaitEnd(name);
+        NamespaceDeletion last = deletions.find(name).orElse(null);
+        if (!hasEnded || (last != null && !last.isComplete())) {
+            throw new ChangeRefusedException(
+                    "an earlier namespace named " + name + " is still being deleted; try again later");
+        }
+        if (uses.withData().containsKey(name)) {
+            throw new ChangeRefusedException(
+                    "an earlier namespace named " + name + " still has data; choose another name, or"
+                            + " delete that data with 'rollcall namespace delete " + name + "'");
+        }
+        return List.of(deletions.change(name, last, last));
+    }
+
+    private void requireNotConfigured(NamespaceName name, String remedy) throws ChangeRefusedException {
+        Optional<String> gateway = uses.configuredAt(name);
+        if (gateway.isPresent()) {
+            throw new ChangeRefusedException(
+                    "the configuration file of " + gateway.get() + " defines the namespace " + name + remedy);
+        }
+    }
+
+    private boolean awaitEnd(NamespaceName name) {
+        return deletions
+                .whenEnded(name)
+                .completeOnTimeout(false, WAIT_SECONDS, TimeUnit.SECONDS)
+                .join();
+    }
+}

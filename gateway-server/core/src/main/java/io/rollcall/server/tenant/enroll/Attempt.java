@@ -1,0 +1,106 @@
+package io.rollcall.server.tenant.enroll;
+
+import io.rollcall.join.KeyFingerprint;
+import io.rollcall.server.access.auth.LastRefusal;
+import io.rollcall.server.access.auth.LastRefusal.Evidence;
+import io.rollcall.server.access.auth.LastRefusal.Stage;
+import io.rollcall.server.access.auth.LastRefusals;
+import io.rollcall.server.base.config.IdentityConfig;
+import io.rollcall.server.base.identity.Caller.NodeCaller;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.store.audit.AuditEvent;
+import io.rollcall.server.tenant.keys.SigningKeys;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import java.security.PublicKey;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The known facts about one request for credentials, for its audit record. Until a proof has been verified, the record
+ * names no namespace, so that unauthenticated clients cannot write to a tenant's audit log. Used by one thread.
+ */
+final class Attempt {
+    private final String address;
+    private final Map<String, String> details = new LinkedHashMap<>();
+    private String key = "";
+    private @Nullable ManagedNamespace namespace;
+    private @Nullable IdentityName identity;
+    private @Nullable String joinTokenId;
+
+    Attempt(String address) {
+        this.address = address;
+    }
+
+    void signedBy(PublicKey requestKey) {
+        key = KeyFingerprint.of(requestKey);
+    }
+
+    /** Returns the fingerprint of the request's key. */
+    String key() {
+        return key;
+    }
+
+    /** Records that the request has a genuine proof for the namespace, although the proof may no longer be usable. */
+    void provenFor(ManagedNamespace proven) {
+        namespace = proven;
+    }
+
+    void concerns(IdentityName name) {
+        identity = name;
+    }
+
+    void presents(JoinTokenRecord token) {
+        joinTokenId = token.id();
+        detail("join_token", token.id());
+        detail("join_token_by", token.createdBy());
+    }
+
+    /** Adds a field to the audit record. The value must not be secret. */
+    void detail(String field, String value) {
+        details.put(field, value);
+    }
+
+    @Nullable
+    NamespaceName namespace() {
+        return namespace == null ? null : new NamespaceName(namespace.name());
+    }
+
+    /** Keeps a refusal for the join token and the node of a genuine proof. */
+    void remember(EnrollmentRefusedException refused, LastRefusals refusals, Instant now) {
+        NamespaceName proven = namespace();
+        String message = String.valueOf(refused.getMessage());
+        LastRefusal refusal =
+                new LastRefusal(Stage.ENROLLMENT, refused.reason(), message, Evidence.VERIFIED, address, "", now);
+        if (proven != null && joinTokenId != null) {
+            refusals.put(proven, joinTokenId, refusal);
+        }
+        refusals.put(node(), refusal);
+    }
+
+    /** Returns null unless the request has a genuine proof and concerns a node. */
+    @Nullable
+    NodeCaller node() {
+        NamespaceName proven = namespace();
+        return proven == null || identity == null || identity.nodeId().isEmpty()
+                ? null
+                : new NodeCaller(proven, NodeId.of(identity.nodeId().getAsInt()));
+    }
+
+    AuditEvent toEvent(IdentityConfig config, Instant now) {
+        String caller = namespace == null || identity == null
+                ? ""
+                : SigningKeys.issuer(config, namespace.name()) + "/" + identity;
+        AuditEvent event = AuditEvent.of(now, AuditEvent.Kind.ENROLLMENT)
+                .in(namespace())
+                .with("caller", caller)
+                .with("from", address)
+                .with("key", key);
+        details.forEach(event::with);
+        return event;
+    }
+}

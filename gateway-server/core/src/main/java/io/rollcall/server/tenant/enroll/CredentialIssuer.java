@@ -1,0 +1,77 @@
+package io.rollcall.server.tenant.enroll;
+
+import com.google.common.collect.Comparators;
+import io.rollcall.server.base.config.IdentityConfig;
+import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
+import io.rollcall.server.tenant.keys.Authorities;
+import io.rollcall.server.tenant.keys.SigningKeys;
+import io.rollcall.server.tenant.state.Authority;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.RenewalLog;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Issues credentials to an identity that has proved itself, with the CA that currently signs. Thread-safe. */
+final class CredentialIssuer {
+    /** A node renews after 45 to 55 percent of the lifetime, so that nodes that enrolled together drift apart. */
+    private static final double MIN_RENEWAL_POINT = 0.45;
+
+    private static final double MAX_RENEWAL_POINT = 0.55;
+
+    private final Authorities authorities;
+    private final RenewalLog renewals;
+    private final Supplier<IdentityConfig> config;
+    private final SecureRandom random;
+    private final Clock clock;
+
+    CredentialIssuer(
+            Authorities authorities,
+            RenewalLog renewals,
+            Supplier<IdentityConfig> config,
+            SecureRandom random,
+            Clock clock) {
+        this.authorities = authorities;
+        this.renewals = renewals;
+        this.config = config;
+        this.random = random;
+        this.clock = clock;
+    }
+
+    /** Call this method before an enrollment, so that a gateway that cannot issue does not use up a token. */
+    void requireCanIssue(ManagedNamespace namespace) throws EnrollmentRefusedException {
+        signer(namespace, namespace.signing(clock.instant()));
+    }
+
+    IssuedCredentials issue(ManagedNamespace namespace, EnrolledIdentity identity, PublicKey key)
+            throws EnrollmentRefusedException {
+        Instant now = clock.instant();
+        Authority authority = namespace.signing(now);
+        Instant expiry = now.plus(namespace.settings().credentialLifetime());
+        if (authority.retiresAt() != null) {
+            expiry = Comparators.min(expiry, authority.retiresAt()); // The lifetime was raised during the rotation.
+        }
+        SigningKeys.Signed signed =
+                signer(namespace, authority).sign(config.get(), namespace.name(), identity.name(), key, now, expiry);
+        renewals.renewed(identity, now, authority.generation());
+        long renewAfter = Math.round(
+                Duration.between(now, expiry).toSeconds() * random.nextDouble(MIN_RENEWAL_POINT, MAX_RENEWAL_POINT));
+        return new IssuedCredentials(
+                identity.name(),
+                signed,
+                namespace.trusted(now).stream().map(Authority::certificate).collect(Collectors.joining()),
+                Duration.ofSeconds(renewAfter));
+    }
+
+    private SigningKeys signer(ManagedNamespace namespace, Authority authority) throws EnrollmentRefusedException {
+        return authorities
+                .signer(namespace.ref(), authority)
+                .orElseThrow(() -> Reason.WRONG_MASTER_KEY.because("the gateway's master key does not decrypt the"
+                        + " namespace's CA; its administrator must install the correct master-key file"));
+    }
+}

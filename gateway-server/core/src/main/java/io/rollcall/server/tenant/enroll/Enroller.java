@@ -1,0 +1,192 @@
+package io.rollcall.server.tenant.enroll;
+
+import io.rollcall.join.JoinToken;
+import io.rollcall.server.registry.Freshness;
+import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
+import io.rollcall.server.tenant.enroll.EnrollmentRequest.JoinProof;
+import io.rollcall.server.tenant.enroll.EnrollmentRequest.PodProof;
+import io.rollcall.server.tenant.enroll.EnrollmentRequest.RenewalProof;
+import io.rollcall.server.tenant.kubernetes.KubernetesKeys;
+import io.rollcall.server.tenant.kubernetes.PodToken;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.EnrollmentState;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles each request on the enrollment port: verifies its proof, determines the identity, and issues credentials.
+ * A renewal reads only memory, so it works while the store is down, unless the gateway is behind (R2). Thread-safe.
+ */
+public final class Enroller {
+    private static final Logger log = LoggerFactory.getLogger(Enroller.class);
+
+    private final EnrollmentState state;
+    private final TokenEnrollment tokenEnrollment;
+    private final PodEnrollment podEnrollment;
+    private final CredentialIssuer issuer;
+    private final EnrollmentLimits limits;
+    private final EnrollmentAudit audit;
+    private final Predicate<ManagedNamespace> isServed;
+    private final Freshness freshness;
+    private final Clock clock;
+
+    Enroller(
+            EnrollmentState state,
+            KubernetesKeys kubernetesKeys,
+            CredentialIssuer issuer,
+            EnrollmentLimits limits,
+            EnrollmentAudit audit,
+            Predicate<ManagedNamespace> isServed,
+            Freshness freshness,
+            Clock clock) {
+        this.state = state;
+        this.tokenEnrollment = new TokenEnrollment(state.tokens(), state.identities(), limits, audit, clock);
+        this.podEnrollment = new PodEnrollment(kubernetesKeys, state.identities(), limits, audit, clock);
+        this.issuer = issuer;
+        this.limits = limits;
+        this.audit = audit;
+        this.isServed = isServed;
+        this.freshness = freshness;
+        this.clock = clock;
+    }
+
+    /**
+     * Handles the body of {@code POST /v1/enroll}. An enrollment blocks while it is written to the store.
+     *
+     * @param address the client's address, for the audit log
+     */
+    public IssuedCredentials handle(String body, String address) throws EnrollmentRefusedException {
+        Attempt attempt = new Attempt(address);
+        try {
+            IssuedCredentials issued = issueOrRefuse(EnrollmentRequest.parse(body, clock.instant()), attempt);
+            audit.issued(attempt);
+            return issued;
+        } catch (EnrollmentRefusedException e) {
+            audit.refused(attempt, e);
+            throw e;
+        }
+    }
+
+    private IssuedCredentials issueOrRefuse(EnrollmentRequest request, Attempt attempt)
+            throws EnrollmentRefusedException {
+        try {
+            return issue(request, attempt);
+        } catch (WriteConflictException e) {
+            throw Reason.TOO_MANY_REQUESTS.because("too many nodes are enrolling; retry shortly");
+        } catch (IOException e) {
+            log.atWarn().addKeyValue("namespace", attempt.namespace()).log("An enrollment failed: {}", e.getMessage());
+            throw Reason.UNAVAILABLE.because("the gateway cannot write to its store or its audit log; retry later");
+        }
+    }
+
+    private IssuedCredentials issue(EnrollmentRequest request, Attempt attempt)
+            throws IOException, EnrollmentRefusedException {
+        attempt.signedBy(request.key());
+        if (freshness.isBehind()) {
+            throw Reason.UNAVAILABLE.because("this gateway may have missed a revocation; use another gateway");
+        }
+        if (state.damaged().affects(request.namespace())) {
+            throw Reason.UNAVAILABLE.because(
+                    "the namespace's stored data is damaged; contact the gateway's administrator");
+        }
+        Proven proven;
+        if (request.proof() instanceof RenewalProof renewal) {
+            proven = renew(request.namespace(), renewal.identity(), attempt);
+        } else if (request.proof() instanceof JoinProof join) {
+            proven = join(request.namespace(), join.secret(), attempt);
+        } else {
+            proven = pod(request.namespace(), ((PodProof) request.proof()).token(), attempt);
+        }
+        limits.countIssuance(proven.namespace().ref(), proven.identity().name());
+        return issuer.issue(proven.namespace(), proven.identity(), request.key());
+    }
+
+    private record Proven(ManagedNamespace namespace, EnrolledIdentity identity) {}
+
+    private Proven renew(String name, IdentityName claimed, Attempt attempt) throws EnrollmentRefusedException {
+        Optional<ManagedNamespace> namespace = state.namespaces().find(name);
+        Optional<EnrolledIdentity> identity = namespace
+                .flatMap(found -> state.identities().find(found.ref(), claimed))
+                .filter(found -> found.key().equals(attempt.key()));
+        if (identity.isEmpty()) {
+            requireCurrentState();
+            throw Reason.NOT_ENROLLED.because("this key is not enrolled as " + claimed + ": another key has replaced"
+                    + " it, the identity was forgotten, or the namespace was deleted; delete the credentials"
+                    + " directory, and enroll again with a new join token");
+        }
+        attempt.concerns(claimed);
+        accept(namespace.orElseThrow(), attempt);
+        IdentityRules.requireRenewable(state.renewals().withLastRenewal(identity.get()), clock.instant());
+        if (identity.get().pod() != null) {
+            throw Reason.KUBERNETES_TOKEN_REFUSED.because(
+                    claimed + " is a pod, and needs its service account token to renew");
+        }
+        return new Proven(namespace.get(), identity.get());
+    }
+
+    private Proven join(String name, JoinToken.Secret secret, Attempt attempt)
+            throws IOException, EnrollmentRefusedException {
+        requireCurrentState();
+        if (findToken(name, secret).isEmpty() && limits.mayLookUp()) {
+            // A script may have created the token at another gateway only milliseconds ago.
+            Optional<ManagedNamespace> latest = state.namespaces().findLatest(name);
+            if (latest.isPresent()) {
+                state.tokens().findLatest(latest.get().ref(), secret.id());
+            }
+        }
+        ManagedNamespace namespace = state.namespaces().find(name).orElseThrow(TokenEnrollment::unknownToken);
+        JoinTokenRecord token = state.tokens().find(namespace.ref(), secret).orElseThrow(TokenEnrollment::unknownToken);
+        attempt.presents(token);
+        accept(namespace, attempt);
+        return new Proven(namespace, tokenEnrollment.enroll(namespace, token, attempt));
+    }
+
+    /**
+     * Refuses the token of another workload before {@link #accept}, so that the request uses neither the tenant's
+     * limits nor its audit log.
+     */
+    private Proven pod(String name, String serviceAccountToken, Attempt attempt)
+            throws IOException, EnrollmentRefusedException {
+        ManagedNamespace namespace = state.namespaces().find(name).orElseThrow(podEnrollment::unverified);
+        PodToken token = podEnrollment.verify(namespace, serviceAccountToken);
+        attempt.detail("pod", token.pod().name());
+        attempt.detail("pod_uid", token.pod().uid());
+        accept(namespace, attempt);
+        IdentityName node = PodEnrollment.nodeOf(namespace, token);
+        attempt.concerns(node);
+        Optional<EnrolledIdentity> renewed = podEnrollment.renew(namespace, node, token.pod(), attempt);
+        if (renewed.isPresent()) {
+            return new Proven(namespace, renewed.get());
+        }
+        requireCurrentState();
+        return new Proven(namespace, podEnrollment.enroll(namespace, node, token.pod(), attempt));
+    }
+
+    private Optional<JoinTokenRecord> findToken(String name, JoinToken.Secret secret) {
+        return state.namespaces().find(name).flatMap(namespace -> state.tokens().find(namespace.ref(), secret));
+    }
+
+    /** Continues with a request whose proof is genuine. Only such a request may learn about the namespace. */
+    private void accept(ManagedNamespace namespace, Attempt attempt) throws EnrollmentRefusedException {
+        attempt.provenFor(namespace);
+        if (!isServed.test(namespace)) {
+            throw Reason.UNAVAILABLE.because("this gateway does not serve the namespace yet; retry shortly");
+        }
+        issuer.requireCanIssue(namespace);
+    }
+
+    /** A gateway that has lost its store cannot enroll, and cannot confirm that a key or a token does not exist. */
+    private void requireCurrentState() throws EnrollmentRefusedException {
+        if (!freshness.age().isZero()) {
+            throw Reason.UNAVAILABLE.because("this gateway has lost contact with its store; retry later");
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.rollcall.server.tenant.enroll;
+
+import io.rollcall.server.access.auth.LastRefusal.Stage;
+import io.rollcall.server.base.config.IdentityConfig;
+import io.rollcall.server.store.audit.Audit;
+import io.rollcall.server.store.audit.AuditEvent;
+import io.rollcall.server.store.audit.AuditRateLimiter;
+import io.rollcall.server.store.records.WriteConflictException;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.function.Supplier;
+
+/**
+ * Records enrollments and refusals in the audit log. Renewals are only counted, because the log already has the serial
+ * number of each certificate that connects. Thread-safe.
+ */
+final class EnrollmentAudit {
+    private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(50, 1);
+
+    private final Audit audit;
+    private final Supplier<IdentityConfig> config;
+    private final RequestCounts counts;
+    private final Clock clock;
+
+    EnrollmentAudit(Audit audit, Supplier<IdentityConfig> config, RequestCounts counts, Clock clock) {
+        this.audit = audit;
+        this.config = config;
+        this.counts = counts;
+        this.clock = clock;
+    }
+
+    /** A write to the store. */
+    interface Write {
+        void run() throws IOException;
+    }
+
+    /** Records an enrollment durably, and only then stores it. If the write fails, a second record reports the failure. */
+    void enroll(Attempt attempt, Write write) throws IOException {
+        audit.trail().record(event(attempt).accepted());
+        try {
+            write.run();
+        } catch (IOException e) {
+            String outcome = e instanceof WriteConflictException
+                    ? "another request changed the join token or the identity first"
+                    : "the store did not confirm the enrollment";
+            audit.trail().enqueue(event(attempt).refused("FAILED").with("message", outcome));
+            throw e;
+        }
+    }
+
+    void issued(Attempt attempt) {
+        audit.lastRefusals().passed(attempt.node(), Stage.ENROLLMENT);
+        counts.countIssued();
+    }
+
+    void refused(Attempt attempt, EnrollmentRefusedException refusal) {
+        counts.countRefused(refusal.reason());
+        attempt.remember(refusal, audit.lastRefusals(), clock.instant());
+        String reason = refusal.reason().name();
+        if (audit.limiter().tryAcquire(AuditEvent.Kind.ENROLLMENT, attempt.namespace(), reason, REFUSAL_BUDGET)) {
+            audit.trail().enqueue(event(attempt).refused(reason).with("message", String.valueOf(refusal.getMessage())));
+        }
+    }
+
+    private AuditEvent event(Attempt attempt) {
+        return attempt.toEvent(config.get(), clock.instant());
+    }
+}

@@ -1,0 +1,114 @@
+package io.rollcall.server.tenant.enroll;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.github.bucket4j.Bucket;
+import io.rollcall.server.access.limits.Quotas;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.limits.FairPool;
+import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.base.limits.TokenBuckets;
+import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
+import io.rollcall.server.tenant.state.EnrolledIdentity.Pod;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
+import java.time.Duration;
+import java.util.function.Function;
+
+/** Keeps one node or one tenant from using up the enrollment port or the store (I4). Thread-safe. */
+final class EnrollmentLimits {
+    /** Enough for 30-second credentials, and for several processes that share one key. */
+    private static final Rate PER_IDENTITY = new Rate(20, 1);
+
+    /** Also applies to a token that is used up, whose holder could otherwise cause unlimited reads of the store. */
+    private static final Rate PER_TOKEN = new Rate(200, 100);
+
+    /** Any client can request an unknown token, so few such requests may read the store. */
+    private static final Rate LOOKUPS = new Rate(10, 2);
+
+    private static final int BURST_SECONDS = 5;
+
+    /** Fewer than the threads that one network may use, so that renewals never wait for the store. */
+    private static final int MAX_WRITERS = 32;
+
+    private static final int MAX_WRITERS_PER_NAMESPACE = 16;
+    private static final int MAX_BUCKETS = 100_000;
+
+    private final Function<NamespaceName, Quotas> quotas;
+    private final FairPool writers =
+            new FairPool("enrollments", MAX_WRITERS_PER_NAMESPACE, MAX_WRITERS_PER_NAMESPACE, MAX_WRITERS);
+    private final LoadingCache<Limited, Bucket> buckets;
+
+    private record Rate(long burst, long perSecond) {}
+
+    /** The rate is part of the key, so that a changed quota gets a new bucket. */
+    private record Limited(String name, Rate rate) {}
+
+    EnrollmentLimits(Function<NamespaceName, Quotas> quotas, Ticker ticker) {
+        this.quotas = quotas;
+        buckets = Caffeine.newBuilder()
+                .maximumSize(MAX_BUCKETS)
+                .expireAfterAccess(Duration.ofMinutes(1))
+                .ticker(ticker)
+                .executor(Runnable::run)
+                .build(key ->
+                        TokenBuckets.of(key.rate().burst(), key.rate().perSecond(), Duration.ofSeconds(1), ticker));
+    }
+
+    /** Counts a request that is about to get credentials. */
+    void countIssuance(Ref namespace, IdentityName identity) throws EnrollmentRefusedException {
+        require(namespace.key(identity), PER_IDENTITY, identity + " has requested credentials too often");
+        requireWriteRate(namespace, "credentials");
+    }
+
+    /** Counts a pod's key before it is stored. No join token limits these keys, and a cluster can invent pods. */
+    void countPodKey(Ref namespace, IdentityName node) throws EnrollmentRefusedException {
+        require(namespace.key("key/" + node), PER_IDENTITY, node + " has enrolled a new key too often");
+        requireWriteRate(namespace, "new keys");
+    }
+
+    private void requireWriteRate(Ref namespace, String requested) throws EnrollmentRefusedException {
+        long rate = quotasOf(namespace).writeRate();
+        require(
+                namespace.key(requested),
+                new Rate(rate * BURST_SECONDS, rate),
+                "the namespace has requested more " + requested + " per second than its quota-write-rate");
+    }
+
+    void countTokenRequest(JoinTokenRecord token) throws EnrollmentRefusedException {
+        require(token.namespace().key(token.id()), PER_TOKEN, "the join token was presented too often");
+    }
+
+    /** Counts by the pod's uid, so that a deleted pod's token cannot use up the limit of its successor. */
+    void countPodEnrollment(Ref namespace, Pod pod) throws EnrollmentRefusedException {
+        require(namespace.key("pod/" + pod.uid()), PER_IDENTITY, "pod " + pod.name() + " has enrolled too often");
+    }
+
+    /** Returns whether a request may read the store to look for a record that this gateway has not received. */
+    boolean mayLookUp() {
+        return buckets.get(new Limited("", LOOKUPS)).tryConsume(1);
+    }
+
+    /** Counts a request that waits for the store, until the permit is closed. */
+    FairPool.Permit startWrite(Ref namespace) throws EnrollmentRefusedException {
+        return writers.tryAcquire(Requester.in(namespace.name(), namespace.name()))
+                .orElseThrow(() -> Reason.TOO_MANY_REQUESTS.because("too many nodes are enrolling; retry shortly"));
+    }
+
+    /** Leaves space beyond the live nodes for operators, readers, and nodes that are offline or revoked. */
+    long maxIdentities(Ref namespace) {
+        return quotasOf(namespace).registry().nodes() + 1_000L;
+    }
+
+    private Quotas quotasOf(Ref namespace) {
+        return quotas.apply(new NamespaceName(namespace.name()));
+    }
+
+    private void require(String name, Rate rate, String problem) throws EnrollmentRefusedException {
+        if (!buckets.get(new Limited(name, rate)).tryConsume(1)) {
+            throw Reason.TOO_MANY_REQUESTS.because(problem + "; retry shortly");
+        }
+    }
+}

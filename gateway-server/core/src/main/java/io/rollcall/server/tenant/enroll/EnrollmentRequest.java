@@ -1,0 +1,155 @@
+package io.rollcall.server.tenant.enroll;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.crypto.ECDSAVerifier;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import io.rollcall.join.JoinToken;
+import io.rollcall.server.access.cert.SignatureProviders;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
+import io.rollcall.server.tenant.keys.SigningKeys;
+import io.rollcall.server.tenant.state.IdentityName;
+import java.security.PublicKey;
+import java.security.interfaces.ECPublicKey;
+import java.text.ParseException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request for credentials, whose signature proves that the sender has the private key. The request cannot choose an
+ * identity (E1): it only presents a proof.
+ *
+ * @param namespace a valid namespace name, which need not exist
+ */
+public record EnrollmentRequest(PublicKey key, String namespace, Proof proof) {
+    private static final JOSEObjectType TYPE = new JOSEObjectType("rollcall-enroll+jwt");
+    private static final String AUDIENCE = "rollcall-enrollment";
+    private static final List<String> PROOFS = List.of("join_token", "kubernetes_token", "identity");
+    private static final Pattern TOKEN_ID = Pattern.compile("[a-z0-9]{12}");
+
+    /** Four times the length of a header with only the required parameters. */
+    private static final int MAX_HEADER_LENGTH = 1_024;
+
+    /** The reason why the key should get credentials. */
+    public sealed interface Proof {}
+
+    public record JoinProof(JoinToken.Secret secret) implements Proof {}
+
+    /** @param token a pod's service account token, which {@code toString} omits */
+    public record PodProof(String token) implements Proof {
+        @Override
+        public String toString() {
+            return "PodProof[]";
+        }
+    }
+
+    /** The claim that the key is already enrolled as this identity. */
+    public record RenewalProof(IdentityName identity) implements Proof {}
+
+    /**
+     * Parses and verifies a request from an unauthenticated client.
+     *
+     * @throws EnrollmentRefusedException if the request is malformed or too old; the message never quotes the request
+     */
+    public static EnrollmentRequest parse(String body, Instant now) throws EnrollmentRefusedException {
+        JWSObject signed = parseJws(body.strip());
+        PublicKey key = verify(signed);
+        Map<String, Object> claims = signed.getPayload().toJSONObject();
+        if (claims == null) {
+            throw malformed("the payload is not a JSON object without duplicate claims");
+        }
+        if (!AUDIENCE.equals(claims.get("aud"))) {
+            throw malformed("claim aud is not " + AUDIENCE);
+        }
+        if (!(claims.get("namespace") instanceof String namespace)
+                || NamespaceName.parse(namespace).isEmpty()) {
+            throw malformed("claim namespace is not the name of a namespace");
+        }
+        Proof proof = proof(claims);
+        requireRecent(claims.get("iat"), now);
+        return new EnrollmentRequest(key, namespace, proof);
+    }
+
+    private static JWSObject parseJws(String body) throws EnrollmentRefusedException {
+        // Parsing the header also decodes and validates the key in it, at a cost that the sender chooses (I4).
+        if (body.indexOf('.') > MAX_HEADER_LENGTH) {
+            throw malformed("the encoded header is longer than " + MAX_HEADER_LENGTH + " characters");
+        }
+        try {
+            return JWSObject.parse(body);
+        } catch (ParseException | RuntimeException e) {
+            // Nimbus also reports some invalid headers with unchecked exceptions.
+            throw malformed("the body is not a compact JWS with a valid header");
+        }
+    }
+
+    private static PublicKey verify(JWSObject signed) throws EnrollmentRefusedException {
+        JWSHeader header = signed.getHeader();
+        if (!JWSAlgorithm.ES256.equals(header.getAlgorithm())
+                || !TYPE.equals(header.getType())
+                || !(header.getJWK() instanceof ECKey jwk)
+                || !Curve.P_256.equals(jwk.getCurve())) {
+            throw malformed("the header must have alg ES256, typ " + TYPE + " and a public P-256 key as jwk");
+        }
+        try {
+            ECPublicKey key = jwk.toECPublicKey();
+            ECDSAVerifier verifier = new ECDSAVerifier(key);
+            SignatureProviders.forTokens().ifPresent(verifier.getJCAContext()::setProvider);
+            if (signed.verify(verifier)) {
+                return key;
+            }
+        } catch (JOSEException | RuntimeException e) {
+            throw malformed("the key in the header cannot verify signatures");
+        }
+        throw malformed("the signature does not match the key in the header");
+    }
+
+    private static Proof proof(Map<String, Object> claims) throws EnrollmentRefusedException {
+        if (PROOFS.stream().filter(claims::containsKey).count() != 1) {
+            throw malformed("the payload must have exactly one of the claims " + String.join(", ", PROOFS));
+        }
+        if (claims.get("join_token") instanceof Map<?, ?> token
+                && token.get("id") instanceof String id
+                && TOKEN_ID.matcher(id).matches()
+                && token.get("secret") instanceof String secret) {
+            return new JoinProof(new JoinToken.Secret(id, secret));
+        }
+        if (claims.get("kubernetes_token") instanceof String token) {
+            return new PodProof(token);
+        }
+        if (claims.get("identity") instanceof String identity) {
+            try {
+                return new RenewalProof(IdentityName.parse(identity));
+            } catch (IllegalArgumentException e) {
+                throw malformed(String.valueOf(e.getMessage()));
+            }
+        }
+        throw malformed("the proof has the wrong form (expected: join_token as an object with id and secret, or"
+                + " kubernetes_token or identity as a string)");
+    }
+
+    private static void requireRecent(@Nullable Object issuedAt, Instant now) throws EnrollmentRefusedException {
+        if (!(issuedAt instanceof Number seconds)) {
+            throw malformed("claim iat is not a number of seconds since 1970");
+        }
+        double ahead = seconds.doubleValue() - now.getEpochSecond();
+        if (!(Math.abs(ahead) <= SigningKeys.MAX_CLOCK_SKEW.toSeconds())) {
+            throw Reason.CLOCK_SKEW.because("the node's clock is " + Math.round(Math.abs(ahead)) + " s "
+                    + (ahead > 0 ? "ahead of" : "behind") + " the gateway's, which shows "
+                    + now.truncatedTo(ChronoUnit.SECONDS) + "; synchronize the clocks, for example with NTP");
+        }
+    }
+
+    private static EnrollmentRefusedException malformed(String problem) {
+        return Reason.MALFORMED_REQUEST.because("invalid enrollment request: " + problem);
+    }
+}

@@ -1,0 +1,12 @@
+package io.rollcall.server.tenant.enroll;
+
+import io.rollcall.server.tenant.keys.SigningKeys;
+import io.rollcall.server.tenant.state.IdentityName;
+import java.time.Duration;
+
+/**
+ * The reply to an enrollment or a renewal; see {@code docs/reference/enrollment-protocol.md}.
+ *
+ * @param bundle the namespace's CA certificates in PEM format
+ */
+public record IssuedCredentials(IdentityName identity, SigningKeys.Signed signed, String bundle, Duration renewAfter) {}

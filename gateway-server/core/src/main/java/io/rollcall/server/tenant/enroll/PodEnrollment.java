@@ -1,0 +1,142 @@
+package io.rollcall.server.tenant.enroll;
+
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.limits.FairPool;
+import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
+import io.rollcall.server.tenant.kubernetes.KubernetesKeys;
+import io.rollcall.server.tenant.kubernetes.KubernetesKeys.SignedToken;
+import io.rollcall.server.tenant.kubernetes.PodToken;
+import io.rollcall.server.tenant.state.Conflicts;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.EnrolledIdentity.Pod;
+import io.rollcall.server.tenant.state.Identities;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.KubernetesRule;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.NodeIdRange;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Enrolls and renews the pods of a namespace's {@link KubernetesRule}. Thread-safe. */
+final class PodEnrollment {
+    private final KubernetesKeys keys;
+    private final Identities identities;
+    private final EnrollmentLimits limits;
+    private final EnrollmentAudit audit;
+    private final Clock clock;
+
+    PodEnrollment(
+            KubernetesKeys keys, Identities identities, EnrollmentLimits limits, EnrollmentAudit audit, Clock clock) {
+        this.keys = keys;
+        this.identities = identities;
+        this.limits = limits;
+        this.audit = audit;
+        this.clock = clock;
+    }
+
+    /**
+     * Returns the refusal of a token whose signature was not verified. It must not reveal which namespaces have a rule,
+     * so it depends on the state of all key sets, and not on the request.
+     */
+    EnrollmentRefusedException unverified() {
+        String problem = "the gateway cannot verify the service account token: the namespace does not exist or has no"
+                + " Kubernetes rule, or the rule's cluster has not signed the token";
+        return keys.areAllCurrent()
+                ? Reason.KUBERNETES_TOKEN_REFUSED.because(problem + "; check the rule with 'rollcall namespace show'")
+                : Reason.UNAVAILABLE.because(
+                        problem + ", or the gateway cannot fetch that cluster's keys; retry later");
+    }
+
+    /** Checks that the token belongs to a pod of the rule's StatefulSet. Reads only memory. */
+    PodToken verify(ManagedNamespace namespace, String token) throws EnrollmentRefusedException {
+        KubernetesRule rule = namespace.settings().kubernetes();
+        if (rule == null) {
+            throw unverified();
+        }
+        SignedToken signed = keys.verify(namespace.name(), rule, token).orElseThrow(this::unverified);
+        try {
+            return PodToken.check(signed, namespace.name(), rule, clock.instant());
+        } catch (RefusedException e) {
+            throw Reason.KUBERNETES_TOKEN_REFUSED.because("invalid service account " + e.getMessage());
+        }
+    }
+
+    static IdentityName nodeOf(ManagedNamespace namespace, PodToken token) throws EnrollmentRefusedException {
+        NodeIdRange range = Objects.requireNonNull(namespace.settings().podIds());
+        long id = range.first() + token.ordinal();
+        if (id > range.last()) {
+            throw Reason.NO_FREE_NODE_ID.because("pod " + token.pod().name() + " would be node " + id + ", but the"
+                    + " Kubernetes rule has only the ids " + range + "; extend it with 'rollcall namespace configure'");
+        }
+        return IdentityName.node((int) id);
+    }
+
+    /** Returns the identity if this pod has already enrolled the request's key. Reads only memory. */
+    Optional<EnrolledIdentity> renew(ManagedNamespace namespace, IdentityName name, Pod pod, Attempt attempt)
+            throws EnrollmentRefusedException {
+        Optional<EnrolledIdentity> identity = identities.find(namespace.ref(), name);
+        if (identity.isPresent()) {
+            IdentityRules.requireNotRevoked(identity.get());
+        }
+        return identity.filter(found -> found.key().equals(attempt.key())
+                && found.pod() != null
+                && found.pod().uid().equals(pod.uid()));
+    }
+
+    /** Makes the request's key the identity's key. Blocks while it reads and writes the store. */
+    EnrolledIdentity enroll(ManagedNamespace namespace, IdentityName name, Pod pod, Attempt attempt)
+            throws IOException, EnrollmentRefusedException {
+        limits.countPodEnrollment(namespace.ref(), pod);
+        FairPool.Permit permit = limits.startWrite(namespace.ref());
+        try (permit) {
+            return Conflicts.retry(() -> decide(namespace, name, pod, attempt));
+        }
+    }
+
+    private EnrolledIdentity decide(ManagedNamespace namespace, IdentityName name, Pod pod, Attempt attempt)
+            throws IOException, EnrollmentRefusedException {
+        EnrolledIdentity previous = identities.findLatest(namespace.ref(), name).orElse(null);
+        Optional<EnrolledIdentity> repeated = renew(namespace, name, pod, attempt);
+        if (repeated.isPresent()) {
+            return repeated.get(); // Another gateway has just enrolled this key.
+        }
+        if (previous == null) {
+            IdentityRules.requireCapacity(identities, namespace.ref(), limits);
+        } else {
+            requireReplaceable(previous, pod);
+            attempt.detail("replaced_key", previous.key());
+        }
+        limits.countPodKey(namespace.ref(), name);
+        Instant now = clock.instant();
+        int authority = namespace.signing(now).generation();
+        EnrolledIdentity identity =
+                new EnrolledIdentity(namespace.ref(), name, attempt.key(), null, null, pod, now, now, authority, null);
+        audit.enroll(attempt, () -> identities.put(previous, identity));
+        return identity;
+    }
+
+    /**
+     * A deleted pod's token stays valid until it expires. Kubernetes issues tokens only for a pod that exists, and two
+     * pods never have the same name at the same time, so the later token belongs to the later pod.
+     */
+    private static void requireReplaceable(EnrolledIdentity previous, Pod pod) throws EnrollmentRefusedException {
+        IdentityRules.requireNotRevoked(previous);
+        Pod holder = previous.pod();
+        if (holder == null) {
+            throw Reason.KUBERNETES_TOKEN_REFUSED.because(previous.name() + " was enrolled with a join token; to give"
+                    + " its id to pod " + pod.name() + ", an administrator must first run 'rollcall node forget "
+                    + previous.namespace().name() + " " + previous.name() + "'");
+        }
+        boolean isCurrent = holder.uid().equals(pod.uid())
+                ? !pod.tokenIssuedAt().isBefore(holder.tokenIssuedAt())
+                : pod.tokenIssuedAt().isAfter(holder.tokenIssuedAt());
+        // The names differ only if an administrator has changed the rule.
+        if (!isCurrent && holder.name().equals(pod.name())) {
+            throw Reason.KUBERNETES_TOKEN_REFUSED.because(previous.name() + " was enrolled with a newer token of "
+                    + pod.name() + ", so this token belongs to a deleted pod or has been replaced");
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.rollcall.server.tenant.enroll;
+
+import io.rollcall.issuer.PemText;
+import io.rollcall.join.JoinToken;
+import io.rollcall.join.KeyFingerprint;
+import io.rollcall.net.HostPort;
+import io.rollcall.server.access.cert.PemFile;
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.base.alarm.Alarm.Subject;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.PublicAddress;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.reload.FileWatch;
+import io.rollcall.server.base.reload.ReloadReports;
+import io.rollcall.server.base.reload.WatchedFiles;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The addresses and CA certificates with which nodes reach and verify the gateways. Thread-safe. */
+public final class PublicEndpoint {
+    private static final WatchedFiles.AlarmText NOT_RELOADED = new WatchedFiles.AlarmText(
+            "the changed tls-ca file cannot be used", "nodes and join tokens receive the previous CA certificates");
+
+    private final Supplier<GatewayConfig> config;
+    private final WatchedFiles file;
+    private volatile List<X509Certificate> authorities;
+    private volatile int nodePort;
+    private volatile int enrollPort;
+
+    /** @throws IllegalArgumentException if {@code tls-ca} cannot be used; the message names the file */
+    PublicEndpoint(Supplier<GatewayConfig> config, ReloadReports reports) {
+        this.config = config;
+        Path path = config.get().get(Setting.TLS_CA).orElseThrow();
+        file = new WatchedFiles(
+                FileWatch.loaded(List.of(path)), reports, Subject.of(AlarmType.TLS_CA), () -> NOT_RELOADED, () -> {
+                    authorities = read(path);
+                    return WatchedFiles.Outcome.APPLIED;
+                });
+        authorities = read(path);
+        nodePort = config.get().get(Setting.PORT);
+        enrollPort = config.get().get(Setting.ENROLL_PORT);
+    }
+
+    private static List<X509Certificate> read(Path file) {
+        return PemFile.certificates(Setting.TLS_CA.name(), file);
+    }
+
+    WatchedFiles file() {
+        return file;
+    }
+
+    /** Sets the ports that were opened, which differ from the settings if those are 0. */
+    void listeningOn(int actualNodePort, int actualEnrollPort) {
+        nodePort = actualNodePort;
+        enrollPort = actualEnrollPort;
+    }
+
+    /** Returns the certificates of {@code tls-ca} in PEM format, without anything else that the file contains. */
+    public String gatewayCa() {
+        return authorities.stream().map(PemText::of).collect(Collectors.joining());
+    }
+
+    /** Returns the addresses of the node ports. */
+    public List<HostPort> targets() {
+        return config.get().get(Setting.PUBLIC_ADDRESSES).stream()
+                .map(address -> address.withDefaultPort(nodePort))
+                .toList();
+    }
+
+    public List<HostPort> enrollAddresses() {
+        List<PublicAddress> configured = config.get().get(Setting.ENROLL_ADDRESSES);
+        return configured.isEmpty()
+                ? targets().stream()
+                        .map(target -> new HostPort(target.host(), enrollPort))
+                        .distinct()
+                        .toList()
+                : configured.stream()
+                        .map(address -> address.withDefaultPort(enrollPort))
+                        .toList();
+    }
+
+    /** Returns a join token that pins the first certificate in {@code tls-ca}. */
+    public JoinToken joinToken(String namespace, Optional<JoinToken.Secret> secret) {
+        return new JoinToken(
+                enrollAddresses(),
+                namespace,
+                KeyFingerprint.of(authorities.get(0).getPublicKey()),
+                secret);
+    }
+}

@@ -1,0 +1,162 @@
+package io.rollcall.server.tenant.enroll;
+
+import com.google.common.util.concurrent.Striped;
+import io.rollcall.server.base.limits.FairPool;
+import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
+import io.rollcall.server.tenant.state.Conflicts;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.EnrolledKey;
+import io.rollcall.server.tenant.state.Identities;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.state.JoinTokens;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.NodeIdRange;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+
+/**
+ * Enrolls keys with join tokens. One compare-and-set counts the use, stores the key and assigns the identity, so a
+ * token enrolls no more keys than it allows, across crashes and gateways (E2). Thread-safe.
+ */
+final class TokenEnrollment {
+    private static final int LOCKS = 64;
+
+    private final JoinTokens tokens;
+    private final Identities identities;
+    private final EnrollmentLimits limits;
+    private final EnrollmentAudit audit;
+    private final Clock clock;
+
+    /** Serializes a namespace's enrollments at this gateway, which would otherwise all compete for the same node id. */
+    private final Striped<Lock> locks = Striped.lock(LOCKS);
+
+    TokenEnrollment(
+            JoinTokens tokens, Identities identities, EnrollmentLimits limits, EnrollmentAudit audit, Clock clock) {
+        this.tokens = tokens;
+        this.identities = identities;
+        this.limits = limits;
+        this.audit = audit;
+        this.clock = clock;
+    }
+
+    /** The same refusal covers all causes, so that a client without a token cannot find out which namespaces exist. */
+    static EnrollmentRefusedException unknownToken() {
+        return Reason.JOIN_TOKEN_UNKNOWN.because("the gateway has no such join token: it was copied incorrectly, it"
+                + " expired more than a week ago, or its namespace was deleted; create a new one with 'rollcall token"
+                + " create'");
+    }
+
+    /** Returns the identity that the request's key has from now on. Blocks while it reads and writes the store. */
+    EnrolledIdentity enroll(ManagedNamespace namespace, JoinTokenRecord token, Attempt attempt)
+            throws IOException, EnrollmentRefusedException {
+        limits.countTokenRequest(token);
+        Lock lock = locks.get(namespace.name());
+        FairPool.Permit permit = limits.startWrite(namespace.ref());
+        lock.lock();
+        try (permit) {
+            return Conflicts.retry(() -> decide(namespace, token.id(), attempt));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private EnrolledIdentity decide(ManagedNamespace namespace, String tokenId, Attempt attempt)
+            throws IOException, EnrollmentRefusedException {
+        // Read the token before the key. If the token shows a use by this key, the key's record is then visible too.
+        JoinTokenRecord token = tokens.findLatest(namespace.ref(), tokenId).orElseThrow(TokenEnrollment::unknownToken);
+        Optional<EnrolledKey> known = identities.findKey(namespace.ref(), attempt.key());
+        if (known.isPresent()) {
+            return repeat(token, known.get(), attempt);
+        }
+        requireUsable(token, attempt);
+        IdentityName name = chooseName(namespace, token);
+        attempt.concerns(name);
+        EnrolledIdentity previous = token.options().identity() == null
+                ? null
+                : identities.findLatest(namespace.ref(), name).orElse(null);
+        if (previous == null) {
+            IdentityRules.requireCapacity(identities, namespace.ref(), limits);
+        } else {
+            IdentityRules.requireNotRevoked(previous);
+            attempt.detail("replaced_key", previous.key());
+        }
+        Instant now = clock.instant();
+        EnrolledIdentity identity = new EnrolledIdentity(
+                namespace.ref(),
+                name,
+                attempt.key(),
+                token.id(),
+                token.createdBy(),
+                null,
+                now,
+                now,
+                namespace.signing(now).generation(),
+                null);
+        audit.enroll(attempt, () -> identities.enroll(token, previous, identity));
+        return identity;
+    }
+
+    /** Handles a key that has enrolled before, usually because the reply was lost. This is not a use of the token. */
+    private EnrolledIdentity repeat(JoinTokenRecord token, EnrolledKey key, Attempt attempt)
+            throws IOException, EnrollmentRefusedException {
+        attempt.concerns(key.identity());
+        EnrolledIdentity identity = identities
+                .findLatest(key.namespace(), key.identity())
+                .filter(found -> found.key().equals(key.key()))
+                .orElseThrow(() -> Reason.NOT_ENROLLED.because("this key was enrolled as " + key.identity() + ", but"
+                        + " was replaced or forgotten; delete the credentials directory, and enroll again"));
+        IdentityRules.requireRenewable(identity, clock.instant());
+        if (!key.joinToken().equals(token.id()) && !token.options().permits(identity.name())) {
+            throw Reason.KEY_IN_USE.because(
+                    "this key is already enrolled as " + identity.name() + ", but the join token is for "
+                            + token.options().describe() + "; enroll in an empty credentials directory");
+        }
+        return identity;
+    }
+
+    private void requireUsable(JoinTokenRecord token, Attempt attempt) throws IOException, EnrollmentRefusedException {
+        String name = "join token " + token.id();
+        String remedy = "; create a new one with 'rollcall token create "
+                + token.namespace().name() + "'";
+        switch (token.state(clock.instant())) {
+            case USABLE -> {}
+            case EXPIRED ->
+                throw Reason.JOIN_TOKEN_EXPIRED.because(
+                        name + " expired at " + IdentityRules.seconds(token.expiresAt()) + remedy);
+            case REVOKED -> throw Reason.JOIN_TOKEN_REVOKED.because(name + " was revoked" + remedy);
+            case USED -> {
+                IdentityName user = Objects.requireNonNull(token.lastEnrolled());
+                identities
+                        .findLatest(token.namespace(), user)
+                        .filter(identity -> token.id().equals(identity.joinToken()))
+                        .ifPresent(identity -> attempt.detail("used_by_key", identity.key()));
+                throw Reason.JOIN_TOKEN_USED.because(name + " was already used "
+                        + (token.uses() == 1 ? "by " : token.uses() + " times, last by ") + user + remedy);
+            }
+        }
+    }
+
+    private IdentityName chooseName(ManagedNamespace namespace, JoinTokenRecord token)
+            throws EnrollmentRefusedException {
+        NodeIdRange range = token.options().nodeIds();
+        if (range == null) {
+            IdentityName name = Objects.requireNonNull(token.options().identity());
+            NodeIdRange podIds = namespace.settings().podIds();
+            if (podIds != null && podIds.contains(name)) {
+                throw Reason.NO_FREE_NODE_ID.because(name + " has been reserved for the pods of a Kubernetes rule since"
+                        + " the join token was created; create a token for another id");
+            }
+            return name;
+        }
+        return identities
+                .firstFree(namespace.ref(), range, namespace.settings().podIds())
+                .orElseThrow(() -> Reason.NO_FREE_NODE_ID.because("all node ids from " + range.first() + " to "
+                        + range.last() + " are taken; free one with 'rollcall node forget', or create a join token"
+                        + " with other --node-ids"));
+    }
+}

@@ -1,0 +1,66 @@
+package io.rollcall.server.tenant.kubernetes;
+
+import io.rollcall.pem.Pem;
+import io.rollcall.pem.PemException;
+import io.rollcall.server.access.token.RemoteJwks.Downloader;
+import io.rollcall.server.base.config.HttpsHosts;
+import io.rollcall.server.tenant.state.KubernetesRule;
+import io.rollcall.tls.ServerTrust;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.util.function.Supplier;
+
+/** The issuer of a rule's tokens, and the location from which its signing keys are fetched. */
+record ClusterKeySource(Supplier<String> issuer, URI address, Downloader downloader) {
+    private static final int MAX_PORT = 65_535;
+
+    /**
+     * Opens no connection.
+     *
+     * @throws IllegalArgumentException if the rule cannot work at this gateway; the message has the remedy
+     */
+    static ClusterKeySource of(KubernetesRule rule, LocalCluster local) {
+        if (rule.issuer().isEmpty()) {
+            LocalCluster.ApiServer api = local.apiServer();
+            return new ClusterKeySource(api::issuer, api.keySet(), api);
+        }
+        return new ClusterKeySource(rule::issuer, url(rule.jwks()), Downloader.trusting(trust(rule.jwksCa())));
+    }
+
+    private static URI url(String text) {
+        String problem = "invalid JWKS URL in the Kubernetes rule (expected: an https URL without a user or password)";
+        try {
+            URI url = new URI(text);
+            HttpsHosts.requireVerifiable(url);
+            if ("https".equals(url.getScheme())
+                    && url.getHost() != null
+                    && url.getUserInfo() == null
+                    && url.getPort() <= MAX_PORT) {
+                return url;
+            }
+        } catch (URISyntaxException e) {
+            throw new IllegalArgumentException(problem, e);
+        }
+        throw new IllegalArgumentException(problem);
+    }
+
+    private static ServerTrust trust(String pem) {
+        String name = "the JWKS CA of the Kubernetes rule";
+        if (pem.isEmpty()) {
+            return ServerTrust.JVM_DEFAULT;
+        }
+        // The rule is stored in clear text, and viewers can read it.
+        if (pem.contains("PRIVATE KEY")) {
+            throw new IllegalArgumentException(name + " contains a private key; pass only the certificates");
+        }
+        try {
+            return ServerTrust.in(name, Pem.certificates(pem.getBytes(StandardCharsets.UTF_8)));
+        } catch (PemException e) {
+            throw new IllegalArgumentException(name + " " + e.getMessage(), e);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalArgumentException(name + " cannot be used: " + e.getMessage(), e);
+        }
+    }
+}

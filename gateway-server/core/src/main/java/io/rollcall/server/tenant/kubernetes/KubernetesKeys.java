@@ -1,0 +1,153 @@
+package io.rollcall.server.tenant.kubernetes;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.access.token.RemoteJwks;
+import io.rollcall.server.access.token.RemoteJwks.RefreshPolicy;
+import io.rollcall.server.access.token.TokenClaims;
+import io.rollcall.server.access.token.TokenKeys;
+import io.rollcall.server.access.token.TokenVerifier;
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.base.alarm.Alarm.Subject;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.KeySetConfig;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.tenant.state.KubernetesRule;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the signing keys for each namespace's Kubernetes rule. The keys are fetched in the background, and no request
+ * waits for them, so a slow key set delays no other namespace (I4). Thread-safe.
+ */
+public final class KubernetesKeys {
+    private final LocalCluster local;
+    private final Alarms alarms;
+    private final ScheduledExecutorService scheduler;
+    private final Executor fetchers;
+    private final Ticker ticker;
+    private final Map<String, Entry> entries = new ConcurrentHashMap<>();
+
+    /** The parts of a rule that determine its keys. Other changes to the rule keep the fetched keys. */
+    private record Cluster(String issuer, String jwks, String jwksCa) {
+        Cluster(KubernetesRule rule) {
+            this(rule.issuer(), rule.jwks(), rule.jwksCa());
+        }
+    }
+
+    /** @param keys null if the rule cannot work at this gateway */
+    private record Entry(
+            Cluster cluster,
+            RefreshPolicy policy,
+            Supplier<String> issuer,
+            @Nullable RemoteJwks keys) {}
+
+    /** A token that the rule's cluster has signed. Its claims have not been checked yet. */
+    public record SignedToken(TokenClaims claims, String expectedIssuer) {}
+
+    /** @param fetchers must provide a thread for each slow key set */
+    public KubernetesKeys(
+            LocalCluster local, Alarms alarms, ScheduledExecutorService scheduler, Executor fetchers, Ticker ticker) {
+        this.local = local;
+        this.alarms = alarms;
+        this.scheduler = scheduler;
+        this.fetchers = fetchers;
+        this.ticker = ticker;
+    }
+
+    /** @throws IllegalArgumentException if the rule cannot work at this gateway; the message has the remedy */
+    public void check(KubernetesRule rule) {
+        ClusterKeySource.of(rule, local);
+    }
+
+    /** Starts and stops fetching keys, so that exactly these rules, by namespace, have keys. Opens no connection. */
+    public synchronized void update(Map<String, KubernetesRule> rules, RefreshPolicy policy) {
+        entries.forEach((name, entry) -> {
+            KubernetesRule rule = rules.get(name);
+            if (rule == null
+                    || !entry.cluster().equals(new Cluster(rule))
+                    || !entry.policy().equals(policy)) {
+                entries.remove(name);
+                Optional.ofNullable(entry.keys()).ifPresent(RemoteJwks::stop);
+                alarms.clear(alarm(name));
+            }
+        });
+        rules.forEach((name, rule) -> entries.computeIfAbsent(name, any -> start(name, rule, policy)));
+    }
+
+    private Entry start(String namespace, KubernetesRule rule, RefreshPolicy policy) {
+        AlarmListener listener = new AlarmListener(alarms, alarm(namespace));
+        try {
+            ClusterKeySource source = ClusterKeySource.of(rule, local);
+            RemoteJwks keys = new RemoteJwks(
+                    new NamespaceName(namespace),
+                    new RemoteJwks.Endpoint(source.address(), List.of(), KeySetConfig.DEFAULT_RSA_ALGORITHM),
+                    policy,
+                    new RemoteJwks.Dependencies(source.downloader(), scheduler, fetchers, ticker),
+                    listener);
+            keys.activate();
+            return new Entry(new Cluster(rule), policy, source.issuer(), keys.start());
+        } catch (IllegalArgumentException e) {
+            // The rule was configured at another gateway, or restored from a backup.
+            listener.failed(String.valueOf(e.getMessage()));
+            return new Entry(new Cluster(rule), policy, rule::issuer, null);
+        }
+    }
+
+    private static Subject alarm(String namespace) {
+        return Subject.of(AlarmType.KUBERNETES_KEYS, new NamespaceName(namespace));
+    }
+
+    /** Returns empty, whatever the cause, unless a current key of the rule's cluster has signed the token. */
+    public Optional<SignedToken> verify(String namespace, KubernetesRule rule, String token) {
+        Entry entry = entries.get(namespace);
+        RemoteJwks keys = entry == null ? null : entry.keys();
+        if (entry == null || keys == null || !entry.cluster().equals(new Cluster(rule))) {
+            return Optional.empty();
+        }
+        if (keys.keysOrNull() == null) {
+            keys.onUnknownKey(); // Pods that are waiting should not depend on the next periodic fetch.
+        }
+        try {
+            return Optional.of(new SignedToken(
+                    TokenVerifier.signedClaims(token, keys), entry.issuer().get()));
+        } catch (RefusedException notSigned) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns whether the last fetch of every key set has succeeded, and its keys are still valid. */
+    public boolean areAllCurrent() {
+        return entries.values().stream()
+                .map(Entry::keys)
+                .allMatch(keys -> keys != null && keys.lastError() == null && keys.keysOrNull() != null);
+    }
+
+    private record AlarmListener(Alarms alarms, Subject alarm) implements RemoteJwks.Listener {
+        @Override
+        public void changed(TokenKeys keys) {
+            // A token is verified only once, so no connection depends on the previous keys.
+        }
+
+        @Override
+        public void fetched() {
+            alarms.clear(alarm);
+        }
+
+        @Override
+        public void failed(String message) {
+            alarms.raise(
+                    alarm,
+                    "the signing keys of the Kubernetes cluster cannot be fetched",
+                    "pods cannot enroll or renew at this gateway, except with keys that it has fetched within"
+                            + " jwks-outage-tolerance",
+                    message);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.rollcall.server.tenant.kubernetes;
+
+import io.rollcall.server.access.token.TokenClaims;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.tenant.kubernetes.KubernetesKeys.SignedToken;
+import io.rollcall.server.tenant.state.EnrolledIdentity.Pod;
+import io.rollcall.server.tenant.state.KubernetesRule;
+import io.rollcall.text.Printable;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A service account token that proves a pod of a rule's StatefulSet. These claims identify the pod:
+ *
+ * <pre>
+ *   "sub": "system:serviceaccount:NAMESPACE:ACCOUNT",
+ *   "kubernetes.io": {"pod": {"name": "STATEFULSET-ORDINAL", "uid": "…"}, …}
+ * </pre>
+ */
+public record PodToken(Pod pod, long ordinal) {
+    private static final Duration MAX_LIFETIME = Duration.ofHours(1);
+    private static final int MAX_QUOTED_LENGTH = 200;
+
+    /** The uid is stored and audited. Kubernetes uses a UUID, which has 36 characters. */
+    private static final int MAX_UID_LENGTH = 128;
+
+    /** Kubernetes writes an ordinal without leading zeros, so {@code web-01} is not a pod of {@code web}. */
+    private static final Pattern POD_NAME = Pattern.compile("(.+)-(0|[1-9][0-9]{0,9})");
+
+    /**
+     * Checks the claims of a token against a namespace's rule.
+     *
+     * @throws RefusedException if a claim does not match. Any workload in the cluster can obtain the message, so it
+     *     does not quote the workload that the rule names.
+     */
+    public static PodToken check(SignedToken token, String namespace, KubernetesRule rule, Instant now) {
+        TokenClaims claims = token.claims();
+        String issuer = claims.requiredString("iss");
+        if (!issuer.equals(token.expectedIssuer())) {
+            throw notInRule("the issuer", issuer, namespace);
+        }
+        String audience = KubernetesRule.audience(namespace);
+        if (!claims.requiredStrings("aud").contains(audience)) {
+            throw refused("it lacks the audience " + audience + "; use a projected token with this audience");
+        }
+        claims.checkTimes(MAX_LIFETIME, true, now);
+        String subject = claims.requiredString("sub");
+        if (!subject.equals("system:serviceaccount:" + rule.namespace() + ":" + rule.serviceAccount())) {
+            throw notInRule("the service account", subject, namespace);
+        }
+        Pod pod = boundPod(claims);
+        Matcher name = POD_NAME.matcher(pod.name());
+        if (!name.matches() || !name.group(1).equals(rule.statefulSet())) {
+            throw notInRule("the pod", pod.name(), namespace);
+        }
+        return new PodToken(pod, Long.parseLong(name.group(2)));
+    }
+
+    private static Pod boundPod(TokenClaims claims) {
+        Map<?, ?> binding = claims.object("kubernetes.io");
+        if (binding != null
+                && binding.get("pod") instanceof Map<?, ?> pod
+                && pod.get("name") instanceof String name
+                && pod.get("uid") instanceof String uid) {
+            if (uid.length() > MAX_UID_LENGTH) {
+                throw refused("the pod's uid is too long");
+            }
+            return new Pod(name, uid, claims.requiredTime("iat"));
+        }
+        throw refused("it is not bound to a pod; use a projected token from the pod's own volume");
+    }
+
+    private static RefusedException notInRule(String what, String value, String namespace) {
+        return refused(what + " '" + Printable.line(value, MAX_QUOTED_LENGTH) + "' does not match the Kubernetes rule;"
+                + " compare it with 'rollcall namespace show " + namespace + "'");
+    }
+
+    private static RefusedException refused(String problem) {
+        return Refusal.TOKEN_INVALID.because("token: " + problem);
+    }
+}

@@ -1,0 +1,17 @@
+package io.rollcall.server.tenant.state;
+
+import io.rollcall.server.store.records.RecordStore.Change;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The user or API token that requests a change.
+ *
+ * @param conditions the conditions of each write, which fail if the user's account changes during the request
+ */
+public record Administrator(String name, List<Change> conditions) {
+    /** Returns the conditions, followed by further changes for the same transaction. */
+    public List<Change> and(List<Change> others) {
+        return Stream.concat(conditions.stream(), others.stream()).toList();
+    }
+}

@@ -1,0 +1,46 @@
+package io.rollcall.server.tenant.state;
+
+import java.time.Instant;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One generation of a {@link ManagedNamespace}'s keys: a CA for certificates and a key for tokens. A CA rotation
+ * replaces both.
+ *
+ * @param generation the number of this CA within its namespace, from 1
+ * @param certificate the CA's certificate in PEM format
+ * @param tokenKey the public key that verifies tokens, as a JWK
+ * @param encryptedKeys both private keys, as a JWE that only the master key decrypts (E5)
+ * @param signsFrom the time from which the gateways issue credentials with this CA
+ * @param retiresAt the time at which the gateways stop trusting this CA, or null if it has no successor
+ */
+public record Authority(
+        int generation,
+        String certificate,
+        String tokenKey,
+        String encryptedKeys,
+        Instant signsFrom,
+        @Nullable Instant retiresAt) {
+
+    /** Refuses a damaged record here, before it can keep the gateway from starting. */
+    public Authority {
+        Objects.requireNonNull(certificate);
+        Objects.requireNonNull(tokenKey);
+        Objects.requireNonNull(encryptedKeys);
+        Objects.requireNonNull(signsFrom);
+    }
+
+    public boolean isRetired(Instant now) {
+        return retiresAt != null && !now.isBefore(retiresAt);
+    }
+
+    public Authority retiringAt(Instant time) {
+        return new Authority(generation, certificate, tokenKey, encryptedKeys, signsFrom, time);
+    }
+
+    @Override
+    public String toString() {
+        return "Authority[" + generation + "]";
+    }
+}

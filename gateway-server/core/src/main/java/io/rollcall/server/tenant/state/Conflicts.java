@@ -1,0 +1,30 @@
+package io.rollcall.server.tenant.state;
+
+import io.rollcall.server.store.records.WriteConflictException;
+import java.io.IOException;
+
+/** Repeats a decision whose write has lost a race with another request, usually one at another gateway. */
+public final class Conflicts {
+    private static final int MAX_ATTEMPTS = 10;
+
+    private Conflicts() {}
+
+    /** Reads the cached records, decides, and writes. A failed write has refreshed the records that it names. */
+    @FunctionalInterface
+    public interface Attempt<T, E extends Exception> {
+        T run() throws IOException, E;
+    }
+
+    /** @throws WriteConflictException if the last attempt has lost its race too */
+    public static <T, E extends Exception> T retry(Attempt<T, E> attempt) throws IOException, E {
+        for (int count = 1; ; count++) {
+            try {
+                return attempt.run();
+            } catch (WriteConflictException e) {
+                if (count == MAX_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.rollcall.server.tenant.state;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node, operator or reader to which the gateway issues credentials. In a managed namespace, a certificate is accepted
+ * only while this record has the certificate's key and is not revoked (E4).
+ *
+ * @param key the fingerprint of the public key: the SHA-256 hash of its SubjectPublicKeyInfo, in base64url
+ * @param joinToken the id of the token that enrolled the key, or null for a pod
+ * @param invitedBy the user who created that token, or null for a pod. The token's own record is deleted much earlier.
+ * @param pod the pod that enrolled the key, or null if a join token did
+ * @param renewedAt when credentials were last issued. The store is updated only once a day, or when the CA changes.
+ * @param authority the {@linkplain Authority#generation generation} of the CA that issued the last certificate
+ * @param revocation null unless the identity was revoked
+ */
+public record EnrolledIdentity(
+        ManagedNamespace.Ref namespace,
+        IdentityName name,
+        String key,
+        @Nullable String joinToken,
+        @Nullable String invitedBy,
+        @Nullable Pod pod,
+        Instant enrolledAt,
+        Instant renewedAt,
+        int authority,
+        @Nullable Revocation revocation) {
+
+    /** A key can renew for 30 days after its last renewal. The extra day allows for an outdated {@code renewedAt}. */
+    private static final Duration KEY_LIFETIME = Duration.ofDays(31);
+
+    /** @param tokenIssuedAt the {@code iat} claim of the service account token with which the pod enrolled its key */
+    public record Pod(String name, String uid, Instant tokenIssuedAt) {}
+
+    /** Refuses a damaged record here, before it can break the listing of another namespace. */
+    public EnrolledIdentity {
+        Objects.requireNonNull(namespace);
+        Objects.requireNonNull(name);
+        Objects.requireNonNull(key);
+        Objects.requireNonNull(renewedAt);
+    }
+
+    public enum State {
+        ENROLLED,
+        /** The key was not used for too long, so the identity needs a new join token. */
+        EXPIRED,
+        REVOKED;
+
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    public State state(Instant now) {
+        if (revocation != null) {
+            return State.REVOKED;
+        }
+        return now.isBefore(renewedAt.plus(KEY_LIFETIME)) ? State.ENROLLED : State.EXPIRED;
+    }
+
+    /** Returns whether the identity can still renew, and its last certificate is not from the newest CA. */
+    public boolean usesOldCa(ManagedNamespace owner, Instant now) {
+        return state(now) == State.ENROLLED && authority != owner.newest().generation();
+    }
+
+    public EnrolledIdentity renewed(Instant time, int generation) {
+        return new EnrolledIdentity(
+                namespace, name, key, joinToken, invitedBy, pod, enrolledAt, time, generation, revocation);
+    }
+
+    public EnrolledIdentity revoked(Revocation by) {
+        return new EnrolledIdentity(
+                namespace, name, key, joinToken, invitedBy, pod, enrolledAt, renewedAt, authority, by);
+    }
+}

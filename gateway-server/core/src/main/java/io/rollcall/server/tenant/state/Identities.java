@@ -1,0 +1,236 @@
+package io.rollcall.server.tenant.state;
+
+import io.rollcall.server.access.trust.EnrolledKeys;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.records.StoredRecords;
+import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Holds the enrolled identities and their keys, and revokes them. Thread-safe. */
+public final class Identities {
+    private final StoredRecords<EnrolledIdentity> records;
+    private final StoredRecords<EnrolledKey> keys;
+    private final JoinTokens tokens;
+    private final Clock clock;
+
+    /**
+     * @param onChange receives the namespace of each changed identity, and must not block
+     * @param onAccessLost receives the namespace when a key that was accepted must now be refused, and must not block
+     */
+    public Identities(
+            RecordStore store, JoinTokens tokens, Consumer<String> onChange, Consumer<String> onAccessLost, Clock clock)
+            throws IOException {
+        this.tokens = tokens;
+        this.clock = clock;
+        keys = new StoredRecords<>(store, Kind.ENROLLED_KEY, EnrolledKey.class);
+        records = new StoredRecords<>(
+                store, Kind.ENROLLED_IDENTITY, EnrolledIdentity.class, (identity, before, after) -> {
+                    if (before != null && accepts(before, before.key()) && !accepts(after, before.key())) {
+                        onAccessLost.accept(identity.namespace().name());
+                    }
+                    onChange.accept(identity.namespace().name());
+                });
+    }
+
+    private static boolean accepts(@Nullable EnrolledIdentity identity, String key) {
+        return identity != null
+                && identity.revocation() == null
+                && identity.key().equals(key);
+    }
+
+    /** Returns the check of a namespace's certificates, which reads only memory. */
+    public EnrolledKeys keysOf(Ref namespace) {
+        return caller -> {
+            String name = caller.toString().substring(namespace.name().length() + 1);
+            return records.get(namespace.key(name))
+                    .filter(identity -> identity.revocation() == null)
+                    .map(EnrolledIdentity::key);
+        };
+    }
+
+    public Optional<EnrolledIdentity> find(Ref namespace, IdentityName name) {
+        return records.get(namespace.key(name));
+    }
+
+    /** Like {@link #find}, but reads the store, so it includes a change that another gateway has just made. */
+    public Optional<EnrolledIdentity> findLatest(Ref namespace, IdentityName name) throws IOException {
+        records.refresh(namespace.key(name));
+        return find(namespace, name);
+    }
+
+    /** Reads from the store whether a join token has enrolled the key with this fingerprint. */
+    public Optional<EnrolledKey> findKey(Ref namespace, String key) throws IOException {
+        keys.refresh(namespace.key(key));
+        return keys.get(namespace.key(key));
+    }
+
+    /** Returns a namespace's identities, in no particular order. */
+    public Collection<EnrolledIdentity> all(Ref namespace) {
+        return records.matching(identity -> identity.namespace().equals(namespace))
+                .values();
+    }
+
+    /**
+     * Returns the lowest id of the range that no identity has.
+     *
+     * @param reserved the ids of the namespace's pods, or null if there are none
+     */
+    public Optional<IdentityName> firstFree(Ref namespace, NodeIdRange range, @Nullable NodeIdRange reserved) {
+        for (long id = range.first(); id <= range.last(); id++) {
+            IdentityName name = IdentityName.node((int) id);
+            if (reserved != null && reserved.contains(name)) {
+                id = reserved.last();
+            } else if (find(namespace, name).isEmpty()) {
+                return Optional.of(name);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** @throws ChangeRefusedException if a join token with these options could not enroll any key now */
+    public void requireCanEnroll(ManagedNamespace namespace, JoinTokenOptions options) throws ChangeRefusedException {
+        IdentityName name = options.identity();
+        NodeIdRange range = options.nodeIds();
+        NodeIdRange podIds = namespace.settings().podIds();
+        if (range != null && firstFree(namespace.ref(), range, podIds).isEmpty()) {
+            throw new ChangeRefusedException("all node ids from " + range.first() + " to " + range.last()
+                    + " are taken or reserved for pods; choose another range, or forget unused nodes");
+        }
+        if (name != null && podIds != null && podIds.contains(name)) {
+            throw new ChangeRefusedException(name + " is reserved for the pods of the namespace's Kubernetes rule");
+        }
+        if (name != null
+                && find(namespace.ref(), name)
+                        .filter(identity -> identity.revocation() != null)
+                        .isPresent()) {
+            throw new ChangeRefusedException(name + " is revoked; to enroll it again, first forget it");
+        }
+    }
+
+    /**
+     * Stores an identity and its key, and counts a use of the token, all in one transaction (E2).
+     *
+     * @param previous the identity whose key is replaced, or null if the name is free
+     */
+    public void enroll(JoinTokenRecord token, @Nullable EnrolledIdentity previous, EnrolledIdentity identity)
+            throws IOException {
+        Ref namespace = identity.namespace();
+        EnrolledKey key = new EnrolledKey(namespace, identity.key(), identity.name(), token.id(), false);
+        Change addKey = keys.change(namespace.key(key.key()), null, key);
+        withToken(token, token.usedBy(identity.name()), previous, identity, List.of(addKey));
+        keys.refresh(namespace.key(key.key()));
+    }
+
+    /**
+     * Stores an identity without using a join token.
+     *
+     * @param previous the record that the caller has seen, or null if the name is free
+     */
+    public void put(@Nullable EnrolledIdentity previous, EnrolledIdentity identity) throws IOException {
+        records.replace(key(identity), previous, identity, List.of());
+    }
+
+    /**
+     * Revokes an identity, and also its join token if that is still usable, because the holder knows its secret (E4).
+     *
+     * @return the id of the join token if it was revoked
+     */
+    public Optional<String> revoke(Administrator by, Ref namespace, IdentityName name, String reason)
+            throws IOException, ChangeRefusedException {
+        return Conflicts.retry(() -> {
+            EnrolledIdentity identity = require(namespace, name);
+            if (identity.revocation() != null) {
+                throw new ChangeRefusedException(name + " was already revoked by "
+                        + identity.revocation().by());
+            }
+            EnrolledIdentity revoked = identity.revoked(new Revocation(by.name(), clock.instant(), reason));
+            Optional<JoinTokenRecord> token = identity.joinToken() == null
+                    ? Optional.empty()
+                    : tokens.findLatest(namespace, identity.joinToken()).filter(tokens::isUsable);
+            if (token.isEmpty()) {
+                records.replace(key(identity), identity, revoked, by.conditions());
+            } else {
+                Revocation cause =
+                        new Revocation(by.name(), clock.instant(), name + ", which it had enrolled, was revoked");
+                withToken(token.get(), token.get().revoked(cause), identity, revoked, by.conditions());
+            }
+            return token.map(JoinTokenRecord::id);
+        });
+    }
+
+    /**
+     * Deletes an identity. Its key remains unusable for as long as the join token that enrolled it is stored. A revoked
+     * key remains so permanently, because enrolling the same directory again would also readmit a thief's copy (E4).
+     */
+    public void forget(Administrator by, Ref namespace, IdentityName name) throws IOException, ChangeRefusedException {
+        Conflicts.retry(() -> {
+            EnrolledIdentity identity = require(namespace, name);
+            Optional<EnrolledKey> key =
+                    identity.revocation() == null ? Optional.empty() : findKey(namespace, identity.key());
+            if (key.isPresent()) {
+                keys.replace(namespace.key(identity.key()), key.get(), key.get().asRevoked(), by.conditions());
+            }
+            records.replace(key(identity), identity, null, by.conditions());
+            return identity;
+        });
+    }
+
+    private EnrolledIdentity require(Ref namespace, IdentityName name) throws IOException, ChangeRefusedException {
+        return findLatest(namespace, name)
+                .orElseThrow(() -> new ChangeRefusedException(name + " is not enrolled in " + namespace.name()));
+    }
+
+    /** Changes a token and an identity in one transaction. */
+    private void withToken(
+            JoinTokenRecord token,
+            JoinTokenRecord changedToken,
+            @Nullable EnrolledIdentity previous,
+            EnrolledIdentity identity,
+            List<Change> others)
+            throws IOException {
+        List<Change> changes = new ArrayList<>(others);
+        changes.add(records.change(key(identity), previous, identity));
+        try {
+            tokens.update(token, changedToken, changes);
+        } finally {
+            records.refresh(key(identity));
+        }
+    }
+
+    /** Deletes the records of deleted namespaces, and of unrevoked keys that have neither an identity nor a token. */
+    void prune(RecordPruner.DeletedNamespaces deleted) throws IOException {
+        for (EnrolledIdentity identity : records.all()) {
+            if (deleted.contains(identity.namespace())) {
+                records.replace(key(identity), identity, null, List.of());
+            }
+        }
+        for (EnrolledKey key : keys.all()) {
+            if (key.revoked() ? deleted.contains(key.namespace()) : isUnused(key)) {
+                keys.replace(key.namespace().key(key.key()), key, null, List.of());
+            }
+        }
+    }
+
+    /** The caches receive their changes independently, so only the store can confirm that the token is gone. */
+    private boolean isUnused(EnrolledKey key) throws IOException {
+        Ref namespace = key.namespace();
+        return find(namespace, key.identity())
+                        .filter(identity -> identity.key().equals(key.key()))
+                        .isEmpty()
+                && !tokens.contains(namespace, key.joinToken())
+                && tokens.findLatest(namespace, key.joinToken()).isEmpty();
+    }
+
+    private static String key(EnrolledIdentity identity) {
+        return identity.namespace().key(identity.name());
+    }
+}

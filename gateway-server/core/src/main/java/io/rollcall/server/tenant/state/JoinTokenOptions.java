@@ -1,0 +1,50 @@
+package io.rollcall.server.tenant.state;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The permissions and limits of a join token. Exactly one of {@code identity} and {@code nodeIds} is null.
+ *
+ * @param identity the one identity that the token enrolls. If that identity is already enrolled, its key is replaced.
+ * @param nodeIds the range from which each key gets the lowest free node id
+ * @param maxUses the number of keys that may enroll, from 1 to 10,000; always 1 with an {@code identity}
+ * @param lifetime how long the token can be used, from 1 s to 366 days
+ */
+public record JoinTokenOptions(
+        @Nullable IdentityName identity, @Nullable NodeIdRange nodeIds, int maxUses, Duration lifetime) {
+    public static final int MAX_USES = 10_000;
+    private static final Duration MAX_LIFETIME = Duration.ofDays(366);
+    public static final JoinTokenOptions DEFAULT =
+            new JoinTokenOptions(null, NodeIdRange.DEFAULT, 1, Duration.ofHours(1));
+
+    /** @throws IllegalArgumentException if a value or their combination is invalid; the message explains why */
+    public JoinTokenOptions {
+        if ((identity == null) == (nodeIds == null)) {
+            throw new IllegalArgumentException("a join token has either one identity or a range of node ids");
+        }
+        if (maxUses < 1 || maxUses > MAX_USES) {
+            throw new IllegalArgumentException("invalid number of uses (expected: 1 to " + MAX_USES + ")");
+        }
+        if (identity != null && maxUses > 1) {
+            throw new IllegalArgumentException("a join token for " + identity + " can be used only once, because an"
+                    + " identity has one key; to enroll several nodes, give a range of node ids");
+        }
+        if (lifetime.toSeconds() < 1 || lifetime.compareTo(MAX_LIFETIME) > 0) {
+            throw new IllegalArgumentException("invalid token lifetime (expected: 1s to 366d)");
+        }
+    }
+
+    /** Returns whether the token could enroll this identity. */
+    public boolean permits(IdentityName candidate) {
+        return nodeIds == null ? candidate.equals(identity) : nodeIds.contains(candidate);
+    }
+
+    /** Returns a description such as {@code reader/prometheus} or {@code nodes 0-7}. */
+    public String describe() {
+        if (nodeIds == null) {
+            return String.valueOf(identity);
+        }
+        return nodeIds.equals(NodeIdRange.DEFAULT) ? "the next free node id" : "nodes " + nodeIds;
+    }
+}

@@ -1,0 +1,153 @@
+package io.rollcall.server.tenant.state;
+
+import com.google.common.collect.Lists;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
+import io.rollcall.join.JoinToken;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.records.StoredRecords;
+import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Creates, verifies and revokes join tokens. Only the hash of a token's secret is stored. Thread-safe. */
+public final class JoinTokens {
+    /** The limit per namespace. Tokens that can no longer be used are deleted early to stay within it. */
+    static final int MAX_TOKENS = 1_000;
+
+    /** How long a token is kept after it expires, so that a late node learns why it is refused. */
+    private static final Duration RETENTION = Duration.ofDays(7);
+
+    private static final int SECRET_BYTES = 32;
+
+    private final StoredRecords<JoinTokenRecord> records;
+    private final SecureRandom random;
+    private final Clock clock;
+
+    /** @param onChange receives the namespace of each changed token, and must not block */
+    public JoinTokens(RecordStore store, Consumer<String> onChange, SecureRandom random, Clock clock)
+            throws IOException {
+        this.random = random;
+        this.clock = clock;
+        records = new StoredRecords<>(
+                store,
+                Kind.JOIN_TOKEN,
+                JoinTokenRecord.class,
+                (token, before, after) -> onChange.accept(token.namespace().name()));
+    }
+
+    /** A new token with its secret, which is not stored. */
+    public record Created(JoinTokenRecord stored, JoinToken.Secret secret) {}
+
+    /** Returns a namespace's tokens, newest first. */
+    public List<JoinTokenRecord> all(Ref namespace) {
+        return records.matching(token -> token.namespace().equals(namespace)).values().stream()
+                .sorted(Comparator.comparing(JoinTokenRecord::createdAt).reversed())
+                .toList();
+    }
+
+    /** Returns the token that has this id and this secret, whether or not it can still be used. */
+    public Optional<JoinTokenRecord> find(Ref namespace, JoinToken.Secret secret) {
+        HashCode presented = hash(secret.value());
+        // HashCode.equals takes the same time wherever the hashes differ.
+        return records.get(namespace.key(secret.id()))
+                .filter(token -> presented.equals(HashCode.fromString(token.secretHash())));
+    }
+
+    /** Reads a token from the store, so the result includes a change that another gateway has just made. */
+    public Optional<JoinTokenRecord> findLatest(Ref namespace, String id) throws IOException {
+        records.refresh(namespace.key(id));
+        return records.get(namespace.key(id));
+    }
+
+    public Created create(Administrator by, Ref namespace, JoinTokenOptions options)
+            throws IOException, ChangeRefusedException {
+        makeSpace(namespace);
+        byte[] bytes = new byte[SECRET_BYTES];
+        random.nextBytes(bytes);
+        JoinToken.Secret secret = new JoinToken.Secret(
+                RandomIds.next(random), Base64.getUrlEncoder().withoutPadding().encodeToString(bytes));
+        JoinTokenRecord token = new JoinTokenRecord(
+                namespace,
+                secret.id(),
+                hash(secret.value()).toString(),
+                options,
+                by.name(),
+                clock.instant(),
+                0,
+                null,
+                null);
+        records.replace(key(token), null, token, by.conditions());
+        return new Created(token, secret);
+    }
+
+    private void makeSpace(Ref namespace) throws IOException, ChangeRefusedException {
+        List<JoinTokenRecord> existing = all(namespace);
+        if (existing.size() >= MAX_TOKENS) {
+            JoinTokenRecord oldestFinished = Lists.reverse(existing).stream()
+                    .filter(token -> !isUsable(token))
+                    .findFirst()
+                    .orElseThrow(() -> new ChangeRefusedException(namespace.name() + " already has " + MAX_TOKENS
+                            + " usable join tokens; revoke some, or create one token with several uses"));
+            records.replace(key(oldestFinished), oldestFinished, null, List.of());
+        }
+    }
+
+    public void revoke(Administrator by, Ref namespace, String id, String reason)
+            throws IOException, ChangeRefusedException {
+        Conflicts.retry(() -> {
+            JoinTokenRecord token = findLatest(namespace, id)
+                    .orElseThrow(
+                            () -> new ChangeRefusedException(namespace.name() + " has no join token with this id"));
+            if (token.revocation() != null) {
+                throw new ChangeRefusedException("the join token was already revoked by "
+                        + token.revocation().by());
+            }
+            update(token, token.revoked(new Revocation(by.name(), clock.instant(), reason)), by.conditions());
+            return token;
+        });
+    }
+
+    boolean isUsable(JoinTokenRecord token) {
+        return token.state(clock.instant()) == JoinTokenRecord.State.USABLE;
+    }
+
+    boolean contains(Ref namespace, String id) {
+        return records.get(namespace.key(id)).isPresent();
+    }
+
+    /** Replaces a token in one transaction with the other changes. */
+    void update(JoinTokenRecord token, JoinTokenRecord changed, List<Change> others) throws IOException {
+        records.replace(key(token), token, changed, others);
+    }
+
+    /** Deletes the tokens that expired long ago, and those of deleted namespaces. */
+    void prune(RecordPruner.DeletedNamespaces deleted) throws IOException {
+        Instant cutoff = clock.instant().minus(RETENTION);
+        for (JoinTokenRecord token : records.all()) {
+            if (token.expiresAt().isBefore(cutoff) || deleted.contains(token.namespace())) {
+                records.replace(key(token), token, null, List.of());
+            }
+        }
+    }
+
+    private static String key(JoinTokenRecord token) {
+        return token.namespace().key(token.id());
+    }
+
+    /** A fast hash is enough, because a secret has 256 random bits. */
+    private static HashCode hash(String secret) {
+        return Hashing.sha256().hashString(secret, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,46 @@
+package io.rollcall.server.tenant.state;
+
+import java.util.regex.Pattern;
+
+/**
+ * Lets the pods of one StatefulSet enroll with their service account's token. A pod's node id is the first id of the
+ * range plus the pod's ordinal.
+ *
+ * @param namespace the Kubernetes namespace of the pods
+ * @param issuer the {@code iss} claim of the tokens, or empty for the Kubernetes cluster in which the gateway runs
+ * @param jwks the HTTPS URL of the issuer's key set; empty if and only if {@code issuer} is empty
+ * @param jwksCa the PEM certificates that verify {@code jwks}, or empty for the JVM's trust store
+ */
+public record KubernetesRule(
+        String namespace,
+        String serviceAccount,
+        String statefulSet,
+        NodeIdRange nodeIds,
+        String issuer,
+        String jwks,
+        String jwksCa) {
+    private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?");
+
+    /** @throws IllegalArgumentException if a value is invalid; the message names it */
+    public KubernetesRule {
+        requireName("namespace", namespace);
+        requireName("service account", serviceAccount);
+        requireName("StatefulSet", statefulSet);
+        if (issuer.isEmpty() != jwks.isEmpty() || (jwks.isEmpty() && !jwksCa.isEmpty())) {
+            throw new IllegalArgumentException("for another Kubernetes cluster than the gateway's, set both the issuer"
+                    + " and the JWKS URL; otherwise, set neither them nor the JWKS CA");
+        }
+    }
+
+    private static void requireName(String field, String value) {
+        if (!NAME.matcher(value).matches()) {
+            throw new IllegalArgumentException("invalid Kubernetes " + field
+                    + " (expected: a name of lowercase letters, digits, dots and hyphens)");
+        }
+    }
+
+    /** Returns the audience that a pod's token needs to enroll in a Rollcall namespace. */
+    public static String audience(String rollcallNamespace) {
+        return "rollcall/" + rollcallNamespace;
+    }
+}

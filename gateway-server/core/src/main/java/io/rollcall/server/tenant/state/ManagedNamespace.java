@@ -1,0 +1,87 @@
+package io.rollcall.server.tenant.state;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * A namespace that is defined in the store instead of the configuration file, and whose credentials the gateway
+ * issues. A CA rotation needs one write, because all of its steps are scheduled in advance:
+ *
+ * <pre>
+ *             rotate-ca          one lifetime later       another lifetime later
+ *   old CA    signs              is only trusted          is retired
+ *   new CA    is only trusted    signs                    signs
+ * </pre>
+ *
+ * @param id a random value that distinguishes this namespace from deleted ones of the same name
+ * @param authorities the CAs, oldest first; never empty
+ * @param longerCredentialsUntil the latest expiry of the credentials that were issued before the lifetime was changed
+ */
+public record ManagedNamespace(
+        String name,
+        String id,
+        String createdBy,
+        Instant createdAt,
+        NamespaceSettings settings,
+        List<Authority> authorities,
+        Instant longerCredentialsUntil) {
+
+    public ManagedNamespace {
+        Objects.requireNonNull(name);
+        Objects.requireNonNull(id);
+        Objects.requireNonNull(settings);
+        Objects.requireNonNull(createdAt);
+        Objects.requireNonNull(longerCredentialsUntil);
+        if (authorities.stream().allMatch(ca -> ca.retiresAt() != null)) {
+            throw new IllegalArgumentException("a managed namespace needs a CA that does not retire");
+        }
+        authorities = List.copyOf(authorities);
+    }
+
+    /** Returns the CAs in the namespace's trust bundle, oldest first. There are several only during a rotation. */
+    public List<Authority> trusted(Instant now) {
+        return authorities.stream().filter(ca -> !ca.isRetired(now)).toList();
+    }
+
+    /** Returns the CA that issues credentials. */
+    public Authority signing(Instant now) {
+        List<Authority> trusted = trusted(now);
+        return trusted.stream()
+                .filter(ca -> !now.isBefore(ca.signsFrom()))
+                .reduce((older, newer) -> newer)
+                .orElse(trusted.get(0));
+    }
+
+    /** Returns the CA that was created last. An identity with a certificate from another one still uses an old CA. */
+    public Authority newest() {
+        return authorities.get(authorities.size() - 1);
+    }
+
+    /** Returns the time by which all credentials that were issued until {@code now} have expired. */
+    public Instant lastExpiry(Instant now) {
+        Instant expiry = now.plus(settings.credentialLifetime());
+        return expiry.isAfter(longerCredentialsUntil) ? expiry : longerCredentialsUntil;
+    }
+
+    public ManagedNamespace withSettings(NamespaceSettings changed, Instant now) {
+        return new ManagedNamespace(name, id, createdBy, createdAt, changed, authorities, lastExpiry(now));
+    }
+
+    public ManagedNamespace withAuthorities(List<Authority> changed) {
+        return new ManagedNamespace(name, id, createdBy, createdAt, settings, changed, longerCredentialsUntil);
+    }
+
+    /** Returns the reference by which other records belong to this namespace. */
+    public Ref ref() {
+        return new Ref(name, id);
+    }
+
+    /** Names one namespace, and no later namespace of the same name. */
+    public record Ref(String name, String id) {
+        /** Returns the key under which the store keeps one of the namespace's records. */
+        public String key(Object record) {
+            return name + "/" + id + "/" + record;
+        }
+    }
+}

@@ -1,0 +1,19 @@
+package io.rollcall.server.tenant.state;
+
+import java.security.SecureRandom;
+import java.util.stream.Collectors;
+
+/** Generates the ids of namespaces and join tokens. */
+final class RandomIds {
+    private static final int LENGTH = 12;
+    private static final int RADIX = 36;
+
+    private RandomIds() {}
+
+    /** Returns 12 lowercase letters and digits, which is 62 bits. */
+    static String next(SecureRandom random) {
+        return random.ints(LENGTH, 0, RADIX)
+                .mapToObj(digit -> Integer.toString(digit, RADIX))
+                .collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,65 @@
+package io.rollcall.server.tenant.state;
+
+import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the records that no longer have an effect: retired CAs, old join tokens, and everything that belonged to a
+ * deleted namespace. All gateways prune, and the first write wins.
+ */
+final class RecordPruner {
+    private static final Logger log = LoggerFactory.getLogger(RecordPruner.class);
+
+    private final ManagedNamespaces namespaces;
+    private final JoinTokens tokens;
+    private final Identities identities;
+    private final RenewalLog renewals;
+
+    RecordPruner(ManagedNamespaces namespaces, JoinTokens tokens, Identities identities, RenewalLog renewals) {
+        this.namespaces = namespaces;
+        this.tokens = tokens;
+        this.identities = identities;
+        this.renewals = renewals;
+    }
+
+    /** Caches which namespaces were deleted, for the duration of one pruning pass. */
+    final class DeletedNamespaces {
+        private final Map<Ref, Boolean> known = new HashMap<>();
+
+        boolean contains(Ref namespace) throws IOException {
+            if (!known.containsKey(namespace)) {
+                // A namespace that is missing from the cache may just have been created at another gateway.
+                known.put(
+                        namespace,
+                        !is(namespace, namespaces.find(namespace.name()))
+                                && !is(namespace, namespaces.findLatest(namespace.name())));
+            }
+            return Boolean.TRUE.equals(known.get(namespace));
+        }
+
+        private static boolean is(Ref namespace, Optional<ManagedNamespace> found) {
+            return found.map(ManagedNamespace::ref).equals(Optional.of(namespace));
+        }
+    }
+
+    /** Blocks while it writes to the store. If a write fails, the next pass continues the work. */
+    void prune() {
+        try {
+            DeletedNamespaces deleted = new DeletedNamespaces();
+            namespaces.pruneRetiredCas();
+            tokens.prune(deleted);
+            identities.prune(deleted);
+        } catch (WriteConflictException e) {
+            log.debug("Stopped pruning, because another gateway or request is changing the same records");
+        } catch (IOException e) {
+            log.warn("Cannot delete obsolete enrollment records; will retry: {}", e.getMessage());
+        }
+        renewals.prune();
+    }
+}

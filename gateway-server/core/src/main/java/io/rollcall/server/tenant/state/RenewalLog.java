@@ -1,0 +1,87 @@
+package io.rollcall.server.tenant.state;
+
+import io.rollcall.server.store.records.WriteConflictException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the time of each identity's last renewal. The exact time stays in memory. The store is updated once a day, or
+ * when another CA has signed, and in the background, so renewals continue while the store is down. Thread-safe.
+ */
+public final class RenewalLog {
+    private static final Logger log = LoggerFactory.getLogger(RenewalLog.class);
+    private static final Duration WRITE_INTERVAL = Duration.ofDays(1);
+
+    private final Identities identities;
+    private final Map<String, EnrolledIdentity> latest = new ConcurrentHashMap<>();
+    private final Set<String> unwritten = ConcurrentHashMap.newKeySet();
+
+    public RenewalLog(Identities identities) {
+        this.identities = identities;
+    }
+
+    /** Records that a CA has just signed credentials for the stored identity. Never blocks. */
+    public void renewed(EnrolledIdentity stored, Instant now, int authority) {
+        EnrolledIdentity renewed = stored.renewed(now, authority);
+        latest.put(key(stored), renewed);
+        if (needsWrite(stored, renewed)) {
+            unwritten.add(key(stored));
+        }
+    }
+
+    /** Returns the stored identity with the last renewal that this gateway has seen. */
+    public EnrolledIdentity withLastRenewal(EnrolledIdentity stored) {
+        EnrolledIdentity seen = latest.get(key(stored));
+        return seen != null
+                        && seen.key().equals(stored.key())
+                        && seen.renewedAt().isAfter(stored.renewedAt())
+                ? stored.renewed(seen.renewedAt(), seen.authority())
+                : stored;
+    }
+
+    /** Writes the renewals that are due. A write that fails is repeated after the identity's next renewal. */
+    public void flush() {
+        List<String> due = List.copyOf(unwritten);
+        due.forEach(unwritten::remove);
+        for (String key : due) {
+            Optional<EnrolledIdentity> stored =
+                    Optional.ofNullable(latest.get(key)).flatMap(this::stored);
+            try {
+                if (stored.isPresent() && needsWrite(stored.get(), withLastRenewal(stored.get()))) {
+                    identities.put(stored.get(), withLastRenewal(stored.get()));
+                }
+            } catch (WriteConflictException e) {
+                log.debug("{} changed while its renewal was being stored", key);
+            } catch (IOException e) {
+                log.warn("Cannot store the time of a renewal; the next renewal will try again: {}", e.getMessage());
+                return;
+            }
+        }
+    }
+
+    /** Releases the memory of the identities that no longer exist. */
+    void prune() {
+        latest.values().removeIf(seen -> stored(seen).isEmpty());
+    }
+
+    private Optional<EnrolledIdentity> stored(EnrolledIdentity seen) {
+        return identities.find(seen.namespace(), seen.name());
+    }
+
+    private static boolean needsWrite(EnrolledIdentity stored, EnrolledIdentity renewed) {
+        return renewed.authority() != stored.authority()
+                || !renewed.renewedAt().isBefore(stored.renewedAt().plus(WRITE_INTERVAL));
+    }
+
+    private static String key(EnrolledIdentity identity) {
+        return identity.namespace().key(identity.name());
+    }
+}

@@ -1,5 +1,0 @@
-/** The gateway's gRPC servers: sockets, TLS and connection limits. */
-@NullMarked
-package io.rollcall.server.transport;
-
-import org.jspecify.annotations.NullMarked;

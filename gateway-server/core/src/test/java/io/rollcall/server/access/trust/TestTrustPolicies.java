@@ -1,0 +1,58 @@
+package io.rollcall.server.access.trust;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.server.access.auth.NoopIdentityListener;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.IdentityConfig;
+import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.base.identity.NamespaceName;
+import java.time.Clock;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BiPredicate;
+
+/** Creates trust policies from files for tests. The files are not watched for changes. */
+public final class TestTrustPolicies {
+    private TestTrustPolicies() {}
+
+    /** Loads the policies of all configured namespaces. Every JWKS must be a local file. */
+    public static TrustPolicies of(IdentityConfig config, Clock clock) {
+        return of(config, clock, (holder, serial) -> false);
+    }
+
+    static TrustPolicies of(IdentityConfig config, Clock clock, BiPredicate<Caller, String> blocks) {
+        TrustPolicies policies = new TrustPolicies(blocks);
+        TrustPolicyLoader loader = loader(policies, clock, Executors.newSingleThreadScheduledExecutor(task -> {
+            throw new AssertionError("loading keys from files must not start a thread");
+        }));
+        config.namespaces().forEach(namespace -> assertThat(loader.apply(config, namespace))
+                .isTrue());
+        return policies;
+    }
+
+    static TrustPolicyLoader loader(TrustPolicies policies, Clock clock, ScheduledExecutorService background) {
+        return new TrustPolicyLoader(
+                policies,
+                clock,
+                new Alarms(clock, alarmNamespace -> {}),
+                new NoopIdentityListener(),
+                background,
+                background);
+    }
+
+    /** Activates a policy without loading any files. */
+    public static void put(TrustPolicies policies, TrustPolicy policy) {
+        policies.put(policy);
+    }
+
+    /** Stops serving a namespace. */
+    public static void remove(TrustPolicies policies, NamespaceName namespace) {
+        policies.remove(namespace);
+    }
+
+    /** Returns a trust manager for the policies of all configured namespaces. */
+    public static ClientTrustManager trust(IdentityConfig config, Clock clock) {
+        return new ClientTrustManager(of(config, clock), clock);
+    }
+}

@@ -1,0 +1,454 @@
+package io.rollcall.server.base.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.collect.Maps;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.system.OpenFiles;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ConfigReaderTest {
+    private static final String MINIMAL = """
+            tls-certificate: tls/cert.pem
+            tls-key: tls/key.pem
+            trust-domain: example.org
+            namespaces:
+              alpha:
+                trust-bundle: alpha/ca.pem
+                jwks: alpha/jwks.json
+                issuer: https://issuer.example.org
+            """;
+
+    @TempDir
+    private Path dir;
+
+    /**
+     * Settings that affect nodes must be the same on all gateways of a gateway cluster. Local settings, such as the
+     * listen port, may differ.
+     */
+    @Test
+    void clusterWideSettings_includeOnlyThoseThatAffectNodes() throws IOException {
+        GatewayConfig started = read(MINIMAL);
+        GatewayConfig changed = read(MINIMAL + "port: 9000\nnode-timeout: 61s\nquota-nodes: 7\ntls-min-version: '1.3'");
+        Map<String, String> common = started.clusterWideSettings(started);
+        assertThat(Maps.difference(common, changed.clusterWideSettings(changed)).entriesDiffering())
+                .containsOnlyKeys("node-timeout", "quota-nodes", "tls-min-version");
+        assertThat(Maps.difference(common, started.clusterWideSettings(changed)).entriesDiffering())
+                .as("after a reload")
+                .containsOnlyKeys("quota-nodes");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"INFO,info", "DEBUG,debug", "WARNING,warn", "CRITICAL,error"})
+    void logLevelsOfLegacyStartScripts_areAccepted(String legacy, String level) throws IOException {
+        assertThat(read(MINIMAL + "log-level: " + legacy).get(Setting.LOG_LEVEL))
+                .isEqualTo(level);
+    }
+
+    @Test
+    void aPlainNumber_meansSeconds_onlyWhereThatIsTheUsualUnit() throws IOException {
+        GatewayConfig config = read(MINIMAL + "node-timeout: 200\nheartbeat-interval: 2.5\nsuspect-after: 10");
+        assertThat(config.get(Setting.NODE_TIMEOUT)).isEqualTo(Duration.ofSeconds(200));
+        assertThat(config.get(Setting.HEARTBEAT_INTERVAL)).isEqualTo(Duration.ofMillis(2_500));
+        assertThat(config.get(Setting.SUSPECT_AFTER)).contains(Duration.ofSeconds(10));
+        assertThatThrownBy(() -> read(MINIMAL + "failed-retention: 90"))
+                .hasMessageContaining("expected a duration such as");
+    }
+
+    @Test
+    void omittedSettings_haveTheirDefaults() throws IOException {
+        GatewayConfig config = read(MINIMAL);
+        assertThat(config.get(Setting.HOST)).isEqualTo("localhost");
+        assertThat(config.get(Setting.PORT)).isEqualTo(8090);
+        assertThat(config.get(Setting.CONSOLE_PORT)).isEqualTo(8443);
+        assertThat(config.get(Setting.DATA_DIR)).isEqualTo(Path.of("data").toAbsolutePath());
+        assertThat(config.get(Setting.LOG_LEVEL)).isEqualTo("info");
+        assertThat(config.get(Setting.HEARTBEAT_INTERVAL)).isEqualTo(Duration.ofSeconds(30));
+        assertThat(config.get(Setting.SUSPECT_AFTER)).isEmpty();
+        assertThat(config.get(Setting.NODE_TIMEOUT)).isEqualTo(Duration.ofSeconds(300));
+        assertThat(config.get(Setting.FAILED_RETENTION)).isEqualTo(Duration.ofHours(1));
+        assertThat(config.get(Setting.STREAM_GRACE)).isEqualTo(Duration.ofSeconds(2));
+        assertThat(config.get(Setting.DEV)).isFalse();
+        assertThat(config.get(Setting.AUDIENCE)).isEqualTo("rollcall-gateway");
+        assertThat(config.get(Setting.MAX_TOKEN_LIFETIME)).isEqualTo(Duration.ofHours(1));
+        assertThat(config.get(Setting.JWKS_REFRESH)).isEqualTo(Duration.ofSeconds(60));
+        assertThat(config.get(Setting.JWKS_OUTAGE_TOLERANCE)).isEqualTo(Duration.ofHours(1));
+        assertThat(config.identity().namespaces().get(0).crl()).isEmpty();
+        assertThat(config.identity().namespaces().get(0).allowsCertificateOnlyDiscovery())
+                .isFalse();
+        assertThat(config.get(Setting.MAX_CONNECTION_AGE)).isEqualTo(Duration.ofHours(1));
+        assertThat(config.get(Setting.TLS_MIN_VERSION)).isEqualTo("1.2");
+        assertThat(config.get(Setting.HANDSHAKE_TIMEOUT)).isEqualTo(Duration.ofSeconds(10));
+        assertThat(config.get(Setting.MAX_CERTIFICATE_CHAIN_SIZE)).isEqualTo(16_384);
+        assertThat(config.get(Setting.MAX_HEADER_SIZE)).isEqualTo(8_192);
+        assertThat(config.get(Setting.KEEPALIVE_MIN_TIME)).isEqualTo(Duration.ofSeconds(10));
+        assertThat(config.get(Setting.KEEPALIVE_INTERVAL)).isEqualTo(Duration.ofSeconds(60));
+    }
+
+    @Test
+    void defaultMaxConnections_fitsTheOpenFileLimit() throws IOException {
+        long available = OpenFiles.limit() - OpenFiles.RESERVED;
+        assertThat(read(MINIMAL).get(Setting.MAX_CONNECTIONS)).isEqualTo((int) Math.min(20_000, available));
+    }
+
+    @Test
+    void explicitMaxConnections_isKeptAboveTheOpenFileLimit() throws IOException {
+        assertThat(read(MINIMAL + "max-connections: 1000000\n").get(Setting.MAX_CONNECTIONS))
+                .isEqualTo(1_000_000);
+
+        Path file = Files.writeString(dir.resolve("gateway.yaml"), MINIMAL);
+        GatewayConfig fromOption = ConfigReader.read(file, Map.of("max-connections", "1000000"));
+        assertThat(fromOption.get(Setting.MAX_CONNECTIONS)).isEqualTo(1_000_000);
+    }
+
+    @Test
+    void settingsRequiringRestart_excludeReloadableSettings() throws IOException {
+        GatewayConfig before = read(MINIMAL + "port: 1\n");
+        GatewayConfig after = read(MINIMAL + "port: 2\nlog-level: debug\naudience: other\nnode-timeout: 10m\n");
+
+        assertThat(before.settingsRequiringRestart(after)).containsExactly("port", "node-timeout");
+        assertThat(before.settingsRequiringRestart(before)).isEmpty();
+    }
+
+    @Test
+    void anEmptyCrlPath_isRejected() {
+        assertThatThrownBy(() -> read(MINIMAL + "    crl:\n"))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("namespaces.alpha.crl: expected a file");
+    }
+
+    @Test
+    void explicitValues_areParsed() throws IOException {
+        GatewayConfig config = read(MINIMAL + "    crl: alpha/crl.pem\n    require-token-binding: false\n"
+                + "    discovery-credentials: certificate\n" + """
+                dev: true
+                host: 0.0.0.0
+                port: 1
+                console-port: 2
+                data-dir: kept
+                log-level: debug
+                heartbeat-interval: 1s
+                suspect-after: 1.5s
+                node-timeout: 4s
+                failed-retention: 10m
+                stream-grace: 3s
+                audience: other
+                max-token-lifetime: 31d
+                jwks-refresh: 5s
+                jwks-outage-tolerance: 10m
+                max-connection-age: 2h
+                max-connections: 7
+                tls-min-version: 1.3
+                handshake-timeout: 3s
+                max-certificate-chain-size: 20KiB
+                max-header-size: 5KiB
+                keepalive-min-time: 12s
+                keepalive-interval: 13s
+                """);
+        assertThat(config.get(Setting.HOST)).isEqualTo("0.0.0.0");
+        assertThat(config.get(Setting.PORT)).isEqualTo(1);
+        assertThat(config.get(Setting.CONSOLE_PORT)).isEqualTo(2);
+        assertThat(config.get(Setting.DATA_DIR)).isEqualTo(dir.resolve("kept"));
+        assertThat(config.get(Setting.LOG_LEVEL)).isEqualTo("debug");
+        assertThat(config.get(Setting.TLS_CERTIFICATE)).isEqualTo(dir.resolve("tls/cert.pem"));
+        assertThat(config.get(Setting.TLS_KEY)).isEqualTo(dir.resolve("tls/key.pem"));
+        assertThat(config.get(Setting.HEARTBEAT_INTERVAL)).isEqualTo(Duration.ofSeconds(1));
+        assertThat(config.get(Setting.SUSPECT_AFTER)).hasValue(Duration.ofMillis(1500));
+        assertThat(config.get(Setting.NODE_TIMEOUT)).isEqualTo(Duration.ofSeconds(4));
+        assertThat(config.get(Setting.FAILED_RETENTION)).isEqualTo(Duration.ofMinutes(10));
+        assertThat(config.get(Setting.STREAM_GRACE)).isEqualTo(Duration.ofSeconds(3));
+        assertThat(config.get(Setting.MAX_CONNECTIONS)).isEqualTo(7);
+        assertThat(config.get(Setting.MAX_CONNECTION_AGE)).isEqualTo(Duration.ofHours(2));
+        assertThat(config.get(Setting.TLS_MIN_VERSION)).isEqualTo("1.3");
+        assertThat(config.get(Setting.HANDSHAKE_TIMEOUT)).isEqualTo(Duration.ofSeconds(3));
+        assertThat(config.get(Setting.MAX_CERTIFICATE_CHAIN_SIZE)).isEqualTo(20_480);
+        assertThat(config.get(Setting.MAX_HEADER_SIZE)).isEqualTo(5_120);
+        assertThat(config.get(Setting.KEEPALIVE_MIN_TIME)).isEqualTo(Duration.ofSeconds(12));
+        assertThat(config.get(Setting.KEEPALIVE_INTERVAL)).isEqualTo(Duration.ofSeconds(13));
+        assertThat(config.get(Setting.DEV)).isTrue();
+        assertThat(config.get(Setting.TRUST_DOMAIN)).isEqualTo("example.org");
+        assertThat(config.get(Setting.AUDIENCE)).isEqualTo("other");
+        assertThat(config.get(Setting.MAX_TOKEN_LIFETIME)).isEqualTo(Duration.ofDays(31));
+        assertThat(config.get(Setting.JWKS_REFRESH)).isEqualTo(Duration.ofSeconds(5));
+        assertThat(config.get(Setting.JWKS_OUTAGE_TOLERANCE)).isEqualTo(Duration.ofMinutes(10));
+        assertThat(config.namespaces())
+                .containsExactly(new NamespaceConfig(
+                        new NamespaceName("alpha"),
+                        dir.resolve("alpha/ca.pem"),
+                        Optional.of(dir.resolve("alpha/crl.pem")),
+                        new KeySetConfig(
+                                dir.resolve("alpha/jwks.json").toUri(),
+                                Optional.empty(),
+                                KeySetConfig.DEFAULT_RSA_ALGORITHM),
+                        Optional.of("https://issuer.example.org"),
+                        false,
+                        true));
+    }
+
+    @Test
+    void quotas_useGatewayDefaults_unlessTheNamespaceOverridesThem() throws IOException {
+        NamespaceName alpha = new NamespaceName("alpha");
+        Settings defaults = read(MINIMAL).namespaceSettings().get(alpha);
+        assertThat(defaults).isEqualTo(TestSettings.DEFAULTS.perNamespace());
+        assertThat(defaults.get(Setting.QUOTA_NODES)).isEqualTo(10_000);
+        assertThat(defaults.get(Setting.QUOTA_NODE_IDS)).isEqualTo(100_000);
+        assertThat(defaults.get(Setting.QUOTA_CONNECTIONS)).isEqualTo(10_000);
+        assertThat(defaults.get(Setting.QUOTA_CALLS)).isEqualTo(25_000);
+        assertThat(defaults.get(Setting.QUOTA_CALL_MEMORY)).isEqualTo(128 << 20);
+        assertThat(defaults.get(Setting.QUOTA_BUFFERED_BYTES)).isEqualTo(64 << 20);
+        assertThat(defaults.get(Setting.QUOTA_WATCHERS)).isEqualTo(10_000);
+        assertThat(defaults.get(Setting.QUOTA_METADATA)).isEqualTo(16 << 20);
+        assertThat(defaults.get(Setting.QUOTA_WRITE_RATE)).isEqualTo(200);
+        assertThat(defaults.get(Setting.QUOTA_READ_RATE)).isEqualTo(500);
+        assertThat(defaults.get(Setting.QUOTA_NODE_WRITE_RATE)).isEqualTo(1);
+
+        Settings overridden = read(MINIMAL + "    quotas: {nodes: 5, read-rate: 7}\n" + """
+                quota-nodes: 3
+                quota-node-ids: 9
+                quota-connections: 4
+                quota-calls: 10
+                quota-call-memory: 128KiB
+                quota-buffered-bytes: 64KiB
+                quota-watchers: 0
+                quota-metadata: 6KiB
+                quota-write-rate: 8
+                quota-node-write-rate: 3
+                """)
+                .namespaceSettings()
+                .get(alpha);
+        assertThat(overridden)
+                .isEqualTo(defaults.with(Setting.QUOTA_NODES, 5)
+                        .with(Setting.QUOTA_NODE_IDS, 9)
+                        .with(Setting.QUOTA_CONNECTIONS, 4)
+                        .with(Setting.QUOTA_CALLS, 10)
+                        .with(Setting.QUOTA_CALL_MEMORY, 131_072L)
+                        .with(Setting.QUOTA_BUFFERED_BYTES, 65_536L)
+                        .with(Setting.QUOTA_WATCHERS, 0)
+                        .with(Setting.QUOTA_METADATA, 6_144L)
+                        .with(Setting.QUOTA_WRITE_RATE, 8)
+                        .with(Setting.QUOTA_READ_RATE, 7)
+                        .with(Setting.QUOTA_NODE_WRITE_RATE, 3));
+    }
+
+    @Test
+    void auditRetention_isConfiguredByTimeAndSize() throws IOException {
+        GatewayConfig initial = read(MINIMAL);
+        assertThat(initial.get(Setting.AUDIT_MAX_SIZE)).isEqualTo(2L << 30);
+        assertThat(initial.get(Setting.AUDIT_RETENTION)).isEqualTo(Duration.ofDays(30));
+        GatewayConfig small = read(MINIMAL + "audit-max-size: 4MiB\naudit-retention: 2d\n");
+        assertThat(small.get(Setting.AUDIT_MAX_SIZE)).isEqualTo(4L << 20);
+        assertThat(small.get(Setting.AUDIT_RETENTION)).isEqualTo(Duration.ofDays(2));
+    }
+
+    @Test
+    void theBootstrapPolicy_isAGatewayDefault_thatANamespaceCanOverride() throws IOException {
+        assertThat(policyOfAlpha("")).isEqualTo("once");
+        assertThat(policyOfAlpha("bootstrap-policy: when-empty\n")).isEqualTo("when-empty");
+        assertThat(policyOfAlpha("    bootstrap-policy: once\nbootstrap-policy: when-empty\n"))
+                .isEqualTo("once");
+        assertThatThrownBy(() -> policyOfAlpha("    bootstrap-policy: always\n"))
+                .hasMessageContaining("namespaces.alpha.bootstrap-policy: 'always'")
+                .hasMessageContaining("when-empty");
+    }
+
+    private String policyOfAlpha(String lines) throws IOException {
+        return read(MINIMAL + lines)
+                .namespaceSettings()
+                .get(new NamespaceName("alpha"))
+                .get(Setting.BOOTSTRAP_POLICY);
+    }
+
+    @Test
+    void invalidQuotas_areReported() {
+        assertThatThrownBy(() -> read(MINIMAL + "    quotas: {node: 5, read-rate: none}\n"))
+                .hasMessageContaining("namespaces.alpha.quotas.node: unknown key; did you mean 'nodes'?")
+                .hasMessageContaining(
+                        "namespaces.alpha.quotas.read-rate: 'none' (expected a number from 1 to 10000000)");
+    }
+
+    @Test
+    void theCommandLine_overridesTheFile() throws IOException {
+        Path file = Files.writeString(dir.resolve("gateway.yaml"), MINIMAL + "port: 1\n");
+        assertThat(ConfigReader.read(file, Map.of("port", "2")).get(Setting.PORT))
+                .isEqualTo(2);
+    }
+
+    @Test
+    void jwksUrl_mustUseHttps() throws IOException {
+        GatewayConfig config = read(MINIMAL.replace("alpha/jwks.json", "https://keys.example.org/jwks"));
+        assertThat(config.identity().namespaces().get(0).jwks().address())
+                .isEqualTo(URI.create("https://keys.example.org/jwks"));
+        assertThatThrownBy(() -> read(MINIMAL.replace("alpha/jwks.json", "http://keys.example.org/jwks")))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("expected a file or an https URL");
+    }
+
+    @Test
+    void jwksCa_isAllowedOnlyWithAnHttpsUrl() throws IOException {
+        String https = MINIMAL.replace("alpha/jwks.json", "https://keys.example.org/jwks");
+        NamespaceConfig namespace = read(https + "    jwks-ca: keys/ca.pem\n")
+                .identity()
+                .namespaces()
+                .get(0);
+        assertThat(namespace.jwks().authorities()).hasValue(dir.resolve("keys/ca.pem"));
+        assertThat(namespace.files()).containsExactly(dir.resolve("alpha/ca.pem"), dir.resolve("keys/ca.pem"));
+        assertThatThrownBy(() -> read(MINIMAL + "    jwks-ca: keys/ca.pem\n"))
+                .hasMessage("namespaces.alpha.jwks-ca: 'keys/ca.pem' (allowed only if jwks is an https URL)");
+        assertThatThrownBy(() -> read(https + "    jwks-ca: ''\n"))
+                .hasMessage("namespaces.alpha.jwks-ca: expected a file path; omit the key if there is no file");
+    }
+
+    @Test
+    void rsaAlgorithm_isConfigurable() throws IOException {
+        assertThat(read(MINIMAL).identity().namespaces().get(0).jwks().rsaAlgorithm())
+                .isEqualTo("RS256");
+        assertThat(read(MINIMAL + "    jwks-rsa-algorithm: PS512\n")
+                        .identity()
+                        .namespaces()
+                        .get(0)
+                        .jwks()
+                        .rsaAlgorithm())
+                .isEqualTo("PS512");
+        assertThatThrownBy(() -> read(MINIMAL + "    jwks-rsa-algorithm: HS256\n"))
+                .hasMessage("namespaces.alpha.jwks-rsa-algorithm: 'HS256' (expected one of [RS256, RS384, RS512, PS256,"
+                        + " PS384, PS512])");
+    }
+
+    @Test
+    void issuer_isOptionalOnlyWithoutTokenBinding() throws IOException {
+        String withoutIssuer = MINIMAL.replace("    issuer: https://issuer.example.org\n", "");
+        assertThat(read(withoutIssuer + "    require-token-binding: false\n")
+                        .identity()
+                        .namespaces()
+                        .get(0)
+                        .issuer())
+                .isEmpty();
+        assertThatThrownBy(() -> read(withoutIssuer)).hasMessage("namespaces.alpha.issuer: missing");
+        assertThatThrownBy(() -> read(withoutIssuer + "    require-token-binding: false\n    issuer: ''\n"))
+                .hasMessage("namespaces.alpha.issuer: missing");
+    }
+
+    @Test
+    void allErrors_areReportedTogether() {
+        assertThatThrownBy(() -> read("port: 70000\nheartbeat-interval: 10s\nnode-timeout: 5s\nhots: x\n"))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("port: '70000' (expected a number from 0 to 65535)")
+                .hasMessageContaining("hots: unknown key; did you mean 'host'?")
+                .hasMessageContaining("node-timeout: 5s (expected: more than heartbeat-interval, which is 10s)")
+                .hasMessageContaining("namespaces: missing")
+                .hasMessageContaining("tls-certificate: missing");
+    }
+
+    @Test
+    void allEtcdErrors_areReportedTogether() throws IOException {
+        assertThatThrownBy(() -> read(MINIMAL + "store: etcd\netcd-certificate: a.pem\ncluster-lease-ttl: 2500ms\n"))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("etcd-endpoints: missing (store is etcd, so list the etcd members")
+                .hasMessageContaining("etcd-certificate, etcd-key: only one is set (set both or neither)")
+                .hasMessageContaining("etcd-ca: missing (connecting to etcd without TLS is allowed only in dev mode)")
+                .hasMessageContaining("cluster-lease-ttl: 2500ms (expected: whole seconds)");
+        assertThatThrownBy(() -> read(MINIMAL + "cluster-grace: 2h\n")).hasMessageContainingAll("cluster-grace", "1h");
+        String withoutTls = MINIMAL + "store: etcd\netcd-endpoints: 'localhost:2379, [::1]:2379'\n";
+        assertThatThrownBy(() -> read(withoutTls)).hasMessageContaining("etcd-ca: missing");
+        assertThat(read(withoutTls + "dev: true\n").get(Setting.ETCD_ENDPOINTS)).hasSize(2);
+    }
+
+    @Test
+    void etcdEndpoints_mayBeUrls_whoseSchemeAgreesWithEtcdCa() throws IOException {
+        String onEtcd = MINIMAL + "dev: true\nstore: etcd\netcd-endpoints: ";
+        String ca = "\netcd-ca: ca.pem\n";
+        assertThat(read(onEtcd + "http://etcd_1:2379/, HTTP://[::1], c:1\n").get(Setting.ETCD_ENDPOINTS))
+                .map(Object::toString)
+                .containsExactly("http://etcd_1:2379", "http://[::1]:2379", "c:1");
+        assertThat(read(onEtcd + "https://a:2379" + ca).get(Setting.ETCD_ENDPOINTS))
+                .hasSize(1);
+        assertThatThrownBy(() -> read(onEtcd + "https://a:2379\n"))
+                .hasMessageContaining("etcd-endpoints: https://a:2379 uses TLS, but etcd-ca is not set");
+        assertThatThrownBy(() -> read(onEtcd + "http://a:2379" + ca))
+                .hasMessageContaining("etcd-endpoints: http://a:2379 does not use TLS, but etcd-ca is set");
+        for (String invalid : List.of("unix://a:2379", "http://a:2379/v3", "http://root@a:2379")) {
+            assertThatThrownBy(() -> read(onEtcd + invalid + "\n"))
+                    .hasMessageContaining("host:port, http://host:port or https://host:port");
+        }
+        assertThatThrownBy(() -> read(onEtcd + "10.0.0.256:2379\n")).hasMessageContaining("from 0 to 255");
+        assertThatThrownBy(() -> read(onEtcd + "a:2379\netcd-certificate: a.pem\netcd-key: a.key\n"))
+                .hasMessageContaining("etcd-certificate: has no effect without etcd-ca");
+    }
+
+    @Test
+    void anHttpsUrlWithAnUnderscoreInItsHost_isRefused_withTheReason() {
+        assertThatThrownBy(() -> read(MINIMAL.replace("alpha/jwks.json", "https://keys_1/jwks")))
+                .hasMessageContaining("a host name without underscores");
+        assertThatThrownBy(() -> read(MINIMAL + "oidc-issuer: https://sso_1:8443/realm\n"))
+                .hasMessageContaining("a host name without underscores");
+    }
+
+    @Test
+    void proxyHeaders_areAcceptedOnlyOnTheListedPorts() throws IOException {
+        String balanced = MINIMAL + "proxy-protocol-from: 10.0.0.2\n";
+        assertThat(read(balanced).balancersOf("node")).hasSize(1);
+        assertThat(read(balanced).balancersOf("console")).isEmpty();
+        assertThat(read(balanced + "proxy-protocol-ports: console, enroll\n").balancersOf("node"))
+                .isEmpty();
+        assertThatThrownBy(() -> read(balanced + "proxy-protocol-ports: 8443\n"))
+                .hasMessageContainingAll("proxy-protocol-ports", "console");
+    }
+
+    @Test
+    void anInvalidSetting_causesNoErrorForRelatedSettings() {
+        assertThatThrownBy(() -> read(MINIMAL + "heartbeat-interval: often\nnode-timeout: 1s\n"))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("heartbeat-interval: 'often' (")
+                .hasMessageNotContaining("node-timeout");
+    }
+
+    @Test
+    void equivalentValues_needNoRestart() throws IOException {
+        GatewayConfig before = read(MINIMAL + "node-timeout: 5m\n");
+        assertThat(before.settingsRequiringRestart(read(MINIMAL + "port: 8090\n")))
+                .isEmpty();
+        assertThat(read(MINIMAL + "port: 8090\n")).isEqualTo(before);
+    }
+
+    @Test
+    void allNamespaceErrors_areReportedTogether_withKeySuggestions() {
+        assertThatThrownBy(() -> read(MINIMAL.replace("alpha:", "Alpha:").replace("issuer:", "isuer:")
+                        + "    jwks-ca: web.pem\n    require-token-binding: maybe\n    discovery-credentials: token\n"))
+                .hasMessageContaining("namespaces.Alpha: expected 1 to 63 characters from a-z")
+                .hasMessageContaining("namespaces.Alpha.isuer: unknown key; did you mean 'issuer'?")
+                .hasMessageContaining("namespaces.Alpha.issuer: missing")
+                .hasMessageContaining("namespaces.Alpha.jwks-ca: 'web.pem' (allowed only if jwks is an https")
+                .hasMessageContaining("namespaces.Alpha.require-token-binding: 'maybe' (expected true or false)")
+                .hasMessageContaining("namespaces.Alpha.discovery-credentials: 'token' (expected both or certificate)");
+    }
+
+    @Test
+    void aDuplicateKey_isRejected() {
+        assertThatThrownBy(() -> read("port: 1\nport: 2\n"))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("line 2");
+    }
+
+    @Test
+    void aMissingFile_isReported() {
+        assertThatThrownBy(() -> ConfigReader.read(dir.resolve("none.yaml"), Map.of()))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("none.yaml: cannot be read");
+    }
+
+    private GatewayConfig read(String yaml) throws IOException {
+        return ConfigReader.read(Files.writeString(dir.resolve("gateway.yaml"), yaml), Map.of());
+    }
+}

@@ -1,0 +1,106 @@
+package io.rollcall.server.base.config;
+
+import static io.rollcall.server.testing.GeneratedDocs.header;
+import static io.rollcall.server.testing.GeneratedDocs.row;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.rollcall.server.store.audit.AuditEvent.Kind;
+import io.rollcall.server.testing.Checkout;
+import io.rollcall.server.testing.GeneratedDocs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Verifies that the documentation of the settings matches their declarations in {@link Setting}. */
+class SettingsReferenceTest {
+    private static final String PAGE = "docs/reference/settings.md";
+    private static final Pattern FIRST_CELL = Pattern.compile("(?m)^\\| `([a-z-]+)` \\|");
+    private static final Pattern MENTION = Pattern.compile(
+            "`(?:--)?((?:audit|cluster|etcd|jwks|keepalive|max|oidc|peer|quota|tls)-[a-z-]*[a-z])(?:`|: | )");
+
+    @Test
+    void reference_describesEverySetting() throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (SettingGroup group : SettingGroup.values()) {
+            text.append("\n## ").append(group.title()).append("\n\n");
+            text.append(header("Setting", "Default", "Description"));
+            for (Setting<?> setting : group.settings()) {
+                text.append(row("`" + setting.name() + "`", defaultValue(setting), description(setting)));
+            }
+        }
+        GeneratedDocs.check(PAGE, "settings", text + "\n");
+    }
+
+    /** The chart uses this list to refuse misspelled settings, and to decide whether an upgrade restarts the pods. */
+    @Test
+    void helmChart_listsEverySetting() throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (Setting<?> setting : Setting.all()) {
+            text.append(setting.name()).append(setting.isReloadable() ? ": reload\n" : ": restart\n");
+        }
+        // The end marker is in a YAML comment.
+        GeneratedDocs.check("gateway-server/distribution/helm/rollcall/settings.yaml", "settings", text + "# ");
+    }
+
+    @Test
+    void reference_describesEveryNamespaceKey() throws IOException {
+        String page = Files.readString(Checkout.path(PAGE));
+        String section = page.substring(page.indexOf("\n## Namespaces\n"));
+        assertThat(FIRST_CELL.matcher(section).results().map(cell -> cell.group(1)))
+                .containsExactlyInAnyOrderElementsOf(namespaceKeys());
+    }
+
+    @Test
+    void settingsThatTheDocumentationMentions_exist() throws IOException {
+        Set<String> mentioned = new HashSet<>();
+        try (Stream<Path> files = Files.walk(Checkout.path("docs"))) {
+            for (Path page :
+                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                MENTION.matcher(Files.readString(page)).results().forEach(name -> mentioned.add(name.group(1)));
+            }
+        }
+        assertThat(mentioned).hasSizeGreaterThan(40);
+        Setting.names().forEach(mentioned::remove);
+        mentioned.removeAll(namespaceKeys());
+        Stream.of(Kind.values()).map(Kind::logName).forEach(mentioned::remove); // audit events have similar names
+        mentioned.removeIf(name -> Files.exists(Checkout.path("scripts").resolve(name)));
+        assertThat(mentioned).isEmpty();
+    }
+
+    private static Set<String> namespaceKeys() {
+        ConfigSection section =
+                new ConfigSection(JsonNodeFactory.instance.objectNode(), "", Path.of(""), new ConfigErrors());
+        assertThat(new NamespaceReader(section).read("alpha")).isEmpty();
+        Set<String> keys = new HashSet<>(section.knownKeys());
+        // Add the "quotas" key explicitly, because it is read by ConfigReader and not by NamespaceReader.
+        keys.add("quotas");
+        return keys;
+    }
+
+    private static String defaultValue(Setting<?> setting) {
+        String value = setting.defaultValue();
+        return value == null ? "Required" : value.isEmpty() ? "Not set" : "`" + value + "`";
+    }
+
+    private static String description(Setting<?> setting) {
+        List<String> sentences = new ArrayList<>(List.of(setting.help()));
+        if (!setting.range().isEmpty()) {
+            sentences.add("Range: " + setting.range() + ".");
+        }
+        if (setting.isReloadable()) {
+            sentences.add("*Reloadable.*");
+        }
+        if (setting.isClusterWide() || setting.isQuota()) {
+            sentences.add("*Cluster-wide.*");
+        }
+        return String.join(" ", sentences);
+    }
+}

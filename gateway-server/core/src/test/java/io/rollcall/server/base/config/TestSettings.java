@@ -1,0 +1,24 @@
+package io.rollcall.server.base.config;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Provides settings for tests that have no configuration file. */
+public final class TestSettings {
+    /** The default values of all settings. Required settings have no default and are absent. */
+    public static final Settings DEFAULTS = defaults();
+
+    private TestSettings() {}
+
+    private static Settings defaults() {
+        Map<Setting<?>, Object> values = new HashMap<>();
+        for (Setting<?> setting : Setting.all()) {
+            String text = setting.defaultValue();
+            if (text != null) {
+                values.put(setting, setting.parse(text, Path.of("").toAbsolutePath()));
+            }
+        }
+        return Settings.of(values);
+    }
+}

@@ -1,0 +1,62 @@
+package io.rollcall.server.store.audit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Tests the record format, which third parties must be able to verify without Rollcall. */
+class AuditRecordTest {
+
+    @Test
+    void theHash_coversTheLineWithoutTheHashMember_asDocumented() throws Exception {
+        String line = AuditRecord.format(
+                "alpha", new ChainHead(16, "ab".repeat(32)), TestLog.event("x").fields());
+        String hashed = line.replaceFirst(",\"hash\":\"[0-9a-f]*\"}$", "}");
+        byte[] digest = MessageDigest.getInstance("SHA-256").digest(hashed.getBytes(StandardCharsets.US_ASCII));
+        assertThat(hashed)
+                .isEqualTo("{\"seq\":17,\"chain\":\"alpha\",\"time\":\"2026-01-31T12:00:00.000Z\","
+                        + "\"event\":\"change\",\"word\":\"x\",\"prev\":\"" + "ab".repeat(32) + "\"}");
+        assertThat(line).endsWith(",\"hash\":\"" + HexFormat.of().formatHex(digest) + "\"}");
+        assertThat(AuditRecord.parse(line)).hasValueSatisfying(read -> {
+            assertThat(read.isHashValid()).isTrue();
+            assertThat(read.head()).isEqualTo(new ChainHead(17, AuditRecord.hashOf(line)));
+            assertThat(read.prev()).isEqualTo("ab".repeat(32));
+        });
+    }
+
+    @Test
+    void hostileText_cannotEscapeItsLineOrField() throws Exception {
+        String hostile = "a\n{\"seq\":1}\r\u0000\u001b[2J\u202e\"\\,\"prev\":\"\ud800é";
+        // An event replaces control characters, so pass the fields directly to test the format's own escaping.
+        Map<String, Object> fields = new LinkedHashMap<>(TestLog.event("x").fields());
+        fields.put("word", hostile);
+        String line = AuditRecord.format("alpha", ChainHead.NONE, fields);
+        assertThat(line.chars()).allMatch(character -> character >= ' ' && character < 127);
+        JsonNode read = new ObjectMapper().readTree(line);
+        assertThat(read.get("word").asText()).isEqualTo(hostile);
+        assertThat(AuditRecord.parse(line).orElseThrow().isHashValid()).isTrue();
+    }
+
+    @Test
+    void anEvent_replacesControlCharacters() {
+        assertThat(TestLog.event("a\u001b[2J\nb").fields().get("word"))
+                .asString()
+                .startsWith("a")
+                .endsWith("b")
+                .doesNotContain("\u001b", "\n");
+    }
+
+    @Test
+    void longText_isTruncated() throws Exception {
+        String line = AuditRecord.format(
+                "alpha", ChainHead.NONE, TestLog.event("x".repeat(10_000)).fields());
+        assertThat(line.length()).isLessThan(1_000);
+    }
+}

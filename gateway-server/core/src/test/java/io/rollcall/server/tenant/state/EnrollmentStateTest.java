@@ -1,0 +1,199 @@
+package io.rollcall.server.tenant.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.store.DamagedRecords;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.sqlite.SqliteLibrary;
+import io.rollcall.server.store.sqlite.SqliteRecordStore;
+import io.rollcall.server.tenant.keys.Authorities;
+import io.rollcall.server.tenant.keys.MasterKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what is written to the store over time, and what is deleted again. */
+class EnrollmentStateTest {
+    private static final Administrator ADMIN = new Administrator("admin", List.of());
+
+    private final TestClock clock = new TestClock(Instant.parse("2030-01-01T00:00:00Z"));
+
+    @TempDir
+    private Path dir;
+
+    private SqliteRecordStore store;
+    private EnrollmentState state;
+
+    @BeforeEach
+    void open() throws IOException {
+        SqliteLibrary.require();
+        store = SqliteRecordStore.open(dir);
+        SecureRandom random = new SecureRandom();
+        MasterKey key = MasterKey.load(Files.writeString(dir.resolve("master.key"), MasterKey.generate(random)));
+        JoinTokens tokens = new JoinTokens(store, name -> {}, random, clock);
+        Identities identities = new Identities(store, tokens, name -> {}, name -> {}, clock);
+        state = new EnrollmentState(
+                new ManagedNamespaces(
+                        store,
+                        Optional.of(new Authorities(key, clock)),
+                        () -> "example.org",
+                        name -> {},
+                        random,
+                        clock),
+                tokens,
+                identities,
+                new RenewalLog(identities),
+                new DamagedRecords(store));
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        store.close();
+    }
+
+    private ManagedNamespace create(String name) throws Exception {
+        state.namespaces().create(ADMIN, new NamespaceName(name), NamespaceSettings.DEFAULT, unused -> List.of());
+        return state.namespaces().find(name).orElseThrow();
+    }
+
+    private EnrolledIdentity enroll(ManagedNamespace namespace, String key) throws Exception {
+        JoinTokenRecord token = state.tokens()
+                .create(ADMIN, namespace.ref(), JoinTokenOptions.DEFAULT)
+                .stored();
+        IdentityName name = IdentityName.node(1);
+        EnrolledIdentity identity = new EnrolledIdentity(
+                namespace.ref(),
+                name,
+                key,
+                token.id(),
+                token.createdBy(),
+                null,
+                clock.instant(),
+                clock.instant(),
+                1,
+                null);
+        state.identities()
+                .enroll(token, state.identities().find(namespace.ref(), name).orElse(null), identity);
+        return identity;
+    }
+
+    private Set<String> stored(Kind kind) throws IOException {
+        return store.all(kind, (key, json) -> {}).keySet();
+    }
+
+    private EnrolledIdentity renewAfter(Duration time, int authority, EnrolledIdentity identity) {
+        clock.advance(time);
+        state.renewals().renewed(identity, clock.instant(), authority);
+        state.renewals().flush();
+        return state.identities().find(identity.namespace(), identity.name()).orElseThrow();
+    }
+
+    @Test
+    void aRenewal_isStoredOnceADay_orWhenTheCaHasChanged() throws Exception {
+        EnrolledIdentity identity = enroll(create("alpha"), "key");
+
+        assertThat(renewAfter(Duration.ofHours(23), 1, identity)).isEqualTo(identity);
+        assertThat(state.renewals().withLastRenewal(identity).renewedAt()).isEqualTo(clock.instant());
+        EnrolledIdentity nextDay = renewAfter(Duration.ofHours(1), 1, identity);
+        assertThat(nextDay.renewedAt()).isEqualTo(clock.instant());
+        assertThat(renewAfter(Duration.ofMinutes(1), 2, nextDay).authority()).isEqualTo(2);
+    }
+
+    @Test
+    void e4_storingARenewal_doesNotUndoARevocationThatCameInBetween() throws Exception {
+        EnrolledIdentity identity = enroll(create("alpha"), "key");
+        state.identities().revoke(ADMIN, identity.namespace(), identity.name(), "stolen");
+
+        assertThat(renewAfter(Duration.ofDays(2), 1, identity).revocation()).isNotNull();
+    }
+
+    @Test
+    void aReplacedKey_isRememberedForAsLongAsItsToken() throws Exception {
+        ManagedNamespace alpha = create("alpha");
+        enroll(alpha, "replaced");
+        enroll(alpha, "current");
+
+        clock.advance(Duration.ofDays(7));
+        state.prune();
+        assertThat(stored(Kind.ENROLLED_KEY)).hasSize(2);
+
+        clock.advance(Duration.ofDays(1));
+        state.prune();
+        assertThat(stored(Kind.JOIN_TOKEN)).isEmpty();
+        assertThat(stored(Kind.ENROLLED_KEY)).containsExactly(alpha.ref().key("current"));
+    }
+
+    @Test
+    void e4_aRevokedKey_isRememberedUntilItsNamespaceIsDeleted_evenIfItsIdentityIsForgotten() throws Exception {
+        ManagedNamespace alpha = create("alpha");
+        IdentityName name = enroll(alpha, "stolen").name();
+        clock.advance(Duration.ofDays(8));
+        state.prune();
+        state.identities().revoke(ADMIN, alpha.ref(), name, "stolen");
+
+        state.identities().forget(ADMIN, alpha.ref(), name);
+        state.prune();
+        assertThat(state.identities().findKey(alpha.ref(), "stolen")).isPresent();
+
+        state.namespaces().remove(alpha, List.of());
+        state.prune();
+        assertThat(stored(Kind.ENROLLED_KEY)).isEmpty();
+    }
+
+    @Test
+    void theRecordsOfADeletedNamespace_areDeleted_butNotThoseOfItsSuccessor() throws Exception {
+        ManagedNamespace deleted = create("alpha");
+        enroll(deleted, "old");
+        state.namespaces().remove(deleted, List.of());
+        ManagedNamespace successor = create("alpha");
+        enroll(successor, "new");
+
+        state.prune();
+
+        for (Kind kind : List.of(Kind.JOIN_TOKEN, Kind.ENROLLED_IDENTITY, Kind.ENROLLED_KEY)) {
+            assertThat(stored(kind))
+                    .singleElement()
+                    .asString()
+                    .startsWith(successor.ref().key(""));
+        }
+    }
+
+    @Test
+    void aRotation_waitsForCredentialsOfAnEarlierLongerLifetime_andEndsWithDeletingTheOldKeys() throws Exception {
+        Instant start = clock.instant();
+        state.namespaces()
+                .configure(ADMIN, create("alpha"), new NamespaceSettings(Duration.ofMinutes(1), false, null, "once"));
+
+        ManagedNamespace rotated = state.namespaces()
+                .rotateCa(ADMIN, state.namespaces().find("alpha").orElseThrow(), false);
+
+        assertThat(rotated.newest().signsFrom()).isEqualTo(start.plus(Duration.ofHours(1)));
+        clock.advance(Duration.ofMinutes(61));
+        state.prune();
+        assertThat(state.namespaces().find("alpha").orElseThrow().authorities()).containsExactly(rotated.newest());
+    }
+
+    @Test
+    void theFirstFreeId_skipsEnrolledNodesAndThoseOfPods() throws Exception {
+        ManagedNamespace alpha = create("alpha");
+        enroll(alpha, "key");
+
+        assertThat(state.identities().firstFree(alpha.ref(), NodeIdRange.DEFAULT, new NodeIdRange(2, 9)))
+                .contains(IdentityName.node(10));
+        assertThat(state.identities()
+                        .firstFree(alpha.ref(), NodeIdRange.DEFAULT, new NodeIdRange(2, Integer.MAX_VALUE)))
+                .isEmpty();
+    }
+}

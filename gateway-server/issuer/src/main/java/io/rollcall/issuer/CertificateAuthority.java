@@ -1,0 +1,100 @@
+package io.rollcall.issuer;
+
+import java.security.KeyPair;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/**
+ * A certificate authority (CA). Unless the {@link CertificateSpec} sets a validity period, an issued certificate is
+ * valid for 30 days, but never beyond the expiry of the CA. The default validity period starts one minute in the past
+ * to allow for clock skew. Thread-safe.
+ */
+public final class CertificateAuthority {
+    /** The default lifetime of certificates. */
+    public static final Duration LIFETIME = Duration.ofDays(30);
+
+    private static final Duration BACKDATE = Duration.ofMinutes(1);
+
+    private final Credential authority;
+    private final Clock clock;
+
+    private CertificateAuthority(Credential authority, Clock clock) {
+        this.authority = authority;
+        this.clock = clock;
+    }
+
+    /** Returns an issuer for an existing CA, such as an intermediate CA, given its certificate and private key. */
+    public static CertificateAuthority of(Credential authority, Clock clock) {
+        return new CertificateAuthority(authority, clock);
+    }
+
+    /** Creates a self-signed CA. The spec usually comes from {@link CertificateSpec#authority}. */
+    public static CertificateAuthority selfSigned(CertificateSpec spec, Clock clock) {
+        KeyPair keys = spec.keys == null ? Keys.generate() : spec.keys;
+        Validity validity = Validity.of(spec, clock, Instant.MAX);
+        X509Certificate certificate =
+                X509Builder.selfSigned(spec, keys).sign(spec, keys.getPublic(), validity.notBefore, validity.notAfter);
+        return new CertificateAuthority(new Credential(keys.getPrivate(), certificate), clock);
+    }
+
+    /** Returns the CA's own certificate, which is the certificate to put in a trust bundle. */
+    public X509Certificate authority() {
+        return authority.certificate();
+    }
+
+    /** Issues a certificate for {@code spec}. Generates a new key pair unless the spec provides one. */
+    public Credential certificate(CertificateSpec spec) {
+        KeyPair keys = spec.keys == null ? Keys.generate() : spec.keys;
+        return new Credential(keys.getPrivate(), certify(spec, keys.getPublic()));
+    }
+
+    /** Issues a certificate for a public key whose private key stays with its holder. */
+    public X509Certificate certify(CertificateSpec spec, PublicKey key) {
+        Validity validity = Validity.of(spec, clock, authority().getNotAfter().toInstant());
+        return X509Builder.of(authority).sign(spec, key, validity.notBefore, validity.notAfter);
+    }
+
+    /**
+     * Returns a PEM-encoded certificate revocation list (CRL) that revokes the given certificates as of now. The CRL's
+     * {@code nextUpdate} field is set to the expiry time of the CA.
+     */
+    public String revocationList(X509Certificate... revoked) {
+        return X509Builder.of(authority)
+                .revoke(now(clock), authority().getNotAfter().toInstant(), null, revoked);
+    }
+
+    /** Like {@link #revocationList(X509Certificate...)}, but also sets the CRL number. */
+    public String numberedRevocationList(long number, X509Certificate... revoked) {
+        return X509Builder.of(authority)
+                .revoke(now(clock), authority().getNotAfter().toInstant(), number, revoked);
+    }
+
+    /**
+     * Returns the CA's own certificate and private key. A test can use them, for example, to present a CA certificate
+     * as a client certificate.
+     */
+    public Credential credential() {
+        return authority;
+    }
+
+    /** Returns the current time truncated to seconds, which is the precision of certificates and tokens. */
+    private static Instant now(Clock clock) {
+        return clock.instant().truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    private record Validity(Instant notBefore, Instant notAfter) {
+        static Validity of(CertificateSpec spec, Clock clock, Instant maxExpiry) {
+            Instant now = now(clock);
+            Instant defaultExpiry = now.plus(LIFETIME);
+            return new Validity(
+                    spec.notBefore == null ? now.minus(BACKDATE) : spec.notBefore,
+                    spec.notAfter != null
+                            ? spec.notAfter
+                            : defaultExpiry.isBefore(maxExpiry) ? defaultExpiry : maxExpiry);
+        }
+    }
+}

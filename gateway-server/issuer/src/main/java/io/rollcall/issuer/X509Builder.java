@@ -1,0 +1,154 @@
+package io.rollcall.issuer;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.PrivateKey;
+import java.security.Provider;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Date;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.CRLNumber;
+import org.bouncycastle.asn1.x509.CRLReason;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralSubtree;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.NameConstraints;
+import org.bouncycastle.cert.X509v2CRLBuilder;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.bouncycastle.operator.ContentSigner;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds and signs X.509 certificates and revocation lists (RFC 5280). By default, the signature algorithm is chosen to
+ * match the type of the issuer's key.
+ */
+final class X509Builder {
+    private static final SecureRandom RANDOM = new SecureRandom();
+    /**
+     * All signers share one Bouncy Castle provider, because creating a provider takes longer than signing a
+     * certificate.
+     */
+    private static final Provider PROVIDER = new BouncyCastleProvider();
+
+    private final X500Name issuer;
+    private final PublicKey issuerKey;
+    private final PrivateKey key;
+
+    private X509Builder(X500Name issuer, PublicKey issuerKey, PrivateKey key) {
+        this.issuer = issuer;
+        this.issuerKey = issuerKey;
+        this.key = key;
+    }
+
+    static X509Builder of(Credential authority) {
+        X509Certificate certificate = authority.certificate();
+        X500Name name =
+                X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
+        return new X509Builder(name, certificate.getPublicKey(), authority.key());
+    }
+
+    static X509Builder selfSigned(CertificateSpec spec, KeyPair keys) {
+        return new X509Builder(new X500Name(spec.subject), keys.getPublic(), keys.getPrivate());
+    }
+
+    X509Certificate sign(CertificateSpec spec, PublicKey subjectKey, Instant notBefore, Instant notAfter) {
+        BigInteger serial = new BigInteger(127, RANDOM).max(BigInteger.ONE);
+        X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
+                issuer, serial, Date.from(notBefore), Date.from(notAfter), new X500Name(spec.subject), subjectKey);
+        try {
+            addExtensions(builder, spec, subjectKey);
+            return new JcaX509CertificateConverter().getCertificate(builder.build(signer(spec.signature)));
+        } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
+            throw new IllegalArgumentException("Cannot create the certificate: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns a PEM-encoded CRL. It has no CRL number extension if {@code number} is null. */
+    String revoke(Instant now, Instant nextUpdate, @Nullable Long number, X509Certificate... revoked) {
+        X509v2CRLBuilder builder = new X509v2CRLBuilder(issuer, Date.from(now));
+        builder.setNextUpdate(Date.from(nextUpdate));
+        for (X509Certificate certificate : revoked) {
+            builder.addCRLEntry(certificate.getSerialNumber(), Date.from(now), CRLReason.unspecified);
+        }
+        try {
+            JcaX509ExtensionUtils identifiers = new JcaX509ExtensionUtils();
+            builder.addExtension(
+                    Extension.authorityKeyIdentifier, false, identifiers.createAuthorityKeyIdentifier(issuerKey));
+            if (number != null) {
+                builder.addExtension(Extension.cRLNumber, false, new CRLNumber(BigInteger.valueOf(number)));
+            }
+            return PemText.block("X509 CRL", builder.build(signer(null)).getEncoded());
+        } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
+            throw new IllegalArgumentException("Cannot create the CRL: " + e.getMessage(), e);
+        }
+    }
+
+    private void addExtensions(X509v3CertificateBuilder builder, CertificateSpec spec, PublicKey subjectKey)
+            throws IOException, GeneralSecurityException {
+        JcaX509ExtensionUtils identifiers = new JcaX509ExtensionUtils();
+        BasicConstraints constraints =
+                spec.pathLength == null ? new BasicConstraints(false) : new BasicConstraints(spec.pathLength);
+        builder.addExtension(Extension.basicConstraints, true, constraints);
+        if (spec.hasKeyIdentifiers) {
+            builder.addExtension(
+                    Extension.subjectKeyIdentifier, false, identifiers.createSubjectKeyIdentifier(subjectKey));
+            builder.addExtension(
+                    Extension.authorityKeyIdentifier, false, identifiers.createAuthorityKeyIdentifier(issuerKey));
+        }
+        for (Extension extension : spec.extensions) {
+            builder.addExtension(extension);
+        }
+        if (!spec.keyUses.isEmpty()) {
+            int bits = spec.keyUses.stream().mapToInt(use -> use.bit).reduce(0, (a, b) -> a | b);
+            builder.addExtension(Extension.keyUsage, true, new KeyUsage(bits));
+        }
+        if (!spec.purposes.isEmpty()) {
+            KeyPurposeId[] ids = spec.purposes.stream()
+                    .map(purpose -> KeyPurposeId.getInstance(new ASN1ObjectIdentifier(purpose.oid)))
+                    .toArray(KeyPurposeId[]::new);
+            builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(ids));
+        }
+        if (!spec.permittedUris.isEmpty()) {
+            builder.addExtension(Extension.nameConstraints, true, new NameConstraints(permittedSubtrees(spec), null));
+        }
+        if (!spec.names.isEmpty()) {
+            builder.addExtension(Extension.subjectAlternativeName, false, spec.alternativeNames());
+        }
+    }
+
+    private static GeneralSubtree[] permittedSubtrees(CertificateSpec spec) {
+        return spec.permittedUris.stream()
+                .map(host -> new GeneralSubtree(new GeneralName(GeneralName.uniformResourceIdentifier, host)))
+                .toArray(GeneralSubtree[]::new);
+    }
+
+    private ContentSigner signer(@Nullable String requested) throws OperatorCreationException {
+        String algorithm = requested != null
+                ? requested
+                : switch (key.getAlgorithm()) {
+                    case "RSA" -> "SHA256withRSA";
+                    case "RSASSA-PSS" -> "SHA256withRSAandMGF1";
+                    case "EdDSA" -> "Ed25519";
+                    default -> "SHA256withECDSA";
+                };
+        // Sign with the Bouncy Castle provider, because the JDK's providers do not recognize the algorithm name
+        // "SHA256withRSAandMGF1".
+        return new JcaContentSignerBuilder(algorithm).setProvider(PROVIDER).build(key);
+    }
+}

@@ -1,0 +1,112 @@
+package io.rollcall.server.app;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.access.transport.DirectMemory;
+import io.rollcall.server.admin.ConsoleEnrollment;
+import io.rollcall.server.app.command.Serve;
+import io.rollcall.server.base.config.ConfigSource;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.logging.LogLevel;
+import io.rollcall.server.base.reload.SimulatedHangUp;
+import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.registry.liveness.LeaseSweeper;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+/**
+ * Starts a gateway as {@code serve} does, but inside the test JVM. This class is in the gateway's package because
+ * starting a gateway needs package-private access.
+ */
+public final class EmbeddedGateway {
+    /**
+     * How long a gateway thread may be stuck before the watchdog halts the JVM. The limit is high so that it is never
+     * reached merely because the machine is slow.
+     */
+    private static final int WATCHDOG_SECONDS = 600;
+
+    private final SimulatedHangUp sighup = new SimulatedHangUp();
+    private final GatewayConfig config;
+    private final Gateway gateway;
+
+    /** Applies the gateway's process-wide settings. Must be called before any Netty or TLS class is loaded. */
+    public static void configureJvm() {
+        Serve.configureJvm();
+        DirectMemory.limit(Long.MAX_VALUE);
+    }
+
+    /** Starts a gateway from command-line arguments. Startup errors are thrown instead of printed. */
+    public EmbeddedGateway(List<String> arguments, Clock clock, Ticker ticker, UnaryOperator<RegistryStore> store)
+            throws IOException {
+        ConfigSource source = Serve.parse(arguments);
+        config = source.read();
+        LogLevel.set(config.get(Setting.LOG_LEVEL));
+        gateway = Gateway.start(
+                config,
+                Gateway.Dependencies.defaults()
+                        .withClocks(clock, ticker)
+                        .withStoreDecorator(store)
+                        .watchdogLimit(WATCHDOG_SECONDS));
+        gateway.watchConfig(source, sighup.signal());
+    }
+
+    public String readyLine() {
+        return Serve.readyLine(gateway);
+    }
+
+    public void sendSighup() {
+        sighup.raise();
+    }
+
+    public Duration sweepPeriod() {
+        return LeaseSweeper.period(config.get(Setting.NODE_TIMEOUT));
+    }
+
+    /** Checks all leases, and waits until the resulting changes are committed or have failed. */
+    public void sweepLeases() {
+        gateway.sweepLeases().join();
+    }
+
+    /**
+     * Simulates a hanging disk. Until the result is closed, every transaction of {@code audit.db} blocks, because
+     * another thread holds the database's monitor.
+     */
+    public AutoCloseable hangAuditLog() throws ReflectiveOperationException {
+        Object database = field(field(gateway, "audit"), "ownDatabase");
+        CompletableFuture<Void> hasStarted = new CompletableFuture<>();
+        CompletableFuture<Void> hasEnded = new CompletableFuture<>();
+        Runnable hang = () -> {
+            synchronized (database) {
+                hasStarted.complete(null);
+                hasEnded.join();
+            }
+        };
+        new Thread(hang, "hanging-disk").start();
+        hasStarted.join();
+        return () -> hasEnded.complete(null);
+    }
+
+    /** Returns the operations behind the console's enrollment pages, without the check of the user's roles. */
+    public ConsoleEnrollment enrollment() {
+        try {
+            return (ConsoleEnrollment) field(gateway, "enrollmentConsole");
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("Gateway has no field enrollmentConsole", e);
+        }
+    }
+
+    private static Object field(Object owner, String name) throws ReflectiveOperationException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
+    }
+
+    public void close() throws IOException {
+        gateway.close();
+    }
+}
