@@ -32,8 +32,8 @@ class CaughtErrorsTest {
      * Matches the files that contain the outermost code of the process, a thread or a call. Only these files may catch
      * an error without rethrowing it. All other code must use {@code CatchAll}.
      */
-    private static final Pattern OUTERMOST =
-            Pattern.compile(".*/(app/Gateway|threads/\\w+|RefusalInterceptor|Replies|Watcher|RemoteJwks"
+    private static final Pattern OUTERMOST = Pattern.compile(
+            ".*/(app/Gateway|threads/\\w+|RefusalInterceptor|Replies|Watcher|RemoteJwks|BufferingHandler"
                     + "|command/(Main|Subcommand|ServeCommand))\\.java");
 
     /** Matches a catch block that checks for an {@code OutOfMemoryError}, or calls a method that performs the check. */
@@ -75,7 +75,8 @@ class CaughtErrorsTest {
     }
 
     private static List<Path> sources() throws IOException {
-        try (Stream<Path> files = Stream.concat(Files.walk(Path.of("src/main/java")), Files.walk(Path.of("../core/src/main/java")))) {
+        try (Stream<Path> files =
+                Stream.concat(Files.walk(Path.of("src/main/java")), Files.walk(Path.of("../core/src/main/java")))) {
             return files.filter(path -> path.toString().endsWith(".java")).toList();
         }
     }

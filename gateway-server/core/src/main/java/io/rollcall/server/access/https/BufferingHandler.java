@@ -5,6 +5,7 @@ import io.rollcall.server.access.https.PendingRequest.Stage;
 import io.rollcall.server.base.limits.FairPool.Permit;
 import io.rollcall.server.base.limits.LimitExceededException;
 import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.base.threads.OutOfMemory;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
@@ -179,6 +180,7 @@ final class BufferingHandler extends Handler.Wrapper {
             } catch (LimitExceededException e) {
                 exchange.refuse(e);
             } catch (Exception | Error e) {
+                OutOfMemory.exitOrRefuse(e);
                 Response.writeError(exchange.request(), exchange.response(), exchange.callback(), e);
             } finally {
                 connections.enter(pending, Stage.RESPONDING);
