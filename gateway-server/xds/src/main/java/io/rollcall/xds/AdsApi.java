@@ -12,8 +12,6 @@ import io.rollcall.server.api.xds.XdsContext;
 import io.rollcall.server.api.xds.XdsStatus;
 import io.rollcall.server.base.identity.NamespaceName;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Implements the xDS v3 Aggregated Discovery Service (ADS) in its state-of-the-world variant. Incremental xDS is not
@@ -22,7 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class AdsApi implements XdsApi {
     private final XdsContext context;
-    private final Map<NamespaceName, XdsNamespace> namespaces = new ConcurrentHashMap<>();
 
     AdsApi(XdsContext context) {
         this.context = context;
@@ -36,19 +33,15 @@ final class AdsApi implements XdsApi {
     }
 
     private StreamObserver<DiscoveryRequest> open(StreamObserver<EncodedReply> reply) {
-        NamespaceName namespace = CurrentCall.caller().namespace();
-        return AdsStream.open(
-                context, namespaces.computeIfAbsent(namespace, name -> new XdsNamespace(name, context)), reply);
-    }
-
-    @Override
-    public void forget(NamespaceName namespace) {
-        namespaces.remove(namespace);
+        return AdsStream.open(context, stateOf(CurrentCall.caller().namespace()), reply);
     }
 
     @Override
     public XdsStatus status(NamespaceName namespace) {
-        XdsNamespace state = namespaces.get(namespace);
-        return state == null ? XdsStatus.EMPTY : state.status();
+        return stateOf(namespace).status();
+    }
+
+    private XdsNamespace stateOf(NamespaceName namespace) {
+        return context.runtimes().apply(namespace).get(XdsNamespace.class, () -> new XdsNamespace(namespace, context));
     }
 }

@@ -20,6 +20,7 @@ import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.NamespaceRuntime;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.watch.Feed;
 import io.rollcall.server.testing.ManualCall;
@@ -58,8 +59,15 @@ class AdsStreamTest {
      * The context for the streams under test. The context's limit on buffered bytes is so small that only one response
      * can be in flight at a time.
      */
-    private final XdsContext context =
-            new XdsContext(feed, name -> {}, nack -> {}, name -> 2, timer, Clock.systemUTC(), this::readClock);
+    private final XdsContext context = new XdsContext(
+            feed,
+            name -> new NamespaceRuntime(),
+            name -> {},
+            nack -> {},
+            name -> 2,
+            timer,
+            Clock.systemUTC(),
+            this::readClock);
 
     private final XdsNamespace namespace = new XdsNamespace(ALPHA, context);
 

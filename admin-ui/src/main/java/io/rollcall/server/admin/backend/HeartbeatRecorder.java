@@ -7,6 +7,7 @@ import io.rollcall.server.admin.ConsoleReports.Heartbeats;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
+import io.rollcall.server.registry.NamespaceRuntime;
 import io.rollcall.server.registry.liveness.Leases;
 import java.time.Clock;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,12 +41,14 @@ public final class HeartbeatRecorder {
     private static final long DUPLICATE_TOLERANCE_NANOS = Duration.ofMillis(20).toNanos();
 
     private final Leases leases;
+    private final Function<NamespaceName, NamespaceRuntime> runtimes;
     private final BiFunction<NamespaceName, NodeId, @Nullable Session> sessions;
     private final Ticker ticker;
     private final Clock clock;
     private final Cache<Watched, Recording> recordings;
 
-    private record Watched(NamespaceName namespace, NodeId node) {}
+    /** @param runtime distinguishes the namespace from a deleted one of the same name */
+    private record Watched(NamespaceName namespace, NamespaceRuntime runtime, NodeId node) {}
 
     /** The recorded heartbeats of one node, guarded by the instance's monitor. */
     private static final class Recording {
@@ -74,8 +78,13 @@ public final class HeartbeatRecorder {
 
     /** @param sessions returns a node's current session, or null if the node is not registered */
     public HeartbeatRecorder(
-            Leases leases, BiFunction<NamespaceName, NodeId, @Nullable Session> sessions, Ticker ticker, Clock clock) {
+            Leases leases,
+            Function<NamespaceName, NamespaceRuntime> runtimes,
+            BiFunction<NamespaceName, NodeId, @Nullable Session> sessions,
+            Ticker ticker,
+            Clock clock) {
         this.leases = leases;
+        this.runtimes = runtimes;
         this.sessions = sessions;
         this.ticker = ticker;
         this.clock = clock;
@@ -91,14 +100,10 @@ public final class HeartbeatRecorder {
      * recording continues until one hour after the last call.
      */
     Heartbeats of(NamespaceName namespace, NodeId node) {
-        Recording recording = recordings.get(new Watched(namespace, node), watched -> new Recording(clock.instant()));
-        poll(new Watched(namespace, node), recording);
+        Watched watched = new Watched(namespace, runtimes.apply(namespace), node);
+        Recording recording = recordings.get(watched, absent -> new Recording(clock.instant()));
+        poll(watched, recording);
         return recording.heartbeats();
-    }
-
-    /** Discards the recordings of a deleted namespace. */
-    public void forget(NamespaceName namespace) {
-        recordings.asMap().keySet().removeIf(watched -> watched.namespace().equals(namespace));
     }
 
     /** Polls for new heartbeats. Does not block. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.NamespaceRuntime;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.SynchronousNamespace;
@@ -25,8 +26,10 @@ class HeartbeatRecorderTest {
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
     private final SynchronousNamespace alpha = new SynchronousNamespace();
+    private NamespaceRuntime runtime = new NamespaceRuntime();
     private final HeartbeatRecorder recorder = new HeartbeatRecorder(
             leases,
+            name -> runtime,
             (namespace, node) -> alpha.state().node(node).map(Node::session).orElse(null),
             ticker,
             clock);

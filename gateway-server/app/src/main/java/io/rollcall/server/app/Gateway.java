@@ -312,8 +312,6 @@ public final class Gateway implements AutoCloseable {
                 consoleChanges::reported,
                 clock);
         registry.refuseCallers(policies::isRevoked);
-        registry.onDeleted(lastHour::forget);
-        registry.onDeleted(leases.remoteAges()::forget);
         cluster.join(registry, policies);
         sweeper = new LeaseSweeper(registry, leases, config.settings().leases(), ticker, clock);
         forwarding = lifecycle.register(cluster.forwarding(registry, leases, reports, threads));
@@ -336,13 +334,13 @@ public final class Gateway implements AutoCloseable {
                 ticker);
         xds = XdsApi.find(new XdsContext(
                 feed,
+                registry::runtime,
                 namespace -> registry.of(namespace).barrier().readNow(),
                 audit.xds(),
                 namespace -> quotas.of(namespace).bufferedBytes(),
                 threads.timers,
                 clock,
                 ticker));
-        registry.onDeleted(xds::forget);
         metrics = lifecycle.register(
                 new GatewayMetrics(registry, auth.connections(), policies, auth.tokens(), xds, audit, alarms));
         metrics.addClusterMetrics(cluster, forwarding);
@@ -362,7 +360,6 @@ public final class Gateway implements AutoCloseable {
                 threads,
                 clock,
                 ticker));
-        registry.onDeleted(nodePort.admission()::forget);
         FileExpiry fileExpiry = new FileExpiry(
                 config, policies, nodePort.endpoint()::certificates, forwarding::expiringFiles, alarms, clock);
         metrics.addExpiryMetrics(fileExpiry, nodeCredentials, clock);
@@ -430,9 +427,7 @@ public final class Gateway implements AutoCloseable {
         threads.repeat(this::disconnectNodesIfOutdated, Duration.ofMillis(200));
         threads.repeat(
                 () -> lastHour.sample(
-                        service::acknowledgedHeartbeats,
-                        leases::heartbeatAgeP99Millis,
-                        metrics.handlingTimes()::p99Micros),
+                        service::takeHeartbeatCount, leases::heartbeatAgeP99Millis, metrics.handlingTimes()::p99Micros),
                 LastHour.INTERVAL);
     }
 
@@ -447,6 +442,7 @@ public final class Gateway implements AutoCloseable {
     private RegistryConsole consoleBackend() {
         HeartbeatRecorder heartbeats = new HeartbeatRecorder(
                 leases,
+                registry::runtime,
                 (namespace, node) -> registry.find(namespace)
                         .flatMap(found -> found.state().node(node))
                         .map(Node::session)
@@ -456,7 +452,6 @@ public final class Gateway implements AutoCloseable {
         replicatedEvents.checkOwners();
         threads.repeat(replicatedEvents::checkOwners, ReplicatedEvents.OWNER_CHECK_INTERVAL);
         threads.repeat(heartbeats::poll, HeartbeatRecorder.PERIOD);
-        registry.onDeleted(heartbeats::forget);
         NodeViews views = new NodeViews(
                 leases,
                 config.settings().leases(),

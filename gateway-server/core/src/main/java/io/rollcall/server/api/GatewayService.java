@@ -76,7 +76,6 @@ public final class GatewayService implements BindableService {
             Ticker ticker) {
         LeaseRenewer renewer = new LeaseRenewer(leases, forwarding.leases(readiness::isServing), threads.lists);
         LostBranchDetector lostBranches = new LostBranchDetector(alarms, ticker);
-        registry.onDeleted(lostBranches::forget);
         threads.repeat(lostBranches::expire, Duration.ofSeconds(5));
         threads.repeat(duplicates::check, Duration.ofSeconds(2));
         SplitDetector splits = new SplitDetector(settings.heartbeatInterval(), ticker);
@@ -95,9 +94,9 @@ public final class GatewayService implements BindableService {
         return renewer;
     }
 
-    /** Returns the number of the namespace's heartbeats that this gateway has acknowledged since startup. */
-    public long acknowledgedHeartbeats(NamespaceName namespace) {
-        return heartbeats.acknowledgedCount(namespace);
+    /** Returns the number of the namespace's heartbeats that were acknowledged since the previous call. */
+    public long takeHeartbeatCount(NamespaceName namespace) {
+        return heartbeats.takeHeartbeatCount(namespace);
     }
 
     /** Returns the methods that other gateways call on the peer port. Every gateway serves reads itself. */

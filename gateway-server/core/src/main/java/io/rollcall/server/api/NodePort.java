@@ -75,7 +75,7 @@ public final class NodePort implements AutoCloseable {
         threads.repeat(memory::check, Duration.ofSeconds(5));
         connections = auth.connections();
         admission = new AdmissionInterceptor(
-                new MethodTraffic(), quotas, ticker, random, config.get(Setting.MAX_HEADER_SIZE));
+                new MethodTraffic(), quotas, registry::runtime, ticker, random, config.get(Setting.MAX_HEADER_SIZE));
         RefusalThrottle refusals = new RefusalThrottle(NodePort::tenant, ticker, threads.timers);
         sockets = SocketTracker.forNodes(
                 config.get(Setting.MAX_CONNECTIONS), config.balancersOf("node"), audit.access(), ticker);

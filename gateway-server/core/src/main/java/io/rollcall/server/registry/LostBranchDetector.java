@@ -45,8 +45,7 @@ public final class LostBranchDetector {
         }
         // Raise the alarm only if the client's revision is recent. The registry keeps branch numbers only for recent
         // revisions, so failing to find an old revision's branch does not mean that the store was rolled back.
-        if (revision >= state.revision() - RegistryStore.RETAINED_ENTRIES
-                && lastDetectedNanos.put(namespace, ticker.read()) == null) {
+        if (revision >= state.revision() - RegistryStore.RETAINED_ENTRIES && recordDetection(namespace)) {
             alarms.raise(
                     subject(namespace),
                     caller + " presented revision " + revision + ", which is not in this registry's history",
@@ -60,7 +59,7 @@ public final class LostBranchDetector {
 
     /** Raises the alarm because a node is a member of a higher epoch than the registry's confirmed one (B7). */
     public void reportUnknownEpoch(NamespaceName namespace, long memberOfEpoch, Caller caller) {
-        if (lastDetectedNanos.put(namespace, ticker.read()) == null) {
+        if (recordDetection(namespace)) {
             alarms.raise(
                     subject(namespace),
                     caller + " is a member of epoch " + memberOfEpoch + ", which this registry has not reached",
@@ -83,9 +82,10 @@ public final class LostBranchDetector {
         });
     }
 
-    /** Discards what was detected in a deleted namespace, so that the next one can raise its own alarm. */
-    public void forget(NamespaceName namespace) {
-        lastDetectedNanos.remove(namespace);
+    /** Extends the namespace's alarm, and returns whether it still has to be raised. */
+    private boolean recordDetection(NamespaceName namespace) {
+        lastDetectedNanos.put(namespace, ticker.read());
+        return !alarms.isActive(subject(namespace));
     }
 
     private static Alarm.Subject subject(NamespaceName namespace) {

@@ -55,6 +55,7 @@ public final class NamespaceRegistry {
     private volatile boolean isSuspended;
 
     private volatile NamespaceState state;
+    private volatile NamespaceRuntime runtime = new NamespaceRuntime();
     private final ReadBarrier barrier;
 
     NamespaceRegistry(
@@ -74,6 +75,14 @@ public final class NamespaceRegistry {
 
     public NamespaceName name() {
         return name;
+    }
+
+    public NamespaceRuntime runtime() {
+        return runtime;
+    }
+
+    void dropRuntime() {
+        runtime = new NamespaceRuntime();
     }
 
     /**

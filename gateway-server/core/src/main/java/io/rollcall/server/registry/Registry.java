@@ -21,8 +21,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -40,10 +38,10 @@ public final class Registry implements AutoCloseable {
     private final Clock clock;
     private final ReadBarrier.Timeout readTimeout;
     /**
-     * All known namespaces, including those that exist in the store but that this gateway does not serve. Guarded by
-     * {@code this}.
+     * All known namespaces, including those that exist in the store but that this gateway does not serve. Updates
+     * are guarded by {@code this}.
      */
-    private final Map<NamespaceName, NamespaceRegistry> known = new HashMap<>();
+    private final Map<NamespaceName, NamespaceRegistry> known = new ConcurrentHashMap<>();
     /** The namespaces to serve, unless they are damaged or are being deleted. Guarded by {@code this}. */
     private final Set<NamespaceName> requested = new HashSet<>();
 
@@ -55,8 +53,6 @@ public final class Registry implements AutoCloseable {
 
     /** Like {@link #damaged}, for the records outside the registry. Guarded by {@code this}. */
     private final Map<NamespaceName, String> withDamagedRecords = new ConcurrentHashMap<>();
-
-    private final List<Consumer<NamespaceName>> deletionListeners = new CopyOnWriteArrayList<>();
 
     /** The namespaces that this gateway currently serves. Updates replace the whole map (copy-on-write). */
     private volatile SortedMap<NamespaceName, NamespaceRegistry> served = Collections.emptySortedMap();
@@ -363,20 +359,12 @@ public final class Registry implements AutoCloseable {
                 });
     }
 
-    /** Notifies the {@linkplain #onDeleted listeners}, and then allows the name to be served again. */
+    /** Drops the {@link NamespaceRuntime}, and then allows the name to be served again. */
     public synchronized void endDeletion(NamespaceName name) {
-        deletionListeners.forEach(listener -> listener.accept(name));
+        getOrCreate(name).dropRuntime();
         deleting.remove(name);
         withDamagedRecords.remove(name);
         updateSuspension(name);
-    }
-
-    /**
-     * Adds a listener that discards what it has in memory about a deleted namespace. The listener must not block. State
-     * that is discarded in {@link RegistryListener#end} needs no such listener.
-     */
-    public void onDeleted(Consumer<NamespaceName> listener) {
-        deletionListeners.add(listener);
     }
 
     /**
@@ -453,6 +441,12 @@ public final class Registry implements AutoCloseable {
                     : notServed();
         }
         return namespace;
+    }
+
+    /** Returns the runtime state of a namespace, whether or not it is served. The name must be that of a tenant. */
+    public NamespaceRuntime runtime(NamespaceName name) {
+        NamespaceRegistry namespace = known.get(name);
+        return (namespace != null ? namespace : getOrCreate(name)).runtime();
     }
 
     static RefusedException notServed() {

@@ -39,8 +39,6 @@ public final class LastHour implements RegistryListener {
     private final Clock clock;
     private final Map<NamespaceName, NamespaceHour> hours = new ConcurrentHashMap<>();
     private final Set<NamespaceName> excluded = ConcurrentHashMap.newKeySet();
-    /** The total heartbeat count of each namespace at the last sample.  */
-    private final Map<NamespaceName, Long> heartbeatTotals = new ConcurrentHashMap<>();
     /**
      * The gateway's p99 call latency in each sampling interval, in microseconds. Synchronize on this ring to access it.
      */
@@ -65,11 +63,6 @@ public final class LastHour implements RegistryListener {
         excluded.remove(namespace);
     }
 
-    /** Discards the heartbeat count of a deleted namespace, because the next one counts from zero. */
-    public void forget(NamespaceName namespace) {
-        heartbeatTotals.remove(namespace);
-    }
-
     @Override
     public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
         NamespaceHour hour = hours.get(namespace);
@@ -81,7 +74,7 @@ public final class LastHour implements RegistryListener {
     /**
      * Records one sample of each metric. Must be called every {@link #INTERVAL}, always from the same thread.
      *
-     * @param heartbeats returns the number of heartbeats accepted in a namespace since startup
+     * @param heartbeats returns the number of heartbeats accepted in a namespace in this interval
      * @param heartbeatAgeMillis returns the 99th percentile of the time since each node's last heartbeat, as in
      *     {@link NamespaceHistory#heartbeatAgeMillis}
      * @param latencyMicros returns the p99 call latency of this interval, as in {@link GatewayHistory#latencyMicros}
@@ -91,11 +84,8 @@ public final class LastHour implements RegistryListener {
             ToIntFunction<NamespaceName> heartbeatAgeMillis,
             IntSupplier latencyMicros) {
         Instant now = clock.instant();
-        hours.forEach((name, hour) -> {
-            long total = heartbeats.applyAsLong(name);
-            Long before = heartbeatTotals.put(name, total);
-            hour.sample((int) (total - (before == null ? 0 : before)), heartbeatAgeMillis.applyAsInt(name), now);
-        });
+        hours.forEach((name, hour) ->
+                hour.sample((int) heartbeats.applyAsLong(name), heartbeatAgeMillis.applyAsInt(name), now));
         synchronized (latencySamples) {
             latencySamples.add(latencyMicros.getAsInt());
         }

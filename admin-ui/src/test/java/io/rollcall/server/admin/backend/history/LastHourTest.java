@@ -39,7 +39,7 @@ class LastHourTest {
         nodes.suspect(2);
         nodes.expire(3);
         hour.committed(ALPHA, nodes.state(), entries(nodes));
-        hour.sample(namespace -> 52, namespace -> 9_100, () -> -1);
+        hour.sample(namespace -> 22, namespace -> 9_100, () -> -1);
 
         NamespaceHistory alpha = hour.of(ALPHA).orElseThrow();
         assertThat(alpha.heartbeats()).isEqualTo(Samples.of(30, 22));
@@ -95,8 +95,8 @@ class LastHourTest {
         }
         Samples heartbeats = hour.of(ALPHA).orElseThrow().heartbeats();
         assertThat(heartbeats.size()).isEqualTo(360);
-        assertThat(heartbeats.get(0)).isEqualTo(41 * 41 - 40 * 40);
-        assertThat(heartbeats.last()).isEqualTo(400 * 400 - 399 * 399);
+        assertThat(heartbeats.get(0)).isEqualTo(41 * 41);
+        assertThat(heartbeats.last()).isEqualTo(400 * 400);
     }
 
     @Test

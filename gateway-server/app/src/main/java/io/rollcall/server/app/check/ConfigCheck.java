@@ -26,6 +26,7 @@ import io.rollcall.server.cluster.Cluster;
 import io.rollcall.server.cluster.peer.PeerTls;
 import io.rollcall.server.cluster.peer.PeerTrust;
 import io.rollcall.server.cluster.pki.OwnCertificates;
+import io.rollcall.server.registry.NamespaceRuntime;
 import io.rollcall.server.registry.watch.Feed;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.sqlite.SqliteLibrary;
@@ -138,7 +139,15 @@ public final class ConfigCheck {
         Ticker ticker = Ticker.disabledTicker();
         Feed feed = new Feed(namespace -> 0, idle, ticker);
         try {
-            return !XdsApi.find(new XdsContext(feed, namespace -> {}, nack -> {}, namespace -> 0, idle, clock, ticker))
+            return !XdsApi.find(new XdsContext(
+                            feed,
+                            namespace -> new NamespaceRuntime(),
+                            namespace -> {},
+                            nack -> {},
+                            namespace -> 0,
+                            idle,
+                            clock,
+                            ticker))
                     .services()
                     .isEmpty();
         } catch (ServiceConfigurationError | LinkageError e) {

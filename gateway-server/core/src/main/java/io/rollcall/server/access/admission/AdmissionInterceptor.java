@@ -15,10 +15,11 @@ import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.error.DeferredRefusal;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.NamespaceRuntime;
 import io.rollcall.v1.Traffic;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits each namespace's request rates, and the memory that the namespace's open calls may hold. Heartbeats are exempt
@@ -33,17 +34,22 @@ public final class AdmissionInterceptor implements ServerInterceptor {
     private final Ticker ticker;
     private final RandomGenerator random;
     private final int maxHeaderBytes;
-    private final Map<NamespaceName, NamespaceRateLimiter> rateLimiters = new ConcurrentHashMap<>();
-    private final Map<NamespaceName, OpenCalls> openCalls = new ConcurrentHashMap<>();
+    private final Function<NamespaceName, NamespaceRuntime> runtimes;
 
     /**
      * @param random the source of jitter for retry delays; must be thread-safe
      * @param maxHeaderBytes the maximum size of a call's headers
      */
     public AdmissionInterceptor(
-            MethodTraffic traffic, NamespaceQuotas quotas, Ticker ticker, RandomGenerator random, int maxHeaderBytes) {
+            MethodTraffic traffic,
+            NamespaceQuotas quotas,
+            Function<NamespaceName, NamespaceRuntime> runtimes,
+            Ticker ticker,
+            RandomGenerator random,
+            int maxHeaderBytes) {
         this.traffic = traffic;
         this.quotas = quotas;
+        this.runtimes = runtimes;
         this.ticker = ticker;
         this.random = random;
         this.maxHeaderBytes = maxHeaderBytes;
@@ -56,7 +62,8 @@ public final class AdmissionInterceptor implements ServerInterceptor {
         NamespaceName namespace = caller.namespace();
         Quotas limits = quotas.of(namespace);
         Traffic kind = traffic.of(call.getMethodDescriptor());
-        NamespaceRateLimiter limiter = kind == Traffic.HEARTBEAT ? null : rateLimiterOf(namespace, limits);
+        Consumption consumption = consumptionOf(namespace);
+        NamespaceRateLimiter limiter = kind == Traffic.HEARTBEAT ? null : consumption.rateLimiter(limits);
         Context context = Context.current();
         if (limiter != null && kind == Traffic.CHANGE) {
             // If the node is over its own write rate limit, store the refusal in the gRPC context instead of throwing
@@ -68,7 +75,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
         } else if (limiter != null) {
             limiter.admitRead();
         }
-        OpenCalls calls = openCallsOf(namespace);
+        OpenCalls calls = consumption.calls;
         if (limiter == null) {
             return start(countHeartbeat(call, headers, calls, limits), headers, next);
         }
@@ -130,30 +137,26 @@ public final class AdmissionInterceptor implements ServerInterceptor {
         }
     }
 
-    /** Returns the namespace's rate limiters. Creates new limiters if the namespace's quotas have changed. */
-    private NamespaceRateLimiter rateLimiterOf(NamespaceName namespace, Quotas limits) {
-        NamespaceRateLimiter existing = rateLimiters.get(namespace);
-        return existing != null && existing.quotas().equals(limits)
-                ? existing
-                : rateLimiters.compute(
-                        namespace,
-                        (name, old) -> old != null && old.quotas().equals(limits)
-                                ? old
-                                : new NamespaceRateLimiter(limits, ticker, random));
-    }
-
-    /** Discards the rate limiters of a deleted namespace. Its calls have ended, so nothing else is counted. */
-    public void forget(NamespaceName namespace) {
-        rateLimiters.remove(namespace);
-    }
-
     /** Returns the current resource usage of a namespace's open calls. */
     public OpenCalls.Usage usage(NamespaceName namespace) {
-        return openCallsOf(namespace).usage();
+        return consumptionOf(namespace).calls.usage();
     }
 
-    private OpenCalls openCallsOf(NamespaceName namespace) {
-        OpenCalls existing = openCalls.get(namespace);
-        return existing != null ? existing : openCalls.computeIfAbsent(namespace, name -> new OpenCalls());
+    private Consumption consumptionOf(NamespaceName namespace) {
+        return runtimes.apply(namespace).get(Consumption.class, Consumption::new);
+    }
+
+    /** What one namespace has used of its quotas. */
+    private final class Consumption {
+        final OpenCalls calls = new OpenCalls();
+        private @Nullable NamespaceRateLimiter limiter;
+
+        /** Returns the rate limiters, which start anew when the quotas change. */
+        synchronized NamespaceRateLimiter rateLimiter(Quotas limits) {
+            if (limiter == null || !limiter.quotas().equals(limits)) {
+                limiter = new NamespaceRateLimiter(limits, ticker, random);
+            }
+            return limiter;
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.rollcall.server.api.registry.ReplyEnvelope;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.SessionEnd.Reason;
@@ -11,9 +12,7 @@ import io.rollcall.server.registry.liveness.DuplicateNodeDetector;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.SessionEnd;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -25,14 +24,12 @@ final class HeartbeatMessages {
     private final Registry registry;
     private final DuplicateNodeDetector duplicates;
     private final ReplyEnvelope envelope;
-    private final Map<NamespaceName, Acknowledgements> acknowledgements = new ConcurrentHashMap<>();
 
     /** @param duplicates the detector that is notified when a heartbeat arrives for a session that has been replaced */
     HeartbeatMessages(Registry registry, DuplicateNodeDetector duplicates) {
         this.registry = registry;
         this.duplicates = duplicates;
         this.envelope = new ReplyEnvelope(registry.id(), registry.freshness());
-        registry.onDeleted(acknowledgements::remove);
     }
 
     /** A cached acknowledgment and the revision for which it was built. */
@@ -52,11 +49,9 @@ final class HeartbeatMessages {
     }
 
     HeartbeatResponse acknowledged(NamespaceName namespace) {
-        NamespaceState state = registry.of(namespace).state();
-        Acknowledgements entry = acknowledgements.get(namespace);
-        if (entry == null) {
-            entry = acknowledgements.computeIfAbsent(namespace, absent -> new Acknowledgements());
-        }
+        NamespaceRegistry served = registry.of(namespace);
+        NamespaceState state = served.state();
+        Acknowledgements entry = served.runtime().get(Acknowledgements.class, Acknowledgements::new);
         entry.sent.increment();
         Acknowledgement cached = entry.latest;
         if (cached == null || cached.revision() != state.revision()) {
@@ -79,10 +74,12 @@ final class HeartbeatMessages {
                 .build();
     }
 
-    /** Returns the number of heartbeats that this gateway has acknowledged in the given namespace. */
-    long acknowledgedCount(NamespaceName namespace) {
-        Acknowledgements entry = acknowledgements.get(namespace);
-        return entry == null ? 0 : entry.sent.sum();
+    /** Returns the number of the namespace's heartbeats that were acknowledged since the previous call. */
+    long takeHeartbeatCount(NamespaceName namespace) {
+        return registry.runtime(namespace)
+                .get(Acknowledgements.class, Acknowledgements::new)
+                .sent
+                .sumThenReset();
     }
 
     HeartbeatResponse notFound(NamespaceName namespace, NodeId id, long incarnationNumber) {

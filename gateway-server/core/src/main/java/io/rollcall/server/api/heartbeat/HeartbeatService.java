@@ -63,11 +63,9 @@ public final class HeartbeatService {
                         : messages.notFound(namespace, id, incarnation));
     }
 
-    /**
-     * Returns how many heartbeats, unary or streamed, this gateway has acknowledged in the namespace since startup.
-     */
-    public long acknowledgedCount(NamespaceName namespace) {
-        return messages.acknowledgedCount(namespace);
+    /** Returns the number of the namespace's heartbeats that were acknowledged since the previous call. */
+    public long takeHeartbeatCount(NamespaceName namespace) {
+        return messages.takeHeartbeatCount(namespace);
     }
 
     /** Opens a stream of heartbeats; see {@link KeepAliveService}. */

@@ -41,7 +41,4 @@ public interface XdsApi {
 
     /** Returns the status of a namespace's xDS clients. */
     XdsStatus status(NamespaceName namespace);
-
-    /** Discards the resources and statistics of a deleted namespace. */
-    default void forget(NamespaceName namespace) {}
 }

@@ -2,11 +2,13 @@ package io.rollcall.server.api.xds;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.NamespaceRuntime;
 import io.rollcall.server.registry.watch.Feed;
 import io.rollcall.server.store.audit.NackListener;
 import java.time.Clock;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
@@ -21,6 +23,7 @@ import java.util.function.ToLongFunction;
  */
 public record XdsContext(
         Feed feed,
+        Function<NamespaceName, NamespaceRuntime> runtimes,
         Consumer<NamespaceName> requireAnsweredWrites,
         NackListener nacks,
         ToLongFunction<NamespaceName> maxBufferedBytes,

@@ -71,6 +71,10 @@ public final class Alarms {
         return true;
     }
 
+    public boolean isActive(Alarm.Subject subject) {
+        return current.containsKey(subject);
+    }
+
     /** Returns the alarms of a namespace, or the gateway-wide alarms if {@code namespace} is empty. */
     public List<Alarm> forNamespace(Optional<NamespaceName> namespace) {
         return current.values().stream()

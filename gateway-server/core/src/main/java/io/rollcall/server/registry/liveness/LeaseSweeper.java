@@ -10,10 +10,8 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -48,7 +46,6 @@ public final class LeaseSweeper implements AutoCloseable {
     private final GatewayPauses pauses;
     private final LeaseRules rules;
     private final Clock clock;
-    private final Map<NamespaceName, NamespaceSweep> sweeps = new ConcurrentHashMap<>();
     private CompletableFuture<?> nextSweep = CompletableFuture.completedFuture(null);
     private volatile BooleanSupplier hasHandshakeBacklog = () -> false;
     private volatile boolean isClosed;
@@ -61,7 +58,6 @@ public final class LeaseSweeper implements AutoCloseable {
         this.pauses = new GatewayPauses(ticker, period(settings.nodeTimeout()), settings.nodeTimeout());
         this.rules = new LeaseRules(settings, pauses);
         this.clock = clock;
-        registry.onDeleted(sweeps::remove);
     }
 
     /**
@@ -103,7 +99,8 @@ public final class LeaseSweeper implements AutoCloseable {
     public CompletableFuture<Void> sweepNow() {
         return CompletableFuture.runAsync(this::sweep, executor)
                 .thenComposeAsync(
-                        swept -> CompletableFuture.allOf(sweeps.values().stream()
+                        swept -> CompletableFuture.allOf(registry.all().stream()
+                                .map(this::sweepOf)
                                 .map(NamespaceSweep::whenCommitted)
                                 .toArray(CompletableFuture<?>[]::new)),
                         executor);
@@ -135,8 +132,9 @@ public final class LeaseSweeper implements AutoCloseable {
     }
 
     private NamespaceSweep sweepOf(NamespaceRegistry namespace) {
-        return sweeps.computeIfAbsent(
-                namespace.name(), name -> new NamespaceSweep(namespace, leases, rules, clock, () -> isClosed));
+        return namespace
+                .runtime()
+                .get(NamespaceSweep.class, () -> new NamespaceSweep(namespace, leases, rules, clock, () -> isClosed));
     }
 
     /**
@@ -146,10 +144,12 @@ public final class LeaseSweeper implements AutoCloseable {
      */
     public boolean hasCompleteNodeList(NamespaceName namespace) {
         Long promotedAt = leases.promotedAt(namespace);
-        NamespaceSweep sweep = sweeps.get(namespace);
         return promotedAt != null
                 && !rules.isWithinTimeout(promotedAt)
-                && (sweep == null || sweep.recentBacklog() == null);
+                && registry.find(namespace)
+                        .map(this::sweepOf)
+                        .map(NamespaceSweep::recentBacklog)
+                        .isEmpty();
     }
 
     /**
@@ -157,7 +157,7 @@ public final class LeaseSweeper implements AutoCloseable {
      * stop sending heartbeats at the same time (T5). May be called from any thread.
      */
     public Optional<MassFailure> massFailure(NamespaceName namespace) {
-        return Optional.ofNullable(sweeps.get(namespace)).flatMap(NamespaceSweep::massFailure);
+        return registry.find(namespace).map(this::sweepOf).flatMap(NamespaceSweep::massFailure);
     }
 
     /** Stops sweeping. Status changes that have not yet been submitted to the registry's writer are discarded. */

@@ -70,6 +70,17 @@ public final class Leases implements RegistryListener {
         namespaces.put(namespace, new NamespaceLeases(leases, ownership, now));
     }
 
+    /** A report that arrived while the namespace was not served may concern a deleted namespace of the same name. */
+    @Override
+    public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
+        remoteAges.discard(namespace);
+    }
+
+    @Override
+    public void end(NamespaceName namespace) {
+        remoteAges.discard(namespace);
+    }
+
     /** Discards the leases of a namespace when this gateway stops being its owner. The new owner creates new leases. */
     @Override
     public void demoted(NamespaceName namespace) {

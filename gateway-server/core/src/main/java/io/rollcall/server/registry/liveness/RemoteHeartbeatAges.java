@@ -36,8 +36,8 @@ public final class RemoteHeartbeatAges {
         namespaces.put(namespace, new Report(ages, ticker.read()));
     }
 
-    /** Discards the report on a deleted namespace. */
-    public void forget(NamespaceName namespace) {
+    /** Discards the report on a namespace. */
+    void discard(NamespaceName namespace) {
         namespaces.remove(namespace);
     }
 

@@ -64,12 +64,11 @@ public final class DeletionService implements Reloadable, AutoCloseable {
                 quotaOverrides::removeAll,
                 (namespace, conditions) -> records.discardAll(new NamespaceName(namespace)));
         records.problems().forEach(registry::markRecordsDamaged);
-        registry.onDeleted(records::forget);
         enrollment.deferNewNamespacesWhile(nameUses::mayHaveMissedADeletion);
     }
 
     /**
-     * Starts to carry out deletions. Call this method once all features have subscribed to {@link Registry#onDeleted}.
+     * Starts to carry out deletions.
      *
      * @param roles the roles of accounts and API tokens
      */

@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.records.RecordStore;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * record arrives until the record is complete and the erasure has reached this gateway's registry. Thread-safe.
  */
 final class Deletions {
+    private final DamagedRecords store;
     private final Registry registry;
     private final Audit audit;
     private final Alarms alarms;
@@ -57,13 +59,14 @@ final class Deletions {
      * @throws IOException if the store is unreadable or corrupt
      */
     Deletions(
-            RecordStore store,
+            DamagedRecords store,
             Registry registry,
             Audit audit,
             Alarms alarms,
             Consumer<Optional<NamespaceName>> onChange,
             Clock clock)
             throws IOException {
+        this.store = store;
         this.registry = registry;
         this.audit = audit;
         this.alarms = alarms;
@@ -111,6 +114,7 @@ final class Deletions {
             audit.flushSummaries();
             alarms.forNamespace(Optional.of(name)).forEach(alarm -> alarms.clear(alarm.subject()));
             ended.put(name, new Ended(deletion, Comparators.max(completion.at(), clock.instant())));
+            store.forget(name);
             registry.endDeletion(name);
             pending.remove(name);
             onChange.accept(Optional.of(name));

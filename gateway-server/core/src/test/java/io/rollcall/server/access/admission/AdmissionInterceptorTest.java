@@ -20,6 +20,7 @@ import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.NamespaceRuntime;
 import io.rollcall.server.testing.TestTicker;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetNodesResponse;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
 /** Tests the rate limits and the quotas on a namespace's open calls. */
@@ -51,8 +53,14 @@ class AdmissionInterceptorTest {
 
     private final TestTicker ticker = new TestTicker();
     private final NamespaceQuotas quotas = new NamespaceQuotas(Map.of(ALPHA, QUOTAS));
-    private final AdmissionInterceptor admission =
-            new AdmissionInterceptor(new MethodTraffic(), quotas, ticker, new Random(1), MAX_HEADER_BYTES);
+    private final Map<NamespaceName, NamespaceRuntime> runtimes = new ConcurrentHashMap<>();
+    private final AdmissionInterceptor admission = new AdmissionInterceptor(
+            new MethodTraffic(),
+            quotas,
+            name -> runtimes.computeIfAbsent(name, absent -> new NamespaceRuntime()),
+            ticker,
+            new Random(1),
+            MAX_HEADER_BYTES);
     private final Context alpha = Context.ROOT.withValue(
             CurrentCall.KEY,
             new CallIdentity(new Caller.OperatorCaller(ALPHA, "admin"), "id", "address", "serial", "token"));

@@ -84,8 +84,9 @@ class HeartbeatServiceTest {
         sendHeartbeat(11);
         sendHeartbeat(11);
         sendHeartbeat(12);
-        assertThat(service.acknowledgedCount(ALPHA)).isEqualTo(2);
-        assertThat(service.acknowledgedCount(new NamespaceName("beta"))).isZero();
+        assertThat(service.takeHeartbeatCount(ALPHA)).isEqualTo(2);
+        assertThat(service.takeHeartbeatCount(ALPHA)).isZero();
+        assertThat(service.takeHeartbeatCount(new NamespaceName("beta"))).isZero();
     }
 
     @Test
