@@ -9,7 +9,7 @@ import io.rollcall.server.access.https.ClientLimits;
 import io.rollcall.server.access.https.HttpsConnector;
 import io.rollcall.server.access.https.HttpsServer;
 import io.rollcall.server.access.https.PemIdentity;
-import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.access.https.limits.Requester;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;

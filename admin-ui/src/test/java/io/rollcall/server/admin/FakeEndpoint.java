@@ -2,7 +2,7 @@ package io.rollcall.server.admin;
 
 import io.javalin.config.RoutesConfig;
 import io.rollcall.server.access.https.MonitoringEndpoint;
-import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.access.https.limits.Requester;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -13,7 +13,7 @@ import io.rollcall.server.access.https.ClientLimits;
 import io.rollcall.server.access.https.HttpsConnector;
 import io.rollcall.server.access.https.HttpsServer;
 import io.rollcall.server.access.https.PemIdentity;
-import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.testing.TestTicker;
 import java.io.IOException;
 import java.net.Socket;

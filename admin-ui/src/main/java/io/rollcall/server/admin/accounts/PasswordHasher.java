@@ -1,10 +1,10 @@
 package io.rollcall.server.admin.accounts;
 
 import io.javalin.http.HttpStatus;
-import io.rollcall.server.base.limits.FairPool;
-import io.rollcall.server.base.limits.FairPool.Permit;
-import io.rollcall.server.base.limits.LimitExceededException;
-import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.access.https.limits.FairPool;
+import io.rollcall.server.access.https.limits.FairPool.Permit;
+import io.rollcall.server.access.https.limits.LimitExceededException;
+import io.rollcall.server.access.https.limits.Requester;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;

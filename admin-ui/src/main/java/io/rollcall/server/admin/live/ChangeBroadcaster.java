@@ -1,13 +1,13 @@
 package io.rollcall.server.admin.live;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.access.https.limits.FairPool;
+import io.rollcall.server.access.https.limits.FairPool.Permit;
+import io.rollcall.server.access.https.limits.LimitExceededException;
 import io.rollcall.server.admin.ConsoleBackend;
 import io.rollcall.server.admin.ThreadMonitor;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
-import io.rollcall.server.base.limits.FairPool;
-import io.rollcall.server.base.limits.FairPool.Permit;
-import io.rollcall.server.base.limits.LimitExceededException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;

@@ -1,8 +1,8 @@
 package io.rollcall.server.admin.signin;
 
 import io.javalin.http.Context;
+import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.admin.viewer.RoleBindings;
-import io.rollcall.server.base.limits.Requester;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

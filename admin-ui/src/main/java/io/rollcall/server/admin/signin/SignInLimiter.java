@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.github.bucket4j.Bucket;
-import io.rollcall.server.base.limits.TokenBuckets;
+import io.rollcall.server.base.error.TokenBuckets;
 import java.time.Duration;
 import java.util.Optional;
 

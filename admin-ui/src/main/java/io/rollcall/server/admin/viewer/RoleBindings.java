@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.viewer;
 
+import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.base.limits.Requester;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;

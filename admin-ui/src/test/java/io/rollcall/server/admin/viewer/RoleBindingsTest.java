@@ -2,7 +2,7 @@ package io.rollcall.server.admin.viewer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.access.https.limits.Requester;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -13,6 +13,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
@@ -38,7 +39,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Enforces the allowed dependencies between the server's packages. */
-@AnalyzeClasses(packages = "io.rollcall.server", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.rollcall.server", importOptions = ArchitectureTest.MainClasses.class)
 class ArchitectureTest {
     /** Classes that read method options from the protobuf descriptors but never handle messages. */
     private static final Set<String> DESCRIPTOR_READERS =
@@ -147,7 +148,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyHttpEndpoints_dependOnTheWebServer = noClasses()
             .that()
-            .resideOutsideOfPackages("..access.https", "..admin..", "..api.enroll", "..api.health", "..api.metrics")
+            .resideOutsideOfPackages("..access.https..", "..admin..", "..api.enroll", "..api.health", "..api.metrics")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.javalin..", "org.eclipse.jetty..", "gg.jte..");
@@ -266,5 +267,13 @@ class ArchitectureTest {
 
     private static DescribedPredicate<JavaClass> are(String description, Predicate<JavaClass> test) {
         return DescribedPredicate.describe(description, test);
+    }
+
+    /** Leaves out the tests, which other modules supply as jars. */
+    static final class MainClasses implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("/test-classes/") && !location.contains("-tests.jar");
+        }
     }
 }

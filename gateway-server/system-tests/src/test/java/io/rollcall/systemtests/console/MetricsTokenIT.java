@@ -2,6 +2,7 @@ package io.rollcall.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.admin.AdminConsole.Monitoring;
 import io.rollcall.server.admin.Browser;
 import io.rollcall.server.admin.ConsoleTest;
@@ -10,7 +11,6 @@ import io.rollcall.server.admin.RawHttpClient;
 import io.rollcall.server.admin.RawHttpClient.Response;
 import io.rollcall.server.api.metrics.MetricsEndpoint;
 import io.rollcall.server.api.metrics.ScrapeToken;
-import io.rollcall.server.base.limits.Requester;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

@@ -2,13 +2,13 @@ package io.rollcall.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.admin.AdminConsole.Monitoring;
 import io.rollcall.server.admin.Browser;
 import io.rollcall.server.admin.ConsoleTest;
 import io.rollcall.server.admin.RawHttpClient;
 import io.rollcall.server.admin.RawHttpClient.Response;
 import io.rollcall.server.api.health.HealthProbes;
-import io.rollcall.server.base.limits.Requester;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.rollcall.server.access.https;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.https.PendingRequest.Stage;
-import io.rollcall.server.base.limits.FairPool.Permit;
-import io.rollcall.server.base.limits.LimitExceededException;
-import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.access.https.limits.FairPool.Permit;
+import io.rollcall.server.access.https.limits.LimitExceededException;
+import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.base.threads.OutOfMemory;
 import java.io.IOException;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.rollcall.server.access.https;
 
-import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.access.https.limits.Requester;
 import org.eclipse.jetty.server.Request;
 
 /** Determines whose limits apply to a request. The result grants no access. */

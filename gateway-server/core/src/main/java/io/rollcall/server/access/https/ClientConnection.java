@@ -1,6 +1,6 @@
 package io.rollcall.server.access.https;
 
-import io.rollcall.server.base.limits.FairPool.Permit;
+import io.rollcall.server.access.https.limits.FairPool.Permit;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.eclipse.jetty.io.Connection;

@@ -1,7 +1,7 @@
 package io.rollcall.server.access.https;
 
 import io.rollcall.net.Network;
-import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.access.https.limits.Requester;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

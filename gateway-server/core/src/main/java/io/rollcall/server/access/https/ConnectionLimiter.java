@@ -2,9 +2,9 @@ package io.rollcall.server.access.https;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.github.bucket4j.Bucket;
-import io.rollcall.server.base.limits.FairPool;
-import io.rollcall.server.base.limits.Requester;
-import io.rollcall.server.base.limits.TokenBuckets;
+import io.rollcall.server.access.https.limits.FairPool;
+import io.rollcall.server.access.https.limits.Requester;
+import io.rollcall.server.base.error.TokenBuckets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

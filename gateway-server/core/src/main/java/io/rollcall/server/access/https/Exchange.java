@@ -1,8 +1,8 @@
 package io.rollcall.server.access.https;
 
-import io.rollcall.server.base.limits.FairPool.Permit;
-import io.rollcall.server.base.limits.LimitExceededException;
-import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.access.https.limits.FairPool.Permit;
+import io.rollcall.server.access.https.limits.LimitExceededException;
+import io.rollcall.server.access.https.limits.Requester;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.rollcall.server.access.https;
 
-import io.rollcall.server.base.limits.FairExecutor;
-import io.rollcall.server.base.limits.FairPool;
-import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.access.https.limits.FairExecutor;
+import io.rollcall.server.access.https.limits.FairPool;
+import io.rollcall.server.access.https.limits.Requester;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;

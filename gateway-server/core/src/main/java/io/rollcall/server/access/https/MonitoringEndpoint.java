@@ -1,7 +1,7 @@
 package io.rollcall.server.access.https;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.access.https.limits.Requester;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

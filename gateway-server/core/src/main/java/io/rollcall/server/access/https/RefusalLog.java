@@ -2,8 +2,8 @@ package io.rollcall.server.access.https;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.github.bucket4j.Bucket;
-import io.rollcall.server.base.limits.Requester;
-import io.rollcall.server.base.limits.TokenBuckets;
+import io.rollcall.server.access.https.limits.Requester;
+import io.rollcall.server.base.error.TokenBuckets;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.http.HttpStatus;

@@ -1,10 +1,10 @@
 package io.rollcall.server.access.https;
 
-import io.rollcall.server.base.limits.FairExecutor;
-import io.rollcall.server.base.limits.FairPool;
-import io.rollcall.server.base.limits.FairPool.Permit;
-import io.rollcall.server.base.limits.LimitExceededException;
-import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.access.https.limits.FairExecutor;
+import io.rollcall.server.access.https.limits.FairPool;
+import io.rollcall.server.access.https.limits.FairPool.Permit;
+import io.rollcall.server.access.https.limits.LimitExceededException;
+import io.rollcall.server.access.https.limits.Requester;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 

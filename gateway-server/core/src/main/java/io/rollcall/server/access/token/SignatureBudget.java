@@ -3,7 +3,7 @@ package io.rollcall.server.access.token;
 import io.github.bucket4j.Bucket;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
-import io.rollcall.server.base.limits.TokenBuckets;
+import io.rollcall.server.base.error.TokenBuckets;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 

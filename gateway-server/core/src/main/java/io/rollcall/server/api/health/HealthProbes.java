@@ -5,7 +5,7 @@ import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.access.https.MonitoringEndpoint;
-import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.access.https.limits.Requester;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;

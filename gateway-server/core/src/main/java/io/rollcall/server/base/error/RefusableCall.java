@@ -4,7 +4,7 @@ import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.rollcall.server.base.logging.LogSubject;
+import io.rollcall.server.base.identity.LogSubject;
 import io.rollcall.server.base.threads.OutOfMemory;
 import java.util.HexFormat;
 import java.util.Objects;

@@ -5,7 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.rollcall.server.base.logging.LogSubject;
+import io.rollcall.server.base.identity.LogSubject;
 import java.util.random.RandomGenerator;
 
 /**

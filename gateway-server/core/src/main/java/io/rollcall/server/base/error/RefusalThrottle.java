@@ -5,7 +5,6 @@ import io.github.bucket4j.Bucket;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Deadline;
-import io.rollcall.server.base.limits.TokenBuckets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,6 +1,5 @@
 package io.rollcall.server.base.identity;
 
-import io.rollcall.server.base.logging.LogSubject;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /** An authenticated node, operator or reader of one namespace. Immutable. */

@@ -2,8 +2,8 @@ package io.rollcall.server.store.audit;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.github.bucket4j.Bucket;
+import io.rollcall.server.base.error.TokenBuckets;
 import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.base.limits.TokenBuckets;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import java.time.Clock;
 import java.time.Duration;

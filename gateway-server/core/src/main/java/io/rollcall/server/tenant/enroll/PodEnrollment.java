@@ -1,7 +1,7 @@
 package io.rollcall.server.tenant.enroll;
 
+import io.rollcall.server.access.https.limits.FairPool;
 import io.rollcall.server.base.error.RefusedException;
-import io.rollcall.server.base.limits.FairPool;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
 import io.rollcall.server.tenant.kubernetes.KubernetesKeys;
 import io.rollcall.server.tenant.kubernetes.KubernetesKeys.SignedToken;

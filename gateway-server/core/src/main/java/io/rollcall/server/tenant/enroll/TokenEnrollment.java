@@ -1,7 +1,7 @@
 package io.rollcall.server.tenant.enroll;
 
 import com.google.common.util.concurrent.Striped;
-import io.rollcall.server.base.limits.FairPool;
+import io.rollcall.server.access.https.limits.FairPool;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
 import io.rollcall.server.tenant.state.Conflicts;
 import io.rollcall.server.tenant.state.EnrolledIdentity;

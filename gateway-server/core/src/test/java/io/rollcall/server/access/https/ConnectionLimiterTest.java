@@ -3,7 +3,7 @@ package io.rollcall.server.access.https;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.access.https.PendingRequest.Stage;
-import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.testing.TestTicker;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

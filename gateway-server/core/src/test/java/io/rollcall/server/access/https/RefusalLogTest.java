@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.rollcall.server.base.limits.Requester;
+import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.testing.TestTicker;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;

@@ -1,4 +1,4 @@
-package io.rollcall.server.base.limits;
+package io.rollcall.server.access.https.limits;
 
 import java.util.Set;
 

@@ -3,6 +3,6 @@
  * the token buckets of all rate limits.
  */
 @NullMarked
-package io.rollcall.server.base.limits;
+package io.rollcall.server.access.https.limits;
 
 import org.jspecify.annotations.NullMarked;

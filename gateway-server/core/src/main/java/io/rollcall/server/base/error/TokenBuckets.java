@@ -1,4 +1,4 @@
-package io.rollcall.server.base.limits;
+package io.rollcall.server.base.error;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.github.bucket4j.Bucket;

@@ -1,9 +1,9 @@
-package io.rollcall.server.base.limits;
+package io.rollcall.server.access.https.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.base.limits.FairPool.Permit;
+import io.rollcall.server.access.https.limits.FairPool.Permit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,4 +1,4 @@
-package io.rollcall.server.base.limits;
+package io.rollcall.server.base.error;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.rollcall.server.base.logging;
+package io.rollcall.server.base.identity;
 
 import org.slf4j.spi.LoggingEventBuilder;
 
