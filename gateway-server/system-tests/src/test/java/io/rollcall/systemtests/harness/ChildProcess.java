@@ -173,7 +173,8 @@ public final class ChildProcess implements AutoCloseable {
 
     /** Kills the process (SIGKILL) without waiting for it to exit. */
     public void kill() {
-        process.destroyForcibly();
+        // Process.destroyForcibly() would close the output pipe, and lose the lines that are still in it.
+        process.toHandle().destroyForcibly();
     }
 
     public int exitCode() throws InterruptedException {
