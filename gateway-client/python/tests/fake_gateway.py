@@ -14,6 +14,8 @@ class FakeGateway(grpc.GenericRpcHandler):
 
     def __init__(self, files):
         self.lease = 300
+        self.serves_streams = False
+        self.streamed_heartbeats = 0
         self.delay = 0
         """The seconds to wait before each response, or None to never respond."""
         self.ended = None
@@ -46,7 +48,10 @@ class FakeGateway(grpc.GenericRpcHandler):
     def service(self, handler_call_details):
         name = handler_call_details.method.rpartition("/")[2]
         if name == "KeepAlive":
-            return None  # The client falls back to unary heartbeats.
+            if not self.serves_streams:
+                return None  # The client falls back to unary heartbeats.
+            parse, serialize = pb.HeartbeatRequest.FromString, pb.HeartbeatResponse.SerializeToString
+            return grpc.stream_stream_rpc_method_handler(self._keep_alive, parse, serialize)
         parse, serialize = getattr(pb, f"{name}Request").FromString, getattr(pb, f"{name}Response").SerializeToString
         if name == "WatchNodes":
             return grpc.unary_stream_rpc_method_handler(self._watch, parse, serialize)
@@ -76,6 +81,11 @@ class FakeGateway(grpc.GenericRpcHandler):
             ended, self.ended = self.ended, None
             reply.status, reply.ended = ("acknowledged", 0) if ended is None else ("not_found", ended)
         return reply
+
+    def _keep_alive(self, requests, context):
+        for request in requests:
+            self.streamed_heartbeats += 1
+            yield self._respond("Heartbeat", request, context)
 
     def _watch(self, request, context):
         """Sends the queued messages, or an empty snapshot if there are none, and keeps the stream open."""

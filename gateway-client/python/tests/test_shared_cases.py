@@ -247,6 +247,19 @@ class SharedCasesTest(unittest.TestCase):
                 eventually(lambda: wait.call_args, "the watch to delay its retry")
         self.assertTrue(float(minimum) <= wait.call_args.args[0] <= float(maximum), wait.call_args)
 
+    @cases("changed-timing")
+    def test_session_follows_a_changed_timing(self, heartbeats, lease, minimum, maximum):
+        gateway = self.gateway()
+        gateway.serves_streams = heartbeats == "stream"
+        session = _register_without_thread(self.client(gateway.target))
+        session._loop._step()
+        gateway.state = {"heartbeat_interval_ms": int(lease) * 100, "node_timeout_ms": int(lease) * 1000}
+        with mock.patch.object(session._loop, "_schedule") as wait:
+            session._loop._step()
+        self.assertTrue(float(minimum) <= wait.call_args.args[0] <= float(maximum), wait.call_args)
+        self.assertEqual(float(lease), session.registration.node_timeout)
+        self.assertEqual(gateway.serves_streams, gateway.streamed_heartbeats > 0)
+
     @cases("combined-delays")
     def test_call_that_fails_everywhere_reports_the_longest_delay(self, first, second, reported):
         gateways = [self.gateway(), self.gateway()]

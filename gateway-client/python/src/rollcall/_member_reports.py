@@ -74,7 +74,10 @@ class MemberReports:
     def is_refused(self, start: ClusterStart) -> bool:
         """Returns whether the gateway has refused this start with EPOCH_ENDED since the latest registration."""
         report = self._ready
-        if report is None or report.refusal is None or report.refused_in is not self._loop.latest:
+        if report is None or report.refusal is None or report.refused_in is None:
+            return False
+        # A copy of the registration with a new heartbeat interval keeps the same revision object.
+        if report.refused_in.revision is not self._loop.registration.revision:
             return False
         return report.refusal.reason == "EPOCH_ENDED" and is_same_cluster(report.start, start)
 

@@ -1,5 +1,6 @@
 """The state machine that keeps one node registered."""
 
+import dataclasses
 import logging
 import secrets
 import threading
@@ -280,11 +281,19 @@ class SessionLoop:
             if not self._end_if_final(reply.ended):
                 self._register_again()
             return False
+        self._follow_timing(reply)
         if reply.epoch > self.registration.revision.epoch:
             self._register_again()
         else:
             self._schedule_heartbeat()
         return True
+
+    def _follow_timing(self, reply: pb.HeartbeatResponse) -> None:
+        known = self.registration
+        interval = reply.heartbeat_interval_ms / 1000 or known.heartbeat_interval
+        timeout = reply.node_timeout_ms / 1000 or known.node_timeout
+        if (interval, timeout) != (known.heartbeat_interval, known.node_timeout):
+            self.latest = dataclasses.replace(known, heartbeat_interval=interval, node_timeout=timeout)
 
     def _end_if_final(self, cause: int) -> bool:
         """Ends the loop if the cause of the session's end forbids another registration. Returns whether it ended."""

@@ -191,10 +191,12 @@ class HeartbeatRequest(_message.Message):
     def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ...) -> None: ...
 
 class HeartbeatResponse(_message.Message):
-    __slots__ = ["branch", "ended", "epoch", "registry_id", "registry_version", "revision", "status"]
+    __slots__ = ["branch", "ended", "epoch", "heartbeat_interval_ms", "node_timeout_ms", "registry_id", "registry_version", "revision", "status"]
     BRANCH_FIELD_NUMBER: _ClassVar[int]
     ENDED_FIELD_NUMBER: _ClassVar[int]
     EPOCH_FIELD_NUMBER: _ClassVar[int]
+    HEARTBEAT_INTERVAL_MS_FIELD_NUMBER: _ClassVar[int]
+    NODE_TIMEOUT_MS_FIELD_NUMBER: _ClassVar[int]
     REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
     REGISTRY_VERSION_FIELD_NUMBER: _ClassVar[int]
     REVISION_FIELD_NUMBER: _ClassVar[int]
@@ -202,11 +204,13 @@ class HeartbeatResponse(_message.Message):
     branch: int
     ended: SessionEnd
     epoch: int
+    heartbeat_interval_ms: int
+    node_timeout_ms: int
     registry_id: str
     registry_version: int
     revision: int
     status: str
-    def __init__(self, status: _Optional[str] = ..., registry_version: _Optional[int] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., ended: _Optional[_Union[SessionEnd, str]] = ..., branch: _Optional[int] = ...) -> None: ...
+    def __init__(self, status: _Optional[str] = ..., registry_version: _Optional[int] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., ended: _Optional[_Union[SessionEnd, str]] = ..., branch: _Optional[int] = ..., heartbeat_interval_ms: _Optional[int] = ..., node_timeout_ms: _Optional[int] = ...) -> None: ...
 
 class LeaderConflict(_message.Message):
     __slots__ = ["claimant_id", "leader_id", "reported_by", "term"]

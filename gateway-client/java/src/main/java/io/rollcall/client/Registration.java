@@ -1,12 +1,14 @@
 package io.rollcall.client;
 
+import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.RegisterNodeResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The gateway's response to a registration.
+ * The gateway's response to a registration. If the namespace's interval or timeout changes, the session replaces its
+ * registration with a copy that has the values of the last acknowledged heartbeat.
  *
  * @param incarnation the nonzero 64-bit number that identifies the session
  * @param bootstrap whether this node must bootstrap (create) the cluster. If false, the node must join the cluster
@@ -41,6 +43,12 @@ public record Registration(
      */
     public long epoch() {
         return revision.epoch();
+    }
+
+    Registration withTimingOf(HeartbeatResponse reply) {
+        Duration interval = WireTime.millisOr(reply.getHeartbeatIntervalMs(), heartbeatInterval);
+        Duration timeout = WireTime.millisOr(reply.getNodeTimeoutMs(), nodeTimeout);
+        return new Registration(nodeId, incarnation, bootstrap, revision, term, interval, timeout, leader, members);
     }
 
     static Registration of(long incarnation, RegisterNodeResponse reply) {

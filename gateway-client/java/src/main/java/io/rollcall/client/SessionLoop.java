@@ -249,7 +249,8 @@ final class SessionLoop {
         isHeartbeatDue = false;
         HeartbeatResponse reply = heartbeats.send(heartbeatRequest(), deadline());
         recordResponse();
-        Registration latest = current();
+        Registration latest = current().withTimingOf(reply);
+        registration = latest;
         if (!reply.getStatus().equals("acknowledged")) {
             handleNotFound(reply);
         } else if (reply.getEpoch() > latest.epoch()) {

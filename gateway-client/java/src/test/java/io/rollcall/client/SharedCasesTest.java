@@ -457,6 +457,24 @@ class SharedCasesTest {
         assertThat((scheduler.nanoTime() - refusedAt) / 1e9).isBetween(min, max);
     }
 
+    @ParameterizedTest
+    @SharedCases("changed-timing")
+    void session_followsAChangedTiming(String heartbeats, int lease, double min, double max) {
+        FakeGateway gateway = closeLater(FakeGateway.start());
+        gateway.serveStreams(heartbeats.equals("stream"));
+        NodeSession session = register(closeLater(gateway.client(7)), new SessionListener() {});
+        scheduler.runNext();
+
+        gateway.heartbeatInterval(Duration.ofSeconds(lease).dividedBy(10));
+        scheduler.runNext();
+        long learnedAt = scheduler.nanoTime();
+        scheduler.runNext();
+
+        assertThat((scheduler.nanoTime() - learnedAt) / 1e9).isBetween(min, max);
+        assertThat(session.registration().nodeTimeout()).hasSeconds(lease);
+        assertThat(gateway.openStreamCount()).isEqualTo(heartbeats.equals("stream") ? 1 : 0);
+    }
+
     private static void refuse(FakeGateway gateway, Status.Code code, Integer requestedSeconds) {
         if (requestedSeconds == null) {
             gateway.refuse(code, "REFUSED");

@@ -1,5 +1,6 @@
 package io.rollcall.bench;
 
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -25,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +49,9 @@ final class PrefilledStore {
             .toList();
 
     private static final int BATCH = 1_000;
+
+    /** Matches {@link Nodes#LONG_TIMEOUTS}, so that the gateway does not rewrite the nodes. */
+    private static final LeaseTiming TIMING = LeaseTiming.of(Duration.ofHours(1), Duration.ofDays(1));
 
     private PrefilledStore() {}
 
@@ -103,6 +108,6 @@ final class PrefilledStore {
                 List.of("raft", "gossip"),
                 Map.of("zone", "eu-1a", "version", "1.4.2", "rack", "r" + id % 40));
         Instant now = Instant.now();
-        return new Node(session, details, NodeStatus.ACTIVE, now, 1, now, id, NodeRole.MEMBER);
+        return new Node(session, details, NodeStatus.ACTIVE, now, 1, now, id, NodeRole.MEMBER, TIMING);
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.xds;
 
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
@@ -33,7 +34,15 @@ final class TestNamespace {
 
     TestNamespace join(int id, NodeDetails details, NodeStatus status) {
         Node node = new Node(
-                session(id), details, status, Instant.EPOCH, 1, Instant.EPOCH, state.revision() + 1, NodeRole.MEMBER);
+                session(id),
+                details,
+                status,
+                Instant.EPOCH,
+                1,
+                Instant.EPOCH,
+                state.revision() + 1,
+                NodeRole.MEMBER,
+                new LeaseTiming(30_000, 300_000));
         return apply(new Change.NodeChanged(node, Optional.empty()));
     }
 
@@ -41,7 +50,15 @@ final class TestNamespace {
     TestNamespace join(int id, NodeRole role) {
         NodeDetails details = new NodeDetails("10.0.0." + id, 5000, List.of(RAFT), Map.of());
         Node node = new Node(
-                session(id), details, NodeStatus.ACTIVE, Instant.EPOCH, 1, Instant.EPOCH, state.revision() + 1, role);
+                session(id),
+                details,
+                NodeStatus.ACTIVE,
+                Instant.EPOCH,
+                1,
+                Instant.EPOCH,
+                state.revision() + 1,
+                role,
+                new LeaseTiming(30_000, 300_000));
         return apply(new Change.NodeChanged(node, Optional.empty()));
     }
 

@@ -90,8 +90,8 @@ public record NodeViews(
                 node.statusSince(),
                 node.epoch(),
                 incarnation.implicit() ? 0 : incarnation.number(),
-                settings.heartbeatInterval(),
-                settings.nodeTimeout(),
+                node.timing().heartbeatInterval(),
+                node.timing().nodeTimeout(),
                 connectionsOf(namespace, node.id()),
                 heartbeats.of(namespace, node.id()));
     }

@@ -99,8 +99,8 @@ public record RegistryConsole(
                 state.nodes().values().stream()
                         .map(views.in(namespace.name(), state))
                         .toList(),
-                views.settings().heartbeatInterval(),
-                views.settings().nodeTimeout());
+                views.settings().timing(namespace.name()).heartbeatInterval(),
+                views.settings().timing(namespace.name()).nodeTimeout());
     }
 
     private NamespaceSummary summary(NamespaceName name, NamespaceState state) {

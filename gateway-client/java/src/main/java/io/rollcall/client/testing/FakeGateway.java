@@ -93,7 +93,7 @@ public final class FakeGateway implements AutoCloseable {
                 .build();
     }
 
-    /** Sets the heartbeat interval that the gateway assigns to nodes that register from now on. The default is 30 s. */
+    /** Sets the heartbeat interval in the replies to later registrations and heartbeats. The default is 30 s. */
     public void heartbeatInterval(Duration interval) {
         namespace.heartbeatInterval(interval);
     }

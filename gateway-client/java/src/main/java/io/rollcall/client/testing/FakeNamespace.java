@@ -359,7 +359,10 @@ final class FakeNamespace {
                     .build();
         }
         heartbeatCounts.merge(request.getNodeId(), 1, Integer::sum);
-        return reply.setStatus("acknowledged").build();
+        return reply.setStatus("acknowledged")
+                .setHeartbeatIntervalMs(heartbeatInterval.toMillis())
+                .setNodeTimeoutMs(heartbeatInterval.toMillis() * 10)
+                .build();
     }
 
     synchronized RemoveNodeResponse remove(RemoveNodeRequest request) {

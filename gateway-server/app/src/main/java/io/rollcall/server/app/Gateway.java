@@ -276,16 +276,9 @@ public final class Gateway implements AutoCloseable {
         feed = new Feed(namespace -> quotas.of(namespace).watchers(), threads.watchers, ticker);
         lastHour = new LastHour(clock);
         replicatedEvents = new ReplicatedEvents(audit, cluster::status, consoleChanges::reported, clock);
-        DuplicateNodeDetector duplicates =
-                new DuplicateNodeDetector(alarms, config.get(Setting.HEARTBEAT_INTERVAL), ticker);
+        DuplicateNodeDetector duplicates = new DuplicateNodeDetector(alarms, ticker);
         nodeCredentials = new NodeCredentialMonitor(
-                auth.connections(),
-                audit.lastRefusals(),
-                config.settings().leases(),
-                alarms,
-                audit::recordLockout,
-                clock,
-                ticker);
+                auth.connections(), audit.lastRefusals(), alarms, audit::recordLockout, clock, ticker);
         List<RegistryListener> listeners = new ArrayList<>(List.of(
                 leases,
                 nodeCredentials,
@@ -313,13 +306,13 @@ public final class Gateway implements AutoCloseable {
                 clock);
         registry.refuseCallers(policies::isRevoked);
         cluster.join(registry, policies);
-        sweeper = new LeaseSweeper(registry, leases, config.settings().leases(), ticker, clock);
+        sweeper = new LeaseSweeper(registry, leases, config.settings().leases(quotas::leaseTiming), ticker, clock);
         forwarding = lifecycle.register(cluster.forwarding(registry, leases, reports, threads));
         readiness = new Readiness(serving, cluster, forwarding, registry, sweeper);
 
         // The APIs
         service = GatewayService.create(
-                config.settings().leases(),
+                config.settings().leases(quotas::leaseTiming),
                 registry,
                 leases,
                 claims,
@@ -454,7 +447,7 @@ public final class Gateway implements AutoCloseable {
         threads.repeat(heartbeats::poll, HeartbeatRecorder.PERIOD);
         NodeViews views = new NodeViews(
                 leases,
-                config.settings().leases(),
+                config.settings().leases(quotas::leaseTiming),
                 claims,
                 heartbeats,
                 auth.connections(),

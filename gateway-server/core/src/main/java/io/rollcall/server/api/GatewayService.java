@@ -78,7 +78,7 @@ public final class GatewayService implements BindableService {
         LostBranchDetector lostBranches = new LostBranchDetector(alarms, ticker);
         threads.repeat(lostBranches::expire, Duration.ofSeconds(5));
         threads.repeat(duplicates::check, Duration.ofSeconds(2));
-        SplitDetector splits = new SplitDetector(settings.heartbeatInterval(), ticker);
+        SplitDetector splits = new SplitDetector(ticker);
         threads.repeat(new ClusterChecks(registry, quotas, splits, clock)::run, ClusterChecks.INTERVAL);
         return new GatewayService(
                 new RegistryService(

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import java.time.Instant;
@@ -11,6 +12,8 @@ import java.time.Instant;
  * @param epoch the bootstrap epoch in which the node last registered
  * @param joinedAt the wall-clock time at which this session began; for display only
  * @param revision the revision at which this entry last changed
+ * @param timing the timing by which the session is suspected and expires. It is stored so that the next owner honors
+ *     every acknowledged lease, whatever its own settings are (T1)
  */
 public record Node(
         Session session,
@@ -20,12 +23,15 @@ public record Node(
         long epoch,
         Instant joinedAt,
         long revision,
-        NodeRole role) {
+        NodeRole role,
+        LeaseTiming timing) {
+    private static final BoundedInterner<LeaseTiming> TIMINGS = new BoundedInterner<>(512);
 
     public Node {
         // Most nodes never change status, so statusSince equals joinedAt. Reusing one Instant for both saves memory
         // when there are millions of nodes.
         statusSince = statusSince.equals(joinedAt) ? joinedAt : statusSince;
+        timing = TIMINGS.intern(timing);
     }
 
     public NodeId id() {
@@ -42,14 +48,18 @@ public record Node(
     }
 
     Node with(NodeStatus newStatus, Instant now) {
-        return new Node(session, details, newStatus, now, epoch, joinedAt, revision, role);
+        return new Node(session, details, newStatus, now, epoch, joinedAt, revision, role, timing);
+    }
+
+    Node with(LeaseTiming newTiming) {
+        return new Node(session, details, status, statusSince, epoch, joinedAt, revision, role, newTiming);
     }
 
     Node asReady() {
-        return new Node(session, details, status, statusSince, epoch, joinedAt, revision, role.asReady());
+        return new Node(session, details, status, statusSince, epoch, joinedAt, revision, role.asReady(), timing);
     }
 
     Node at(long newRevision) {
-        return new Node(session, details, status, statusSince, epoch, joinedAt, newRevision, role);
+        return new Node(session, details, status, statusSince, epoch, joinedAt, newRevision, role, timing);
     }
 }

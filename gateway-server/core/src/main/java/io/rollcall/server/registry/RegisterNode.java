@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.Incarnation;
@@ -21,6 +22,7 @@ import java.util.Optional;
  *     cluster. A node that already belongs to a cluster never receives the bootstrap grant
  * @param quotas the namespace's quotas
  * @param now the wall-clock time, for display
+ * @param timing the timing of a new session. A repeated registration keeps the session's timing (T1)
  */
 public record RegisterNode(
         NodeId id,
@@ -30,7 +32,8 @@ public record RegisterNode(
         NodeQuotas quotas,
         Instant now,
         NodeRole role,
-        BootstrapPolicy policy)
+        BootstrapPolicy policy,
+        LeaseTiming timing)
         implements Command<RegisterNode.Registration> {
 
     /**
@@ -104,7 +107,8 @@ public record RegisterNode(
         BootstrapDecision decision = BootstrapDecision.of(this, session, before);
         long epoch = decision.after().epoch();
         Instant joinedAt = repeated.map(Node::joinedAt).orElse(now);
-        apply(draft, decision, new Node(session, details, NodeStatus.ACTIVE, now, epoch, joinedAt, 0, role));
+        LeaseTiming kept = repeated.map(Node::timing).orElse(timing);
+        apply(draft, decision, new Node(session, details, NodeStatus.ACTIVE, now, epoch, joinedAt, 0, role, kept));
         boolean isIncarnationOnly = draft.entries().size() == 1
                 && existing.filter(this::isUnchanged).isPresent();
         return registered(draft, repeated.isEmpty(), decision.outcome() == Outcome.GRANT, isIncarnationOnly);
@@ -141,7 +145,8 @@ public record RegisterNode(
                 node.epoch(),
                 node.joinedAt(),
                 node.revision(),
-                node.role());
+                node.role(),
+                node.timing());
         if (!updated.equals(node)) {
             draft.put(updated);
         }

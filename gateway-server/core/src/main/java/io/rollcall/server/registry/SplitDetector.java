@@ -28,17 +28,15 @@ public final class SplitDetector {
     /** A node has stopped reporting if it has skipped this many heartbeat intervals. */
     private static final int MAX_MISSED_REPORTS = 3;
 
-    private final long timeoutNanos;
     private final Ticker ticker;
     private final Map<Key, Reports> reports = new ConcurrentHashMap<>();
 
     private record Key(NamespaceName namespace, NodeId node) {}
 
     /** The monotonic times of the first and the latest report in an uninterrupted series. */
-    private record Reports(Session session, long first, long latest) {}
+    private record Reports(Session session, long first, long latest, Duration interval) {}
 
-    public SplitDetector(Duration heartbeatInterval, Ticker ticker) {
-        this.timeoutNanos = heartbeatInterval.multipliedBy(MAX_MISSED_REPORTS).toNanos();
+    public SplitDetector(Ticker ticker) {
         this.ticker = ticker;
     }
 
@@ -50,9 +48,9 @@ public final class SplitDetector {
     public boolean record(
             NamespaceRegistry namespace, NodeId reporter, long incarnationNumber, NodeId leader, long term) {
         NamespaceState state = namespace.state();
-        Optional<Session> session = state.live(reporter).map(Node::session).filter(live -> live.incarnation()
-                .matches(incarnationNumber));
-        if (session.isEmpty()) {
+        Optional<Node> node =
+                state.live(reporter).filter(live -> live.session().incarnation().matches(incarnationNumber));
+        if (node.isEmpty()) {
             return false;
         }
         Optional<Reports> claimant = term == 0 ? ongoing(namespace, leader) : Optional.empty();
@@ -61,7 +59,12 @@ public final class SplitDetector {
         if (term == 0 && leader.equals(reporter)) {
             long now = ticker.read();
             reports.put(
-                    key, new Reports(session.get(), claimant.map(Reports::first).orElse(now), now));
+                    key,
+                    new Reports(
+                            node.get().session(),
+                            claimant.map(Reports::first).orElse(now),
+                            now,
+                            node.get().timing().heartbeatInterval()));
         } else {
             reports.remove(key);
         }
@@ -89,7 +92,7 @@ public final class SplitDetector {
     }
 
     private boolean hasExpired(Reports found) {
-        return ticker.read() - found.latest() > timeoutNanos;
+        return ticker.read() - found.latest() > found.interval().toNanos() * MAX_MISSED_REPORTS;
     }
 
     /** Discards the records of nodes that have stopped reporting. Must be called periodically. */

@@ -2,6 +2,7 @@ package io.rollcall.server.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NodeId;
@@ -26,7 +27,8 @@ class CommandAuditTest {
                 Registrations.UNBOUNDED,
                 SynchronousNamespace.NOW,
                 NodeRole.MEMBER,
-                BootstrapPolicy.ONCE);
+                BootstrapPolicy.ONCE,
+                TestSettings.TIMING);
         assertThat(registration.name()).isEqualTo("RegisterNode");
         assertThat(registration.parameters()).isEqualTo(Map.of("node", 3, "incarnation", 33L, "member_of_epoch", 2L));
     }

@@ -2,6 +2,7 @@ package io.rollcall.server.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -39,7 +40,8 @@ class DecisionTest {
                             Registrations.UNBOUNDED,
                             Instant.EPOCH,
                             NodeRole.MEMBER,
-                            BootstrapPolicy.ONCE)
+                            BootstrapPolicy.ONCE,
+                            TestSettings.TIMING)
                     .decide(draft);
             state = draft.state();
         }
@@ -108,7 +110,8 @@ class DecisionTest {
                         Registrations.UNBOUNDED,
                         Instant.EPOCH,
                         NodeRole.MEMBER,
-                        BootstrapPolicy.ONCE));
+                        BootstrapPolicy.ONCE,
+                        TestSettings.TIMING));
         for (Command<?> command : commands) {
             Decision whole = Decision.of(
                     alpha, new Pending<>(CallIdentity.GATEWAY, command, new CompletableFuture<>()), waiting.state());

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NodeId;
@@ -41,7 +42,8 @@ interface ModelCommand {
                         Registrations.UNBOUNDED,
                         Instant.ofEpochSecond(now),
                         NodeRole.of(isJoining, isEligible),
-                        isWhenEmpty ? BootstrapPolicy.WHEN_EMPTY : BootstrapPolicy.ONCE));
+                        isWhenEmpty ? BootstrapPolicy.WHEN_EMPTY : BootstrapPolicy.ONCE,
+                        TestSettings.TIMING));
                 return (registration.isNew() ? "registered" : "updated")
                         + (registration.isBootstrapNode() ? ", bootstrap" : ", join");
             } catch (RefusedException e) {

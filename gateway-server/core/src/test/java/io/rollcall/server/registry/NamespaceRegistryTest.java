@@ -3,6 +3,7 @@ package io.rollcall.server.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
@@ -79,7 +80,8 @@ class NamespaceRegistryTest {
                         Registrations.UNBOUNDED,
                         Instant.EPOCH,
                         NodeRole.MEMBER,
-                        BootstrapPolicy.ONCE));
+                        BootstrapPolicy.ONCE,
+                        TestSettings.TIMING));
     }
 
     @Test
@@ -123,7 +125,15 @@ class NamespaceRegistryTest {
     private static RegisterNode registration(int port, long incarnation, NodeQuotas quotas) {
         NodeDetails details = new NodeDetails("10.0.0.1", port, List.of(), Map.of("port", "" + port));
         return new RegisterNode(
-                NodeId.of(1), details, incarnation, 0, quotas, Instant.EPOCH, NodeRole.MEMBER, BootstrapPolicy.ONCE);
+                NodeId.of(1),
+                details,
+                incarnation,
+                0,
+                quotas,
+                Instant.EPOCH,
+                NodeRole.MEMBER,
+                BootstrapPolicy.ONCE,
+                TestSettings.TIMING);
     }
 
     @Test

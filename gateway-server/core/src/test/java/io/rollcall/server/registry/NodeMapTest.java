@@ -2,6 +2,7 @@ package io.rollcall.server.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.NodeId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,7 +26,8 @@ class NodeMapTest {
                 1,
                 Instant.EPOCH,
                 revision,
-                NodeRole.MEMBER);
+                NodeRole.MEMBER,
+                TestSettings.TIMING);
     }
 
     /**

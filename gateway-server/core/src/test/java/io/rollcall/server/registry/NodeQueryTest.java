@@ -2,6 +2,7 @@ package io.rollcall.server.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.NodeId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,7 +30,8 @@ class NodeQueryTest {
                             Registrations.UNBOUNDED,
                             Instant.EPOCH,
                             NodeRole.MEMBER,
-                            BootstrapPolicy.ONCE)
+                            BootstrapPolicy.ONCE,
+                            TestSettings.TIMING)
                     .decide(draft);
             state = draft.state();
         }

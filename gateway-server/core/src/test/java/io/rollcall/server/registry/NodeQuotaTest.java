@@ -3,6 +3,7 @@ package io.rollcall.server.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusalStatus;
 import io.rollcall.server.base.error.RefusedException;
@@ -43,7 +44,8 @@ class NodeQuotaTest {
                 quotas,
                 SynchronousNamespace.NOW,
                 NodeRole.MEMBER,
-                BootstrapPolicy.ONCE));
+                BootstrapPolicy.ONCE,
+                TestSettings.TIMING));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.rollcall.server.registry;
 
+import io.rollcall.server.base.config.LeaseTiming;
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.base.identity.NodeId;
@@ -32,13 +34,18 @@ public final class Registrations {
                         UNBOUNDED,
                         Instant.EPOCH,
                         NodeRole.MEMBER,
-                        BootstrapPolicy.ONCE))
+                        BootstrapPolicy.ONCE,
+                        TestSettings.TIMING))
                 .join()
                 .isBootstrapNode();
     }
 
     /** Returns a command that registers a node. */
     public static Command<?> command(int node, long incarnation) {
+        return command(node, incarnation, TestSettings.TIMING);
+    }
+
+    public static Command<?> command(int node, long incarnation, LeaseTiming timing) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of(), Map.of());
         return new RegisterNode(
                 NodeId.of(node),
@@ -48,7 +55,8 @@ public final class Registrations {
                 UNBOUNDED,
                 Instant.EPOCH,
                 NodeRole.MEMBER,
-                BootstrapPolicy.ONCE);
+                BootstrapPolicy.ONCE,
+                timing);
     }
 
     /** Returns a command in which a node reports itself as leader for a term. */
@@ -75,7 +83,8 @@ public final class Registrations {
                                 UNBOUNDED,
                                 Instant.EPOCH,
                                 NodeRole.MEMBER,
-                                BootstrapPolicy.ONCE))
+                                BootstrapPolicy.ONCE,
+                                TestSettings.TIMING))
                 .join()
                 .isBootstrapNode();
     }
@@ -99,7 +108,8 @@ public final class Registrations {
                                         UNBOUNDED,
                                         Instant.EPOCH,
                                         NodeRole.MEMBER,
-                                        BootstrapPolicy.ONCE),
+                                        BootstrapPolicy.ONCE,
+                                        TestSettings.TIMING),
                                 Refusal.RATE_EXCEEDED.because("write rate exceeded"),
                                 RegisterNode.Registration::isIncarnationOnly))
                 .join()

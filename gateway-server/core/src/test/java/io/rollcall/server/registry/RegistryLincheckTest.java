@@ -1,5 +1,6 @@
 package io.rollcall.server.registry;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -68,7 +69,8 @@ public class RegistryLincheckTest {
                     Registrations.UNBOUNDED,
                     Instant.EPOCH,
                     NodeRole.MEMBER,
-                    BootstrapPolicy.ONCE));
+                    BootstrapPolicy.ONCE,
+                    TestSettings.TIMING));
             return (registration.isNew() ? "registered" : "updated")
                     + (registration.isBootstrapNode() ? ", bootstrap" : ", join");
         } catch (CompletionException e) {

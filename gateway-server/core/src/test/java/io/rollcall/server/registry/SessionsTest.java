@@ -4,6 +4,7 @@ import static io.rollcall.server.registry.ReportAssertions.assertRejected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.Incarnation;
@@ -82,7 +83,8 @@ class SessionsTest {
                         Registrations.UNBOUNDED,
                         SynchronousNamespace.NOW,
                         NodeRole.MEMBER,
-                        BootstrapPolicy.ONCE))
+                        BootstrapPolicy.ONCE,
+                        TestSettings.TIMING))
                 .isIncarnationOnly();
     }
 

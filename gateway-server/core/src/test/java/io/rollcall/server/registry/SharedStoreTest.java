@@ -3,6 +3,7 @@ package io.rollcall.server.registry;
 import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
@@ -109,7 +110,8 @@ class SharedStoreTest {
                                 Registrations.UNBOUNDED,
                                 Instant.EPOCH,
                                 NodeRole.MEMBER,
-                                BootstrapPolicy.ONCE));
+                                BootstrapPolicy.ONCE,
+                                TestSettings.TIMING));
     }
 
     private static Refusal refusalOf(CompletableFuture<?> reply) throws InterruptedException {
@@ -142,7 +144,8 @@ class SharedStoreTest {
                             Registrations.UNBOUNDED,
                             Instant.EPOCH,
                             NodeRole.MEMBER,
-                            BootstrapPolicy.ONCE)
+                            BootstrapPolicy.ONCE,
+                            TestSettings.TIMING)
                     .decide(draft);
             entries.addAll(draft.entries());
             state = draft.state();

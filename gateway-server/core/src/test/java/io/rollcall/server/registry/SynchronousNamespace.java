@@ -1,5 +1,7 @@
 package io.rollcall.server.registry;
 
+import io.rollcall.server.base.config.LeaseTiming;
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
@@ -16,6 +18,7 @@ import java.util.Map;
 public final class SynchronousNamespace {
     static final Instant NOW = Instant.parse("2026-11-01T12:00:00Z");
 
+    public LeaseTiming timing = TestSettings.TIMING;
     BootstrapPolicy policy = BootstrapPolicy.ONCE;
 
     private NamespaceState state = NamespaceState.empty(NOW);
@@ -45,7 +48,15 @@ public final class SynchronousNamespace {
     RegisterNode.Registration register(int node, long incarnation, long memberOfEpoch, NodeRole role) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of("raft"), Map.of());
         return decide(new RegisterNode(
-                NodeId.of(node), details, incarnation, memberOfEpoch, Registrations.UNBOUNDED, NOW, role, policy));
+                NodeId.of(node),
+                details,
+                incarnation,
+                memberOfEpoch,
+                Registrations.UNBOUNDED,
+                NOW,
+                role,
+                policy,
+                timing));
     }
 
     NamespaceState ready(int node, long incarnation, long epoch, boolean bootstrapped) {
@@ -126,6 +137,7 @@ public final class SynchronousNamespace {
                 Registrations.UNBOUNDED,
                 NOW,
                 role,
-                BootstrapPolicy.ONCE));
+                BootstrapPolicy.ONCE,
+                timing));
     }
 }

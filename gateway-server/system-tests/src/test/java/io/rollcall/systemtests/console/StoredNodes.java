@@ -1,5 +1,6 @@
 package io.rollcall.systemtests.console;
 
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +33,9 @@ import java.util.function.IntFunction;
  */
 final class StoredNodes {
     static final String NORTH = "zone=north";
+
+    /** The longest timing, with which the nodes stay active without heartbeats. */
+    private static final LeaseTiming TIMING = LeaseTiming.of(Duration.ofHours(1), Duration.ofDays(1));
 
     private StoredNodes() {}
 
@@ -74,6 +79,6 @@ final class StoredNodes {
         NodeDetails details =
                 new NodeDetails("10.1." + id / 256 + "." + id % 256, 5000, List.of("raft", "gossip"), metadata);
         Session session = new Session(NodeId.of(id), new Incarnation(id, false));
-        return new Node(session, details, NodeStatus.ACTIVE, now, 1, now, id, NodeRole.MEMBER);
+        return new Node(session, details, NodeStatus.ACTIVE, now, 1, now, id, NodeRole.MEMBER, TIMING);
     }
 }

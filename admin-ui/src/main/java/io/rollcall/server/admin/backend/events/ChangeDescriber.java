@@ -100,6 +100,9 @@ final class ChangeDescriber {
         if (method.equals("ReportReady")) {
             return "became ready";
         }
+        if (method.equals("ChangeLeaseTimings")) {
+            return "got a new heartbeat interval or timeout";
+        }
         if ("reset".equals(fields.get("ended"))) {
             return "was dropped and had to register again";
         }

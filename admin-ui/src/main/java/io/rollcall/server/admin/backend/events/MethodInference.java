@@ -63,6 +63,9 @@ final class MethodInference {
             if (before.role().isJoining() && !node.role().isJoining()) {
                 return "ReportReady";
             }
+            if (!before.timing().equals(node.timing())) {
+                return "ChangeLeaseTimings";
+            }
         }
         return node.statusSince().equals(node.joinedAt()) ? "RegisterNode" : "";
     }

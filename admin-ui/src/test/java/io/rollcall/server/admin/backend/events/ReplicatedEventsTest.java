@@ -10,12 +10,14 @@ import io.rollcall.server.admin.ConsoleReports.EventOrigin;
 import io.rollcall.server.admin.ConsoleReports.EventPage;
 import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
 import io.rollcall.server.admin.EventQuery;
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.cluster.ClusterStatus;
 import io.rollcall.server.cluster.membership.Fitness;
 import io.rollcall.server.cluster.membership.Member;
 import io.rollcall.server.cluster.membership.Reachability;
+import io.rollcall.server.registry.ChangeLeaseTimings;
 import io.rollcall.server.registry.ClearConflict;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
@@ -101,6 +103,8 @@ class ReplicatedEventsTest extends AuditTrailFixture {
                 .isFalse();
         assertThat(owner.decide(new ClearConflict(owner.state().leader()))).isTrue();
         owner.registerAs(NodeRole.JOINING_INELIGIBLE, 4, 0);
+        owner.decide(new ChangeLeaseTimings(
+                Map.of(owner.state().node(NodeId.of(3)).orElseThrow().session(), new LeaseTiming(1_000, 5_000))));
         replicated.committed(
                 ALPHA, owner.state(), history().subList(truncated, history().size()));
 
@@ -114,7 +118,8 @@ class ReplicatedEventsTest extends AuditTrailFixture {
                         "Node 2 became the leader",
                         "Node 3 was reported as a second leader",
                         "Node 2 remained the leader when the conflict ended",
-                        "Node 4 registered as joining (not leader-eligible)");
+                        "Node 4 registered as joining (not leader-eligible)",
+                        "Node 3 got a new heartbeat interval or timeout");
     }
 
     @Test

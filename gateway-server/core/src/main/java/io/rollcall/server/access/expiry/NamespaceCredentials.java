@@ -4,7 +4,6 @@ import io.rollcall.server.access.auth.Connections;
 import io.rollcall.server.access.auth.CredentialUse;
 import io.rollcall.server.access.auth.LastRefusal;
 import io.rollcall.server.access.auth.LastRefusals;
-import io.rollcall.server.base.config.LeaseSettings;
 import io.rollcall.server.base.identity.Caller.NodeCaller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -36,10 +35,6 @@ final class NamespaceCredentials {
     private final NamespaceName name;
     private final Connections connections;
     private final LastRefusals refusals;
-    private final Duration tolerance;
-
-    /** A node that has not used a connection for this long has failed, or has moved to another gateway. */
-    private final Duration maxIdleTime;
 
     /** The credentials of each node's most recently used connection that has closed. */
     private final Map<NodeId, CredentialUse> closed = new ConcurrentHashMap<>();
@@ -47,18 +42,11 @@ final class NamespaceCredentials {
     private final Map<NodeId, LikelyCause> causes = new ConcurrentHashMap<>();
     private volatile NamespaceState state;
 
-    NamespaceCredentials(
-            NamespaceName name,
-            NamespaceState state,
-            Connections connections,
-            LastRefusals refusals,
-            LeaseSettings settings) {
+    NamespaceCredentials(NamespaceName name, NamespaceState state, Connections connections, LastRefusals refusals) {
         this.name = name;
         this.state = state;
         this.connections = connections;
         this.refusals = refusals;
-        this.tolerance = settings.heartbeatInterval().plus(MARGIN);
-        this.maxIdleTime = settings.nodeTimeout().plus(tolerance);
     }
 
     void connectionClosed(NodeId node, CredentialUse use) {
@@ -68,19 +56,27 @@ final class NamespaceCredentials {
     }
 
     void forgetIdleConnections(Instant now) {
-        closed.values().removeIf(use -> isIdle(use, now));
+        closed.entrySet().removeIf(use -> isIdle(use.getKey(), use.getValue(), now));
     }
 
-    private boolean isIdle(CredentialUse use, Instant now) {
+    /** A node that has not used a connection for a whole timeout has failed, or has moved to another gateway. */
+    private boolean isIdle(NodeId id, CredentialUse use, Instant now) {
+        Duration maxIdleTime = state.node(id)
+                .map(node -> node.timing().nodeTimeout().plus(tolerance(node)))
+                .orElse(Duration.ZERO);
         return use.activeAt().plus(maxIdleTime).isBefore(now);
+    }
+
+    private static Duration tolerance(Node node) {
+        return node.timing().heartbeatInterval().plus(MARGIN);
     }
 
     /** Returns the credentials that the node has presented last, or empty if the node does not use this gateway. */
     private Optional<CredentialUse> latest(NodeId node, Instant now) {
         CredentialUse latest = closed.get(node);
-        latest = latest == null || isIdle(latest, now) ? null : latest;
+        latest = latest == null || isIdle(node, latest, now) ? null : latest;
         for (CredentialUse use : connections.credentialsOf(new NodeCaller(name, node))) {
-            if (!isIdle(use, now) && (latest == null || !use.presentedAt().isBefore(latest.presentedAt()))) {
+            if (!isIdle(node, use, now) && (latest == null || !use.presentedAt().isBefore(latest.presentedAt()))) {
                 latest = use;
             }
         }
@@ -110,7 +106,7 @@ final class NamespaceCredentials {
                             .filter(LastRefusal::isLockout)
                             .findFirst();
                     latest(node.id(), now)
-                            .flatMap(use -> LikelyCause.of(use, refusal, tolerance, now))
+                            .flatMap(use -> LikelyCause.of(use, refusal, tolerance(node), now))
                             .ifPresent(cause -> causes.put(node.id(), cause));
                 }
                 likelyCause(node.id())

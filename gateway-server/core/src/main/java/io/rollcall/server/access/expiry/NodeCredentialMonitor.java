@@ -4,7 +4,6 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.auth.Connections;
 import io.rollcall.server.access.auth.LastRefusals;
 import io.rollcall.server.base.alarm.Alarms;
-import io.rollcall.server.base.config.LeaseSettings;
 import io.rollcall.server.base.identity.Caller.NodeCaller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -28,7 +27,6 @@ import java.util.function.Consumer;
 public final class NodeCredentialMonitor implements RegistryListener {
     private final Connections connections;
     private final LastRefusals refusals;
-    private final LeaseSettings settings;
     private final Alarms alarms;
     private final Consumer<Lockout> audit;
     private final Clock clock;
@@ -41,14 +39,12 @@ public final class NodeCredentialMonitor implements RegistryListener {
     public NodeCredentialMonitor(
             Connections connections,
             LastRefusals refusals,
-            LeaseSettings settings,
             Alarms alarms,
             Consumer<Lockout> audit,
             Clock clock,
             Ticker ticker) {
         this.connections = connections;
         this.refusals = refusals;
-        this.settings = settings;
         this.alarms = alarms;
         this.audit = audit;
         this.clock = clock;
@@ -69,7 +65,7 @@ public final class NodeCredentialMonitor implements RegistryListener {
         namespaces.put(
                 namespace,
                 new Monitored(
-                        new NamespaceCredentials(namespace, state, connections, refusals, settings),
+                        new NamespaceCredentials(namespace, state, connections, refusals),
                         new CredentialWarnings(namespace, alarms, ticker.read())));
     }
 

@@ -1,10 +1,12 @@
 package io.rollcall.server.access.limits;
 
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.BootstrapPolicy;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +89,12 @@ public final class NamespaceQuotas {
         return require(effective.get(namespace), namespace);
     }
 
-    /** Returns the namespace's bootstrap policy, which is the only per-namespace setting besides the quotas. */
+    /** Returns the namespace's own lease timing, or empty if it has none or is unknown. */
+    public Optional<LeaseTiming> leaseTiming(NamespaceName namespace) {
+        return Optional.ofNullable(effective.get(namespace)).flatMap(Settings::leaseTiming);
+    }
+
+    /** Returns the namespace's bootstrap policy. */
     public BootstrapPolicy bootstrapPolicy(NamespaceName namespace) {
         return BootstrapPolicy.fromWireName(effective(namespace).get(Setting.BOOTSTRAP_POLICY));
     }

@@ -1,6 +1,7 @@
 package io.rollcall.server.api.heartbeat;
 
 import io.rollcall.server.api.registry.ReplyEnvelope;
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -9,6 +10,7 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.SessionEnd.Reason;
 import io.rollcall.server.registry.liveness.DuplicateNodeDetector;
+import io.rollcall.server.registry.liveness.RenewableSession;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.SessionEnd;
@@ -17,8 +19,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the replies to heartbeats. An acknowledgment depends only on the namespace's state, so one acknowledgment is
- * built per revision and shared by all nodes. As a result, a heartbeat allocates almost nothing. Thread-safe.
+ * Builds the replies to heartbeats. An acknowledgment depends only on the revision and the session's timing, so
+ * it is built once per revision and shared. As a result, a heartbeat allocates almost nothing. Thread-safe.
  */
 final class HeartbeatMessages {
     private final Registry registry;
@@ -32,13 +34,13 @@ final class HeartbeatMessages {
         this.envelope = new ReplyEnvelope(registry.id(), registry.freshness());
     }
 
-    /** A cached acknowledgment and the revision for which it was built. */
-    private record Acknowledgement(long revision, HeartbeatResponse response) {}
-
-    /** The number of acknowledgments sent for one namespace, and the cached acknowledgment. */
+    /** The number of acknowledgments sent for one namespace, and the cached acknowledgments. */
     private static final class Acknowledgements {
         private final LongAdder sent = new LongAdder();
-        private volatile @Nullable Acknowledgement latest;
+        private volatile @Nullable HeartbeatResponse latest;
+
+        /** A namespace with both legacy and other clients can have two timings. */
+        private volatile @Nullable HeartbeatResponse previous;
     }
 
     /** Returns the request's node id. A node's own id is taken from its identity, which avoids an allocation. */
@@ -48,19 +50,33 @@ final class HeartbeatMessages {
                 : NodeId.of(request.getNodeId());
     }
 
-    HeartbeatResponse acknowledged(NamespaceName namespace) {
+    HeartbeatResponse acknowledged(NamespaceName namespace, RenewableSession session) {
+        LeaseTiming timing = session.announcedTiming();
         NamespaceRegistry served = registry.of(namespace);
         NamespaceState state = served.state();
         Acknowledgements entry = served.runtime().get(Acknowledgements.class, Acknowledgements::new);
         entry.sent.increment();
-        Acknowledgement cached = entry.latest;
-        if (cached == null || cached.revision() != state.revision()) {
-            cached = new Acknowledgement(
-                    state.revision(),
-                    encoded(response(state).setStatus("acknowledged").build()));
+        HeartbeatResponse latest = entry.latest;
+        if (latest != null && matches(latest, state, timing)) {
+            return latest;
+        }
+        HeartbeatResponse cached = entry.previous;
+        if (cached == null || !matches(cached, state, timing)) {
+            cached = encoded(response(state)
+                    .setStatus("acknowledged")
+                    .setHeartbeatIntervalMs(timing.intervalMillis())
+                    .setNodeTimeoutMs(timing.timeoutMillis())
+                    .build());
+            entry.previous = latest;
             entry.latest = cached;
         }
-        return cached.response();
+        return cached;
+    }
+
+    private static boolean matches(HeartbeatResponse cached, NamespaceState state, LeaseTiming timing) {
+        return cached.getRevision() == state.revision()
+                && cached.getHeartbeatIntervalMs() == timing.intervalMillis()
+                && cached.getNodeTimeoutMs() == timing.timeoutMillis();
     }
 
     /**

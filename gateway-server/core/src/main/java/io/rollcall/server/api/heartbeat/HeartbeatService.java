@@ -12,6 +12,7 @@ import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.liveness.DuplicateNodeDetector;
 import io.rollcall.server.registry.liveness.LeaseRenewer;
+import io.rollcall.server.registry.liveness.RenewableSession;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import java.util.concurrent.Executor;
@@ -51,15 +52,16 @@ public final class HeartbeatService {
         NamespaceName namespace = caller.namespace();
         NodeId id = HeartbeatMessages.nodeId(request, caller);
         long incarnation = request.getIncarnation();
-        if (renewer.tryRenew(namespace, id, incarnation, renewer.now()) != null) {
-            Replies.send(reply, messages.acknowledged(namespace));
+        RenewableSession session = renewer.tryRenew(namespace, id, incarnation, renewer.now());
+        if (session != null) {
+            Replies.send(reply, messages.acknowledged(namespace, session));
             return;
         }
         Replies.send(
                 reply,
                 renewer.renew(namespace, id, incarnation),
                 renewal -> renewal.isPresent()
-                        ? messages.acknowledged(namespace)
+                        ? messages.acknowledged(namespace, renewal.get().session())
                         : messages.notFound(namespace, id, incarnation));
     }
 

@@ -119,7 +119,7 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
     private void acknowledge(RenewableSession session, long now) {
         lastSession = session;
         lastRenewedAt = now;
-        reply.onNext(messages.acknowledged(caller.namespace()));
+        reply.onNext(messages.acknowledged(caller.namespace(), session));
         isReplyQueued = !reply.isReady();
         if (!isReplyQueued) {
             reply.request(1);
@@ -151,7 +151,7 @@ final class KeepAliveService implements StreamObserver<HeartbeatRequest> {
                 completeNotFound(id, incarnationNumber);
                 return;
             }
-            reply.onNext(messages.acknowledged(caller.namespace()));
+            reply.onNext(messages.acknowledged(caller.namespace(), renewal.session()));
             if (isHalfClosed) {
                 onCompleted();
                 return;

@@ -7,6 +7,7 @@ import io.rollcall.server.access.admission.ReadCost;
 import io.rollcall.server.access.grpc.CurrentCall;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.base.config.LeaseSettings;
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.error.DeferredRefusal;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
@@ -125,9 +126,10 @@ public final class RegistryService {
                         quotas.of(namespace).registry(),
                         clock.instant(),
                         role,
-                        quotas.bootstrapPolicy(namespace)),
+                        quotas.bootstrapPolicy(namespace),
+                        request.getIncarnation() == 0 ? settings.legacyTiming(namespace) : settings.timing(namespace)),
                 RegisterNode.Registration::isIncarnationOnly);
-        CompletableFuture<RegisterNode.Registration> registered = registry.of(namespace)
+        CompletableFuture<Renewed> registered = registry.of(namespace)
                 .submit(CurrentCall.identity(), command)
                 .whenComplete((registration, failure) -> {
                     if (failure instanceof RefusedException e && e.refusal() == Refusal.EPOCH_UNKNOWN) {
@@ -136,10 +138,9 @@ public final class RegistryService {
                 })
                 // Renew the lease explicitly: a repeated registration counts as a heartbeat even if it changes nothing.
                 .thenCompose(registration -> renewer.renewAsOwner(namespace, id, request.getIncarnation())
-                        .thenApply(renewal -> requireLive(registration, renewal.isPresent())));
+                        .thenApply(renewal -> requireLive(registration, renewal)));
         ReadCost cost = ReadCost.current();
-        Function<RegisterNode.Registration, EncodedReply> toReply =
-                registration -> registrationReply(namespace, registration, limit, cost);
+        Function<Renewed, EncodedReply> toReply = renewed -> registrationReply(namespace, renewed, limit, cost);
         if (limit == 0 || (registered.isDone() && isSmall(registry.of(namespace).state()))) {
             Replies.send(reply, registered, toReply);
         } else {
@@ -153,16 +154,21 @@ public final class RegistryService {
      * Refuses a repeated registration if the node's session expired, was replaced or was removed while the call was in
      * progress.
      */
-    private static RegisterNode.Registration requireLive(RegisterNode.Registration registration, boolean isLeaseValid) {
-        if (!isLeaseValid && !registration.isNew()) {
+    private static Renewed requireLive(RegisterNode.Registration registration, Optional<LeaseRenewer.Renewal> renewal) {
+        if (renewal.isEmpty() && !registration.isNew()) {
             throw Refusal.SESSION_ENDED.because(
                     "incarnation: this session ended during the call; register with a new incarnation");
         }
-        return registration;
+        return new Renewed(
+                registration,
+                renewal.map(it -> it.session().announcedTiming())
+                        .orElse(registration.node().timing()));
     }
 
-    private EncodedReply registrationReply(
-            NamespaceName namespace, RegisterNode.Registration registration, long limit, ReadCost cost) {
+    private record Renewed(RegisterNode.Registration registration, LeaseTiming timing) {}
+
+    private EncodedReply registrationReply(NamespaceName namespace, Renewed renewed, long limit, ReadCost cost) {
+        RegisterNode.Registration registration = renewed.registration();
         NamespaceState state = registration.state();
         int id = registration.node().id().value();
         NodeQuery.Result others = NodeQuery.liveExcept(id).find(state, NodeId.NONE, limit);
@@ -172,8 +178,8 @@ public final class RegistryService {
                 .setNodeId(id)
                 .setIsBootstrap(registration.isBootstrapNode())
                 .setMessage(registration.isBootstrapNode() ? "bootstrap the cluster" : "join the cluster")
-                .setHeartbeatIntervalMs(settings.heartbeatInterval().toMillis())
-                .setNodeTimeoutMs(settings.nodeTimeout().toMillis());
+                .setHeartbeatIntervalMs(renewed.timing().intervalMillis())
+                .setNodeTimeoutMs(renewed.timing().timeoutMillis());
         messages.leader(namespace, state).ifPresent(response::setLeader);
         return EncodedReply.of(
                 response.build(), lists.entries(RegisterNodeResponse.NODES_FIELD_NUMBER, namespace, others));

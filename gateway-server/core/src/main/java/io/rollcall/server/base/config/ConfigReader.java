@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigReader {
     private static final String NAMESPACES = "namespaces";
     private static final String QUOTAS = "quotas";
+    private static final List<Setting<?>> TIMING = List.of(Setting.HEARTBEAT_INTERVAL, Setting.NODE_TIMEOUT);
 
     private final ConfigFile file;
     private final Map<String, String> options;
@@ -109,9 +110,10 @@ public final class ConfigReader {
     /** Checks the rules that a single setting's parser does not enforce, such as constraints between two settings. */
     private void checkConstraints() {
         checkIfParsed(Setting.HEARTBEAT_INTERVAL, Setting.NODE_TIMEOUT, (interval, timeout) -> {
-            if (timeout.compareTo(interval) <= 0) {
-                problems.add("node-timeout: " + Durations.format(timeout)
-                        + " (expected: more than heartbeat-interval, which is " + Durations.format(interval) + ")");
+            try {
+                LeaseTiming.of(interval, timeout);
+            } catch (IllegalArgumentException e) {
+                problems.add(String.valueOf(e.getMessage()));
             }
         });
         checkIfParsed(Setting.CONSOLE_ADMIN_PASSWORD, Setting.DATA_DIR, (password, dataDir) -> {
@@ -266,6 +268,7 @@ public final class ConfigReader {
         ConfigSection keys = new ConfigSection(tree, NAMESPACES + "." + name + ".", file.directory(), problems);
         // Read these keys so that they are not reported as unknown. They are parsed later, in namespaceSettings().
         keys.get(QUOTAS);
+        TIMING.forEach(setting -> keys.get(setting.name()));
         keys.get(Setting.BOOTSTRAP_POLICY.name());
         try {
             return new NamespaceReader(keys).read(name);
@@ -293,9 +296,30 @@ public final class ConfigReader {
             for (Setting<?> quota : Setting.quotas()) {
                 values = withOverride(values, quota, quota.quotaKey(), overrides, keyPrefix);
             }
-            found.put(namespace.name(), values);
+            found.put(
+                    namespace.name(),
+                    timing(section, sectionPrefix).map(values::with).orElse(values));
         }
         return found;
+    }
+
+    /** A section without timing inherits none from the file, because the gateway-wide values need a restart. */
+    private Optional<LeaseTiming> timing(JsonNode section, String keyPrefix) {
+        if (TIMING.stream().noneMatch(setting -> section.has(setting.name()))
+                || !values.keySet().containsAll(TIMING)) {
+            return Optional.empty();
+        }
+        Settings own = Settings.of(values);
+        for (Setting<?> setting : TIMING) {
+            own = withOverride(own, setting, setting.name(), section, keyPrefix);
+        }
+        try {
+            return Optional.of(
+                    LeaseTiming.forNamespace(own.get(Setting.HEARTBEAT_INTERVAL), own.get(Setting.NODE_TIMEOUT)));
+        } catch (IllegalArgumentException e) {
+            problems.add(keyPrefix + e.getMessage());
+            return Optional.empty();
+        }
     }
 
     private Settings withOverride(

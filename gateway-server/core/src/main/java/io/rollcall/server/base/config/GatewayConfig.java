@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * The complete configuration of a gateway.
  *
  * @param settings the gateway-wide settings
- * @param namespaceSettings the quotas and the bootstrap policy of each namespace in the configuration file
+ * @param namespaceSettings the quotas, bootstrap policy and lease timing of each namespace in the configuration file
  */
 public record GatewayConfig(
         Settings settings, List<NamespaceConfig> namespaces, Map<NamespaceName, Settings> namespaceSettings) {
@@ -109,6 +109,7 @@ public record GatewayConfig(
                 common.put(setting.name(), reloaded.hash(values -> values.get(setting)));
             }
         }
+        common.put("namespace timeouts", reloaded.hash(Settings::leaseTiming));
         common.put("namespace names", reloaded.hash(values -> ""));
         return common;
     }

@@ -1,19 +1,33 @@
 package io.rollcall.server.base.config;
 
+import io.rollcall.server.base.identity.NamespaceName;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
- * The timing of heartbeats and leases, which is the same for all namespaces.
+ * The settings of heartbeats and leases. Thread-safe.
  *
- * @param heartbeatInterval how often nodes are asked to send a heartbeat
- * @param nodeTimeout the time without heartbeats after which a node's lease expires
- * @param suspectAfter the time without heartbeats after which a node is suspected
+ * @param defaults the gateway-wide timing
+ * @param overrides returns the current timing of a namespace that has its own; must not block
+ * @param suspectAfter the time without heartbeats after which a node with the default interval is suspected. For other
+ *     nodes, it is scaled in proportion to their interval
  * @param streamGrace the time after a broken heartbeat stream within which a node must reconnect to avoid suspicion
  * @param failedRetention how long a failed node stays in the node list
  */
 public record LeaseSettings(
-        Duration heartbeatInterval,
-        Duration nodeTimeout,
+        LeaseTiming defaults,
+        Function<NamespaceName, Optional<LeaseTiming>> overrides,
         Duration suspectAfter,
         Duration streamGrace,
-        Duration failedRetention) {}
+        Duration failedRetention) {
+    /** Returns the namespace's current timing. A session may still have an earlier one. */
+    public LeaseTiming timing(NamespaceName namespace) {
+        return overrides.apply(namespace).orElse(defaults);
+    }
+
+    /** A legacy client cannot learn the interval, so its timing is never shorter than the gateway-wide one. */
+    public LeaseTiming legacyTiming(NamespaceName namespace) {
+        return timing(namespace).max(defaults);
+    }
+}

@@ -239,16 +239,16 @@ public final class Setting<T> {
                     "30s",
                     "20ms",
                     "1h",
-                    "Interval at which nodes are instructed to send heartbeats.")
+                    "Interval at which nodes are instructed to send heartbeats. A namespace can override it.")
             .clusterWide();
     public static final Setting<Duration> NODE_TIMEOUT = duration(
                     "node-timeout",
                     ReloadMode.AT_START,
                     "300s",
                     "100ms",
-                    "1d",
+                    Durations.format(LeaseTiming.MAX_TIMEOUT),
                     "Time without a heartbeat after which a node's lease expires and the node is marked as failed."
-                            + " Must be longer than heartbeat-interval.")
+                            + " Must be longer than heartbeat-interval. A namespace can override it.")
             .clusterWide();
     /** If the value is empty, a node is marked as suspected after 2.5 heartbeat intervals. */
     public static final Setting<Optional<Duration>> SUSPECT_AFTER = new Setting<Optional<Duration>>(
@@ -258,7 +258,7 @@ public final class Setting<T> {
                     (text, directory) ->
                             text.isEmpty() ? Optional.empty() : Optional.of(Durations.parse(withSeconds(text))),
                     "Time without a heartbeat after which a node is marked as suspected. Must not exceed node-timeout."
-                            + " Defaults to 2.5 times heartbeat-interval.",
+                            + " Defaults to 2.5 times heartbeat-interval. Scales with a namespace's own interval.",
                     "DURATION")
             .clusterWide();
 

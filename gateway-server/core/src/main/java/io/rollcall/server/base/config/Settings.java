@@ -1,10 +1,13 @@
 package io.rollcall.server.base.config;
 
+import io.rollcall.server.base.identity.NamespaceName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -55,18 +58,31 @@ public final class Settings {
         return with(setting, setting.parse(text, Path.of("")));
     }
 
-    /** Returns the timing of heartbeats and leases. */
-    public LeaseSettings leases() {
+    /** Returns empty for the settings of a namespace that uses the gateway-wide timing. */
+    public Optional<LeaseTiming> leaseTiming() {
+        return values[Setting.NODE_TIMEOUT.index()] == null
+                ? Optional.empty()
+                : Optional.of(LeaseTiming.of(get(Setting.HEARTBEAT_INTERVAL), get(Setting.NODE_TIMEOUT)));
+    }
+
+    /** Returns a namespace's settings with its own timing, which {@link LeaseTiming#forNamespace} validates. */
+    public Settings with(LeaseTiming timing) {
+        return with(Setting.HEARTBEAT_INTERVAL, timing.heartbeatInterval())
+                .with(Setting.NODE_TIMEOUT, timing.nodeTimeout());
+    }
+
+    /** Combines the gateway-wide lease settings with the {@link LeaseSettings#overrides} of the namespaces. */
+    public LeaseSettings leases(Function<NamespaceName, Optional<LeaseTiming>> overrides) {
         Duration interval = get(Setting.HEARTBEAT_INTERVAL);
         return new LeaseSettings(
-                interval,
-                get(Setting.NODE_TIMEOUT),
+                leaseTiming().orElseThrow(),
+                overrides,
                 get(Setting.SUSPECT_AFTER).orElse(interval.multipliedBy(5).dividedBy(2)),
                 get(Setting.STREAM_GRACE),
                 get(Setting.FAILED_RETENTION));
     }
 
-    /** Returns a copy that contains only the settings that a namespace can override. */
+    /** Returns a copy that contains only the settings that a namespace inherits on a reload. */
     Settings perNamespace() {
         @Nullable Object[] filtered = values.clone();
         for (Setting<?> setting : Setting.all()) {

@@ -11,6 +11,7 @@ import io.rollcall.peer.HeartbeatOutcome.Outcome;
 import io.rollcall.peer.HeartbeatOutcomes;
 import io.rollcall.peer.NamespaceHeartbeatAges;
 import io.rollcall.peer.PeerServiceGrpc.PeerServiceImplBase;
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.error.Replies;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -44,20 +45,15 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
     private final Registry registry;
     private final Leases leases;
     private final LeaseRenewer renewer;
-    private final Duration healthyHeartbeatAge;
     private final Executor workers;
 
     /**
-     * @param healthyHeartbeatAge the longest time since the last heartbeat for which a node counts as healthy; only
-     *     nodes that exceed this limit are reported to peer gateways
-     * @param workers the executor that scans all leases to build that report, which can take several milliseconds
+     * @param workers the executor that scans all leases for late heartbeats, which can take several milliseconds
      */
-    public ForwardedHeartbeatService(
-            Registry registry, Leases leases, LeaseRenewer renewer, Duration healthyHeartbeatAge, Executor workers) {
+    public ForwardedHeartbeatService(Registry registry, Leases leases, LeaseRenewer renewer, Executor workers) {
         this.registry = registry;
         this.leases = leases;
         this.renewer = renewer;
-        this.healthyHeartbeatAge = healthyHeartbeatAge;
         this.workers = workers;
     }
 
@@ -132,7 +128,7 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
 
     private HeartbeatAgesReply heartbeatAges() {
         HeartbeatAgesReply.Builder reply = HeartbeatAgesReply.newBuilder();
-        leases.heartbeatAgesAbove(healthyHeartbeatAge, MAX_REPORTED_NODES).forEach((namespace, ages) -> {
+        leases.lateHeartbeatAges(MAX_REPORTED_NODES).forEach((namespace, ages) -> {
             NamespaceHeartbeatAges.Builder report = reply.addNamespacesBuilder().setNamespace(namespace.value());
             ages.forEach((node, age) -> report.addNodeIds(node.value()).addSeconds((int) age.toSeconds()));
         });
@@ -154,9 +150,8 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
     private CompletableFuture<HeartbeatOutcome> renew(ForwardedHeartbeat heartbeat) {
         NamespaceName namespace = new NamespaceName(heartbeat.getNamespace());
         return renewer.renewAsOwner(namespace, NodeId.of(heartbeat.getNodeId()), heartbeat.getIncarnation())
-                .thenApply(renewal -> HeartbeatOutcome.newBuilder()
-                        .setOutcome(renewal.isPresent() ? Outcome.OUTCOME_ACCEPTED : Outcome.OUTCOME_NOT_FOUND)
-                        .setReceivedAt(renewal.isPresent() ? renewal.get().at() : 0)
+                .thenApply(renewal -> renewal.map(ForwardedHeartbeatService::accepted)
+                        .orElseGet(() -> HeartbeatOutcome.newBuilder().setOutcome(Outcome.OUTCOME_NOT_FOUND))
                         .setRevision(registry.find(namespace)
                                 .map(NamespaceRegistry::state)
                                 .map(state -> state.revision())
@@ -166,5 +161,14 @@ public final class ForwardedHeartbeatService extends PeerServiceImplBase {
                     return HeartbeatOutcome.newBuilder();
                 })
                 .thenApply(outcome -> outcome.setNumber(heartbeat.getNumber()).build());
+    }
+
+    private static HeartbeatOutcome.Builder accepted(LeaseRenewer.Renewal renewal) {
+        LeaseTiming timing = renewal.session().announcedTiming();
+        return HeartbeatOutcome.newBuilder()
+                .setOutcome(Outcome.OUTCOME_ACCEPTED)
+                .setReceivedAt(renewal.at())
+                .setHeartbeatIntervalMs(timing.intervalMillis())
+                .setNodeTimeoutMs(timing.timeoutMillis());
     }
 }

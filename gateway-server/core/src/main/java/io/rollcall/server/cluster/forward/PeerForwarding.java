@@ -50,7 +50,6 @@ public final class PeerForwarding implements Forwarding {
     private final Registry registry;
     private final Leases leases;
     private final SharedExecutors threads;
-    private final Duration healthyHeartbeatAge;
     private final NoOwnerRetry noOwnerRetry;
     private final PeerStatistics statistics;
 
@@ -70,7 +69,6 @@ public final class PeerForwarding implements Forwarding {
         this.leases = leases;
         this.threads = threads;
         this.statistics = new PeerStatistics(network.links());
-        this.healthyHeartbeatAge = config.get(Setting.HEARTBEAT_INTERVAL).multipliedBy(2);
         this.noOwnerRetry = NoOwnerRetry.of(
                 config.get(Setting.CLUSTER_LEASE_TTL).plus(FAILOVER_MARGIN), ticker, threads.timers, threads.lists);
     }
@@ -127,8 +125,7 @@ public final class PeerForwarding implements Forwarding {
                 interceptors,
                 List.of(
                         writes,
-                        new ForwardedHeartbeatService(registry, leases, renewer, healthyHeartbeatAge, threads.lists)
-                                .bindService(),
+                        new ForwardedHeartbeatService(registry, leases, renewer, threads.lists).bindService(),
                         interceptActions.apply(new ForwardedActionService(actions).bindService()),
                         replicas.bindService()));
         threads.repeat(this::checkPeers, PEER_CHECK_INTERVAL);

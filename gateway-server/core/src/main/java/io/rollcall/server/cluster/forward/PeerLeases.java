@@ -1,6 +1,7 @@
 package io.rollcall.server.cluster.forward;
 
 import io.rollcall.peer.HeartbeatOutcome;
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -61,12 +62,14 @@ final class PeerLeases implements RemoteLeases {
                 .thenCompose(outcome -> switch (outcome.getOutcome()) {
                     case OUTCOME_ACCEPTED ->
                         awaitLocalRevision(namespace, outcome)
-                                .thenApply(caughtUp -> Optional.of((beat, now) -> {
-                                    if (isServing.getAsBoolean()) {
-                                        heartbeats.reportBrokenStream(
-                                                namespace, node, incarnationNumber, outcome.getReceivedAt());
-                                    }
-                                }));
+                                .thenApply(caughtUp -> Optional.of(new RemoteSession(
+                                        new LeaseTiming(outcome.getHeartbeatIntervalMs(), outcome.getNodeTimeoutMs()),
+                                        () -> {
+                                            if (isServing.getAsBoolean()) {
+                                                heartbeats.reportBrokenStream(
+                                                        namespace, node, incarnationNumber, outcome.getReceivedAt());
+                                            }
+                                        })));
                     case OUTCOME_NOT_FOUND ->
                         awaitLocalRevision(namespace, outcome).thenApply(caughtUp -> Optional.empty());
                     default -> CompletableFuture.failedFuture(NamespaceRegistry.notOwner());
@@ -80,5 +83,12 @@ final class PeerLeases implements RemoteLeases {
     private CompletableFuture<?> awaitLocalRevision(NamespaceName namespace, HeartbeatOutcome outcome) {
         CompletableFuture<?> caughtUp = registry.of(namespace).barrier().catchUp(outcome.getRevision());
         return caughtUp.isDone() ? caughtUp : caughtUp.thenRunAsync(() -> {}, deferredExecutor);
+    }
+
+    private record RemoteSession(LeaseTiming announcedTiming, Runnable onBrokenStream) implements RenewableSession {
+        @Override
+        public void recordBrokenStream(long lastHeartbeat, long now) {
+            onBrokenStream.run();
+        }
     }
 }

@@ -17,6 +17,7 @@ final class DuplicateEvidence {
     private String address;
     private String previousAddress;
     private long changedAt;
+    private long window;
     /**
      * Whether the latest replacement of the node's session by a new registration has already been counted as evidence.
      * This flag prevents one replacement from being counted twice.
@@ -34,8 +35,10 @@ final class DuplicateEvidence {
      * as evidence that two processes use the node's id.
      *
      * @param ended how the previous session ended, or empty if this change did not end a session
+     * @param newWindow the time within which evidence is counted from now on
      */
-    void recordChange(String newAddress, Optional<SessionEnd.Reason> ended, long now) {
+    void recordChange(String newAddress, Optional<SessionEnd.Reason> ended, long newWindow, long now) {
+        window = newWindow;
         changedAt = now;
         if (ended.filter(SessionEnd.Reason.REPLACED::equals).isPresent()) {
             isReplacementCounted = false;
@@ -68,7 +71,7 @@ final class DuplicateEvidence {
         evidence.addLast(now);
     }
 
-    boolean isDuplicate(long now, long window) {
+    boolean isDuplicate(long now) {
         return evidence.size() == DuplicateNodeDetector.EVIDENCE_THRESHOLD
                 && evidence.getLast() - evidence.getFirst() <= window
                 && now - evidence.getLast() <= window;
@@ -78,7 +81,7 @@ final class DuplicateEvidence {
      * Returns whether this object can be discarded, because the node's last change and all evidence are more than
      * {@code window} nanoseconds old.
      */
-    boolean isExpired(long now, long window) {
+    boolean isExpired(long now) {
         return now - changedAt > window && (evidence.isEmpty() || now - evidence.getLast() > window);
     }
 

@@ -8,6 +8,7 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.RegistryListener;
 import io.rollcall.server.registry.SessionEnd;
 import java.time.Duration;
@@ -50,15 +51,15 @@ public final class DuplicateNodeDetector implements RegistryListener {
 
     private final Alarms alarms;
     private final Ticker ticker;
-    private final long window;
     private final Map<NamespaceName, TrackedNodes> namespaces = new ConcurrentHashMap<>();
 
-    /** @param heartbeatInterval the heartbeat interval that the gateway advertises to nodes */
-    public DuplicateNodeDetector(Alarms alarms, Duration heartbeatInterval, Ticker ticker) {
+    public DuplicateNodeDetector(Alarms alarms, Ticker ticker) {
         this.alarms = alarms;
         this.ticker = ticker;
-        Duration heartbeatSpan = heartbeatInterval.multipliedBy(HEARTBEATS_PER_WINDOW);
-        this.window = (heartbeatSpan.compareTo(MIN_WINDOW) > 0 ? heartbeatSpan : MIN_WINDOW).toNanos();
+    }
+
+    private static long window(Node node) {
+        return Math.max(node.timing().heartbeatInterval().toNanos() * HEARTBEATS_PER_WINDOW, MIN_WINDOW.toNanos());
     }
 
     /** The recently changed nodes of one namespace, least recently changed first. */
@@ -90,7 +91,8 @@ public final class DuplicateNodeDetector implements RegistryListener {
                 if (entry.change() instanceof Change.NodeChanged changed) {
                     String address = changed.node().details().address();
                     nodes.computeIfAbsent(changed.node().id(), id -> new DuplicateEvidence(address, now))
-                            .recordChange(address, changed.ended().map(SessionEnd::reason), now);
+                            .recordChange(
+                                    address, changed.ended().map(SessionEnd::reason), window(changed.node()), now);
                 }
             }
         }
@@ -118,9 +120,9 @@ public final class DuplicateNodeDetector implements RegistryListener {
         long now = ticker.read();
         Map<Integer, String> duplicates = new TreeMap<>();
         synchronized (nodes) {
-            nodes.values().removeIf(evidence -> evidence.isExpired(now, window));
+            nodes.values().removeIf(evidence -> evidence.isExpired(now));
             nodes.forEach((id, evidence) -> {
-                if (evidence.isDuplicate(now, window)) {
+                if (evidence.isDuplicate(now)) {
                     duplicates.put(id.value(), id.value() + " (" + evidence.addresses() + ")");
                 }
             });

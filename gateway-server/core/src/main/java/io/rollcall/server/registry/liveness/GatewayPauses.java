@@ -1,8 +1,10 @@
 package io.rollcall.server.registry.liveness;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.collect.Lists;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -45,8 +47,12 @@ final class GatewayPauses {
         this.log = new Log(ticker.read(), List.of());
     }
 
-    /** An interval during which the gateway was not running. Both times are nanoseconds on the monotonic clock. */
-    private record Pause(long start, long end) {}
+    /**
+     * An interval during which the gateway was not running. Both times are nanoseconds on the monotonic clock.
+     *
+     * @param total the combined length of this pause and all earlier ones
+     */
+    private record Pause(long start, long end, long total) {}
 
     /** @param pauses the recorded pauses, oldest first; they do not overlap */
     private record Log(long lastTick, List<Pause> pauses) {}
@@ -60,14 +66,13 @@ final class GatewayPauses {
         long now = ticker.read();
         Log before = log;
         List<Pause> pauses = before.pauses();
-        boolean wasPaused = isLate(before, now);
-        if (wasPaused || !pauses.isEmpty()) {
-            List<Pause> kept = new ArrayList<>(pauses);
-            if (wasPaused) {
-                kept.add(new Pause(before.lastTick() + period, now));
-            }
-            kept.removeIf(pause -> since(before, pause.end(), now) > retention);
-            pauses = List.copyOf(kept);
+        while (!pauses.isEmpty() && since(before, pauses.get(0).end(), now) > retention) {
+            pauses = pauses.subList(1, pauses.size());
+        }
+        if (isLate(before, now)) {
+            long start = before.lastTick() + period;
+            pauses = new ArrayList<>(pauses);
+            pauses.add(new Pause(start, now, total(pauses) + now - start));
         }
         log = new Log(now, pauses);
     }
@@ -85,14 +90,19 @@ final class GatewayPauses {
     private long since(Log snapshot, long then, long now) {
         long age = now - then;
         long paused = isLate(snapshot, now) ? overlap(age, now - (snapshot.lastTick() + period), 0) : 0;
-        for (int i = snapshot.pauses().size() - 1; i >= 0; i--) {
-            Pause pause = snapshot.pauses().get(i);
-            if (now - pause.end() >= age) {
-                break; // this pause and all earlier ones ended before the interval began
-            }
-            paused += overlap(age, now - pause.start(), now - pause.end());
+        // A binary search keeps the old leases of a namespace with a long timeout from slowing down the shared sweep.
+        List<Pause> pauses = snapshot.pauses();
+        int found = Collections.binarySearch(Lists.transform(pauses, pause -> pause.end() - then), 0L);
+        int index = found < 0 ? -found - 1 : found;
+        if (index < pauses.size()) {
+            Pause first = pauses.get(index);
+            paused += overlap(age, now - first.start(), now - first.end()) + total(pauses) - first.total();
         }
         return Math.max(0, age - paused);
+    }
+
+    private static long total(List<Pause> pauses) {
+        return pauses.isEmpty() ? 0 : pauses.get(pauses.size() - 1).total();
     }
 
     private boolean isLate(Log snapshot, long now) {

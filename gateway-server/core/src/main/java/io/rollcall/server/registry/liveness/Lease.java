@@ -1,6 +1,7 @@
 package io.rollcall.server.registry.liveness;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.Session;
 import java.util.ArrayDeque;
@@ -66,6 +67,15 @@ final class Lease implements RenewableSession {
     private volatile long lastRenewal;
 
     private volatile long endedAt;
+
+    /** The committed timing, which the sweeper enforces. */
+    private volatile LeaseTiming timing;
+
+    /** The timing in acknowledgments, which is never longer than {@link #timing}. See {@link LeaseRules#adjust}. */
+    private volatile LeaseTiming announcedTiming;
+
+    /** Used only by the sweeper's thread. */
+    private long renewalBeforeAnnouncement;
     /**
      * A copy of the last renewal time, taken when the {@link LeaseSweeper} decided to mark the node as suspected. If
      * the current renewal time differs from this copy, a heartbeat has arrived since then. The lowest bit holds the
@@ -83,10 +93,13 @@ final class Lease implements RenewableSession {
     private @Nullable Deque<Waiter> waiters;
 
     /** @param now the initial renewal time, as a {@link Ticker} time */
-    Lease(Session session, long now) {
+    Lease(Session session, long now, LeaseTiming timing) {
+        this.timing = timing;
+        this.announcedTiming = timing;
         this.session = session;
         this.lastRenewal = now & ~STATE_MASK;
         this.suspectedRenewal = now & ~STATE_MASK;
+        this.renewalBeforeAnnouncement = now & ~STATE_MASK;
     }
 
     /** The result of a heartbeat. */
@@ -117,6 +130,28 @@ final class Lease implements RenewableSession {
 
     Session session() {
         return session;
+    }
+
+    LeaseTiming timing() {
+        return timing;
+    }
+
+    void setTiming(LeaseTiming committed) {
+        timing = committed;
+    }
+
+    @Override
+    public LeaseTiming announcedTiming() {
+        return announcedTiming;
+    }
+
+    /** Sets the announced timing, and returns the last renewal time that may have been acknowledged with another. */
+    long announce(LeaseTiming next) {
+        if (!next.equals(announcedTiming)) {
+            announcedTiming = next;
+            renewalBeforeAnnouncement = lastRenewal(); // A heartbeat accesses these two fields in the opposite order.
+        }
+        return renewalBeforeAnnouncement;
     }
 
     boolean hasEnded() {

@@ -1,12 +1,14 @@
 package io.rollcall.server.registry.liveness;
 
 import io.rollcall.server.base.config.LeaseSettings;
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.registry.LeaseVerdict;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.liveness.Lease.BrokenStream;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Determines whether a node should be marked as suspected, become active again, expire, or be forgotten (removed from
@@ -17,25 +19,16 @@ import java.util.Optional;
  */
 final class LeaseRules {
     private final GatewayPauses pauses;
-    private final long timeout;
-    private final long suspectAfter;
-    private final long suspicionThreshold;
+    private final double intervalsUntilSuspected;
     private final long streamGrace;
     private final long failedRetention;
-    private final long nearlyOverdueAfter;
 
     LeaseRules(LeaseSettings settings, GatewayPauses pauses) {
         this.pauses = pauses;
-        this.timeout = settings.nodeTimeout().toNanos();
-        this.suspectAfter = settings.suspectAfter().toNanos();
-        this.suspicionThreshold = Math.min(suspectAfter, timeout);
+        this.intervalsUntilSuspected = (double) settings.suspectAfter().toNanos()
+                / settings.defaults().heartbeatInterval().toNanos();
         this.streamGrace = settings.streamGrace().toNanos();
         this.failedRetention = settings.failedRetention().toNanos();
-        // Nodes that fail at the same time reach their timeouts within one heartbeat interval of each other. A mass
-        // failure must be detected before the first node expires, so count a node as unresponsive one interval before
-        // its timeout.
-        this.nearlyOverdueAfter =
-                Math.max(timeout - settings.heartbeatInterval().toNanos(), suspicionThreshold);
     }
 
     /**
@@ -49,7 +42,7 @@ final class LeaseRules {
         if (lease.hasEnded()) {
             return now - lease.endedAt() <= failedRetention;
         }
-        return now - lease.lastRenewal() <= suspicionThreshold
+        return now - lease.lastRenewal() <= suspicionThreshold(lease)
                 && lease.isRunning()
                 && !lease.isSuspected()
                 && lease.brokenStream() == null;
@@ -59,11 +52,15 @@ final class LeaseRules {
      * Returns whether the last heartbeat is older than the node timeout, but the lease has not started to expire yet.
      */
     boolean isOverdue(Lease lease) {
-        return lease.isRunning() && heartbeatAge(lease) > timeout;
+        return lease.isRunning() && heartbeatAge(lease) > timeout(lease);
     }
 
     /** Returns whether a lease has exceeded the node timeout or will exceed it within one heartbeat interval. */
     boolean isNearlyOverdue(Lease lease) {
+        // Nodes that fail at the same time reach their timeouts within one heartbeat interval of each other. A mass
+        // failure must be detected before the first node expires, so count a node as unresponsive one interval before
+        // its timeout.
+        long nearlyOverdueAfter = Math.max(timeout(lease) - interval(lease), suspicionThreshold(lease));
         return !lease.hasEnded() && heartbeatAge(lease) > nearlyOverdueAfter;
     }
 
@@ -83,7 +80,7 @@ final class LeaseRules {
                     ? verdict(lease, Kind.FORGET)
                     : Optional.empty();
         }
-        if (lease.sealIf(renewedAt -> pauses.since(renewedAt) > timeout)) {
+        if (lease.sealIf(renewedAt -> pauses.since(renewedAt) > timeout(lease))) {
             return verdict(lease, Kind.EXPIRE);
         }
         return lease.isRunning() ? evaluateRunning(node, lease) : Optional.empty();
@@ -98,8 +95,8 @@ final class LeaseRules {
     }
 
     /** Returns whether the given time is at most one node timeout ago, excluding gateway pauses. */
-    boolean isWithinTimeout(long time) {
-        return pauses.since(time) <= timeout;
+    boolean isWithinTimeout(long time, LeaseTiming timing) {
+        return pauses.since(time) <= timing.nodeTimeout().toNanos();
     }
 
     /**
@@ -107,11 +104,44 @@ final class LeaseRules {
      * marked as suspected, but does not expire.
      */
     Optional<LeaseVerdict> evaluateAfterBacklog(Node node, Lease lease, long backlogAt) {
-        return pauses.since(backlogAt) > suspicionThreshold ? evaluatePostponed(node, lease) : Optional.empty();
+        return pauses.since(backlogAt) > suspicionThreshold(lease) ? evaluatePostponed(node, lease) : Optional.empty();
+    }
+
+    /**
+     * Moves a lease toward its namespace's timing, and returns the timing to commit now, if any. The stored
+     * timing always covers every acknowledged lease, so T1 holds if a restart or takeover interrupts these steps:
+     *
+     * <ul>
+     *   <li>A longer value is committed first, and announced afterward.
+     *   <li>A shorter value is announced first. It is committed once the node has sent another heartbeat, and the last
+     *       lease with the old value has run out. The node may rely on that lease if later replies were lost.
+     * </ul>
+     */
+    Optional<LeaseTiming> adjust(Lease lease, LeaseTiming wanted) {
+        LeaseTiming stored = lease.timing();
+        if (!lease.isRunning()
+                || (stored.equals(wanted) && lease.announcedTiming().equals(wanted))) {
+            return Optional.empty();
+        }
+        long oldRenewal = lease.announce(stored.min(wanted));
+        boolean canShorten = lease.lastRenewal() != oldRenewal && !isWithinTimeout(oldRenewal, stored);
+        return Optional.of(canShorten ? wanted : stored.max(wanted)).filter(next -> !next.equals(stored));
+    }
+
+    private static long interval(Lease lease) {
+        return TimeUnit.MILLISECONDS.toNanos(lease.timing().intervalMillis());
+    }
+
+    private static long timeout(Lease lease) {
+        return TimeUnit.MILLISECONDS.toNanos(lease.timing().timeoutMillis());
+    }
+
+    private long suspicionThreshold(Lease lease) {
+        return Math.min(Math.round(intervalsUntilSuspected * interval(lease)), timeout(lease));
     }
 
     private Optional<LeaseVerdict> evaluateRunning(Node node, Lease lease) {
-        boolean missedHeartbeats = heartbeatAge(lease) > suspectAfter;
+        boolean missedHeartbeats = heartbeatAge(lease) > suspicionThreshold(lease);
         if (node.status() == NodeStatus.ACTIVE) {
             return missedHeartbeats ? trySuspect(lease) : evaluateBrokenStream(lease);
         }
@@ -119,7 +149,7 @@ final class LeaseRules {
     }
 
     private Optional<LeaseVerdict> trySuspect(Lease lease) {
-        return lease.suspectIf(renewedAt -> pauses.since(renewedAt) > suspicionThreshold)
+        return lease.suspectIf(renewedAt -> pauses.since(renewedAt) > suspicionThreshold(lease))
                 ? verdict(lease, Kind.SUSPECT)
                 : Optional.empty();
     }

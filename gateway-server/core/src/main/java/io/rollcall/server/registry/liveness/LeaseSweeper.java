@@ -3,6 +3,7 @@ package io.rollcall.server.registry.liveness;
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.collect.Comparators;
 import io.rollcall.server.base.config.LeaseSettings;
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.base.threads.ThreadHeartbeat;
@@ -22,7 +23,7 @@ import java.util.function.Supplier;
  *
  * <p>A node is suspected when it misses heartbeats, or when its heartbeat stream closes and no heartbeat follows within
  * a grace period. The node becomes active again with its next heartbeat. The node's lease expires, and the node is
- * marked failed, when no heartbeat has arrived for longer than {@link LeaseSettings#nodeTimeout}, excluding the
+ * marked failed, when no heartbeat has arrived for longer than the session's node timeout, excluding the
  * gateway's own pauses ({@link GatewayPauses}). A failed node is removed from the node list after
  * {@link LeaseSettings#failedRetention}.
  *
@@ -55,7 +56,8 @@ public final class LeaseSweeper implements AutoCloseable {
         this.registry = registry;
         this.leases = leases;
         this.settings = settings;
-        this.pauses = new GatewayPauses(ticker, period(settings.nodeTimeout()), settings.nodeTimeout());
+        // All namespaces share the sweep period and the pauses, so neither depends on a namespace's timing.
+        this.pauses = new GatewayPauses(ticker, period(settings.defaults().nodeTimeout()), LeaseTiming.MAX_TIMEOUT);
         this.rules = new LeaseRules(settings, pauses);
         this.clock = clock;
     }
@@ -79,7 +81,7 @@ public final class LeaseSweeper implements AutoCloseable {
      */
     public void start(Supplier<CompletableFuture<?>> eventLoopsCaughtUp, BooleanSupplier hasHandshakeBacklog) {
         this.hasHandshakeBacklog = hasHandshakeBacklog;
-        long period = period(settings.nodeTimeout()).toNanos();
+        long period = period(settings.defaults().nodeTimeout()).toNanos();
         executor.scheduleWithFixedDelay(() -> sweepAfter(eventLoopsCaughtUp), period, period, TimeUnit.NANOSECONDS);
     }
 
@@ -134,7 +136,9 @@ public final class LeaseSweeper implements AutoCloseable {
     private NamespaceSweep sweepOf(NamespaceRegistry namespace) {
         return namespace
                 .runtime()
-                .get(NamespaceSweep.class, () -> new NamespaceSweep(namespace, leases, rules, clock, () -> isClosed));
+                .get(
+                        NamespaceSweep.class,
+                        () -> new NamespaceSweep(namespace, leases, settings, rules, clock, () -> isClosed));
     }
 
     /**
@@ -145,11 +149,10 @@ public final class LeaseSweeper implements AutoCloseable {
     public boolean hasCompleteNodeList(NamespaceName namespace) {
         Long promotedAt = leases.promotedAt(namespace);
         return promotedAt != null
-                && !rules.isWithinTimeout(promotedAt)
                 && registry.find(namespace)
                         .map(this::sweepOf)
-                        .map(NamespaceSweep::recentBacklog)
-                        .isEmpty();
+                        .filter(sweep -> !sweep.mayNodesBeReconnecting(promotedAt))
+                        .isPresent();
     }
 
     /**

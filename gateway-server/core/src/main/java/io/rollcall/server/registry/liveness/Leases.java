@@ -113,10 +113,11 @@ public final class Leases implements RegistryListener {
     private static void update(Map<NodeId, Lease> leases, Node node, long renewedAt, long now) {
         Lease lease = leases.get(node.id());
         if (lease == null || !lease.session().equals(node.session())) {
-            Lease fresh = new Lease(node.session(), renewedAt);
+            Lease fresh = new Lease(node.session(), renewedAt, node.timing());
             Optional.ofNullable(leases.put(node.id(), fresh)).ifPresent(replaced -> replaced.end(now));
             lease = fresh;
         }
+        lease.setTiming(node.timing());
         lease.setSuspected(node.status() == NodeStatus.SUSPECTED);
         if (!node.isLive()) {
             lease.end(now);
@@ -191,17 +192,19 @@ public final class Leases implements RegistryListener {
     }
 
     /**
-     * Returns, for each namespace that this gateway owns, the heartbeat ages above {@code healthyAge} of at most
+     * Returns, for each namespace that this gateway owns, the heartbeat ages above two intervals of at most
      * {@code maxNodes} live nodes. Scans all leases, which can take several milliseconds.
      */
-    public Map<NamespaceName, Map<NodeId, Duration>> heartbeatAgesAbove(Duration healthyAge, int maxNodes) {
+    public Map<NamespaceName, Map<NodeId, Duration>> lateHeartbeatAges(int maxNodes) {
         Map<NamespaceName, Map<NodeId, Duration>> byNamespace = new HashMap<>();
         namespaces.forEach((namespace, owned) -> {
             Map<NodeId, Duration> ages = new HashMap<>();
             long now = ticker.read();
             owned.byNode().forEach((node, lease) -> {
                 long age = lease.heartbeatAge(now);
-                if (!lease.hasEnded() && age > healthyAge.toNanos() && ages.size() < maxNodes) {
+                if (!lease.hasEnded()
+                        && age > 2 * lease.timing().heartbeatInterval().toNanos()
+                        && ages.size() < maxNodes) {
                     ages.put(node, Duration.ofNanos(age));
                 }
             });

@@ -1,6 +1,10 @@
 package io.rollcall.server.registry.liveness;
 
+import io.rollcall.server.base.config.LeaseSettings;
+import io.rollcall.server.base.config.LeaseTiming;
+import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.ApplyLeaseVerdicts;
+import io.rollcall.server.registry.ChangeLeaseTimings;
 import io.rollcall.server.registry.LeaseVerdict;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
@@ -9,7 +13,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -29,8 +35,8 @@ import org.slf4j.LoggerFactory;
  *       less than 20% of the live nodes, are unresponsive.
  * </ul>
  *
- * <p>Sweeps run only on the sweeper thread. {@link #massFailure()} and {@link #recentBacklog()} may be called from
- * any thread.
+ * <p>Sweeps run only on the sweeper thread. {@link #massFailure()} and {@link #mayNodesBeReconnecting} may be called
+ * from any thread.
  */
 final class NamespaceSweep {
     private static final Logger log = LoggerFactory.getLogger(NamespaceSweep.class);
@@ -49,18 +55,30 @@ final class NamespaceSweep {
 
     private final NamespaceRegistry namespace;
     private final Leases leases;
+    private final LeaseSettings settings;
     private final LeaseRules rules;
     private final Clock clock;
     private final BooleanSupplier isClosed;
     private volatile @Nullable MassFailure massFailure;
     private volatile @Nullable Long backlogAt;
+
+    /** The timing with the longest timeout among the namespace and its live sessions, as of the last sweep. */
+    private volatile LeaseTiming longestTiming;
+
     private CompletableFuture<?> pendingCommit = CompletableFuture.completedFuture(null);
 
     /** @param isClosed whether the gateway is shutting down, in which case the remaining batches are not submitted */
     NamespaceSweep(
-            NamespaceRegistry namespace, Leases leases, LeaseRules rules, Clock clock, BooleanSupplier isClosed) {
+            NamespaceRegistry namespace,
+            Leases leases,
+            LeaseSettings settings,
+            LeaseRules rules,
+            Clock clock,
+            BooleanSupplier isClosed) {
         this.namespace = namespace;
         this.leases = leases;
+        this.settings = settings;
+        this.longestTiming = settings.timing(namespace.name());
         this.rules = rules;
         this.clock = clock;
         this.isClosed = isClosed;
@@ -109,16 +127,19 @@ final class NamespaceSweep {
         if (promotedAt == null || leases.now() - promotedAt > MAX_RECONNECT_TIME.toNanos()) {
             return;
         }
-        if (rules.isWithinTimeout(promotedAt) || recentBacklog() != null) {
+        if (mayNodesBeReconnecting(promotedAt)) {
             backlogAt = leases.now();
         }
     }
 
+    boolean mayNodesBeReconnecting(long promotedAt) {
+        return rules.isWithinTimeout(promotedAt, longestTiming) || recentBacklog() != null;
+    }
+
     /** Returns the monotonic time of the last recorded backlog, or null if that is over a node timeout ago. */
-    @Nullable
-    Long recentBacklog() {
+    private @Nullable Long recentBacklog() {
         Long last = backlogAt;
-        return last != null && rules.isWithinTimeout(last) ? last : null;
+        return last != null && rules.isWithinTimeout(last, longestTiming) ? last : null;
     }
 
     /** Checks every lease, and submits the resulting status changes to the registry without waiting for the commit. */
@@ -126,17 +147,45 @@ final class NamespaceSweep {
         if (!pendingCommit.isDone()) {
             return; // the previous sweep is still being committed, so do not add load to a slow store
         }
+        // A commit that has just failed may still take effect, so the stored timings are unknown until the next sweep.
+        Map<Session, LeaseTiming> timings = pendingCommit.isCompletedExceptionally() ? Map.of() : adjustTimings();
         List<Finding> findings = scan(namespace.state());
+        List<CompletableFuture<?>> commits = new ArrayList<>();
         if (!findings.isEmpty()) {
-            pendingCommit = commitInBatches(findings).whenComplete((settled, failure) -> {
-                if (failure != null) {
-                    log.atWarn()
-                            .addKeyValue("namespace", namespace.name())
-                            .setCause(failure)
-                            .log("{}: failed to commit lease changes; the next sweep will retry", namespace.name());
-                }
-            });
+            commits.add(commitInBatches(findings));
         }
+        if (!timings.isEmpty()) {
+            commits.add(namespace.submit(new ChangeLeaseTimings(timings)));
+        }
+        pendingCommit = CompletableFuture.allOf(commits.toArray(CompletableFuture<?>[]::new))
+                .whenComplete((settled, failure) -> {
+                    if (failure != null) {
+                        log.atWarn()
+                                .addKeyValue("namespace", namespace.name())
+                                .setCause(failure)
+                                .log("{}: failed to commit lease changes; the next sweep will retry", namespace.name());
+                    }
+                });
+    }
+
+    /** Returns at most one batch of timings to commit, so that changing a setting cannot flood the shared store. */
+    private Map<Session, LeaseTiming> adjustTimings() {
+        Map<Session, LeaseTiming> due = new LinkedHashMap<>();
+        LeaseTiming wanted = settings.timing(namespace.name());
+        LeaseTiming legacy = settings.legacyTiming(namespace.name());
+        LeaseTiming longest = wanted;
+        for (Lease lease : leases.all(namespace.name())) {
+            Optional<LeaseTiming> next =
+                    rules.adjust(lease, lease.session().incarnation().implicit() ? legacy : wanted);
+            if (next.isPresent() && due.size() < MAX_BATCH_SIZE) {
+                due.put(lease.session(), next.get());
+            }
+            if (!lease.hasEnded() && lease.timing().timeoutMillis() > longest.timeoutMillis()) {
+                longest = lease.timing();
+            }
+        }
+        longestTiming = longest;
+        return due;
     }
 
     /**
@@ -196,7 +245,10 @@ final class NamespaceSweep {
                 continue;
             }
             unresponsive += node.isLive() && rules.isNearlyOverdue(lease) ? 1 : 0;
-            if (node.isLive() && recentBacklog != null && lease.awaitsFirstHeartbeat()) {
+            if (node.isLive()
+                    && recentBacklog != null
+                    && lease.awaitsFirstHeartbeat()
+                    && rules.isWithinTimeout(recentBacklog, lease.timing())) {
                 rules.evaluateAfterBacklog(node, lease, recentBacklog)
                         .ifPresent(verdict -> findings.add(new Finding(verdict, lease)));
             } else if (node.isLive() && rules.isOverdue(lease)) {

@@ -1,12 +1,16 @@
 package io.rollcall.server.registry.liveness;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.base.config.LeaseTiming;
 
 /**
  * A node session that a heartbeat stream keeps alive. The session's lease is held by the gateway that owns the
  * namespace, which may be this gateway or another one. Thread-safe.
  */
 public interface RenewableSession {
+    /** Returns the timing to send to the node. Call this method only after the renewal that is acknowledged (T1). */
+    LeaseTiming announcedTiming();
+
     /**
      * Records that the heartbeat stream closed while the session was still registered.
      *

@@ -25,7 +25,7 @@ import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.GatewayConfig;
-import io.rollcall.server.base.config.LeaseSettings;
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -91,11 +91,9 @@ class NodeCredentialMonitorTest {
         connections =
                 new Connections(policies, namespace -> 100, trust, tokens, listener, Freshness.ALWAYS_CURRENT, clock);
         authenticator = new Authenticator(trust, connections, tokens, listener);
-        Duration minute = Duration.ofMinutes(1);
-        LeaseSettings leases =
-                new LeaseSettings(Duration.ofSeconds(5), minute, Duration.ofSeconds(15), Duration.ofSeconds(2), minute);
+        registry.values().forEach(namespace -> namespace.timing = new LeaseTiming(5_000, 60_000));
         monitor = new NodeCredentialMonitor(
-                connections, refusals, leases, alarms, audited::add, clock, () -> clock.millis() * 1_000_000);
+                connections, refusals, alarms, audited::add, clock, () -> clock.millis() * 1_000_000);
         registry.forEach((name, namespace) -> monitor.begin(name, namespace.state(), List.of()));
         registry.forEach((name, namespace) -> refusals.begin(name, namespace.state(), List.of()));
         log.start();

@@ -42,7 +42,7 @@ class HeartbeatServiceTest {
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
     private final Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
-    private final DuplicateNodeDetector duplicates = new DuplicateNodeDetector(alarms, Duration.ofSeconds(30), ticker);
+    private final DuplicateNodeDetector duplicates = new DuplicateNodeDetector(alarms, ticker);
     private final List<Runnable> deferredTasks = new ArrayList<>();
     private final Client client = new Client();
     private Registry registry;

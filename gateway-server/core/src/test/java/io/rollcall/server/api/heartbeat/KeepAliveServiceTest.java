@@ -66,8 +66,7 @@ class KeepAliveServiceTest {
                         retry,
                         new HeartbeatMessages(
                                 registry,
-                                new DuplicateNodeDetector(
-                                        new Alarms(Clock.systemUTC(), namespace -> {}), Duration.ofSeconds(1), ticker)),
+                                new DuplicateNodeDetector(new Alarms(Clock.systemUTC(), namespace -> {}), ticker)),
                         freshness,
                         client,
                         deferredTasks::add)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.base.alarm.Alarm;
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.BootstrapPolicy;
@@ -45,7 +46,8 @@ class GetNodesTest {
                             Registrations.UNBOUNDED,
                             Instant.EPOCH,
                             NodeRole.MEMBER,
-                            BootstrapPolicy.ONCE))
+                            BootstrapPolicy.ONCE,
+                            TestSettings.TIMING))
                     .join();
         }
         alpha.applyVerdict(Kind.SUSPECT, 4);

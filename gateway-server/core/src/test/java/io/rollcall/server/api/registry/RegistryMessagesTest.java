@@ -3,6 +3,7 @@ package io.rollcall.server.api.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -133,7 +134,8 @@ class RegistryMessagesTest {
                 1,
                 Instant.ofEpochSecond(1_000, 500_000_000),
                 3,
-                NodeRole.MEMBER);
+                NodeRole.MEMBER,
+                TestSettings.TIMING);
         leases.promoted(ALPHA, alpha.state(), Ownership.PERMANENT);
         ticker.advance(Duration.ofSeconds(2));
         NodeInfo info = messages.node(ALPHA, node);

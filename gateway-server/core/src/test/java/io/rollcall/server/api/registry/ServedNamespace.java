@@ -42,6 +42,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -64,7 +65,7 @@ final class ServedNamespace implements AutoCloseable {
     final TestTicker ticker = new TestTicker();
     final Leases leases = new Leases(ticker);
     final LeaderClaims claims = new LeaderClaims();
-    final SplitDetector splits = new SplitDetector(SETTINGS.leases().heartbeatInterval(), ticker);
+    final SplitDetector splits = new SplitDetector(ticker);
     final Alarms alarms = new Alarms(Clock.systemUTC(), subject -> {});
     /** The number of node lists that were built on the list executor instead of the calling thread. */
     final AtomicInteger offloadedLists = new AtomicInteger();
@@ -85,7 +86,7 @@ final class ServedNamespace implements AutoCloseable {
                 registry,
                 leases,
                 TestLease.renewer(leases),
-                SETTINGS.leases(),
+                SETTINGS.leases(namespace -> Optional.empty()),
                 new NamespaceQuotas(Map.of(
                         ALPHA,
                         SETTINGS.with(Setting.QUOTA_NODES, Integer.MAX_VALUE)

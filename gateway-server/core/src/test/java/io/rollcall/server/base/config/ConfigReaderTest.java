@@ -263,6 +263,24 @@ class ConfigReaderTest {
                 .hasMessageContaining("when-empty");
     }
 
+    @Test
+    void aNamespace_canHaveItsOwnTiming_withinFixedBounds() throws IOException {
+        assertThat(timingOfAlpha("node-timeout: 100s\n")).isEmpty();
+        assertThat(timingOfAlpha("    node-timeout: 63s\n")).contains(new LeaseTiming(30_000, 63_000));
+        assertThat(timingOfAlpha("    heartbeat-interval: 1s\n")).contains(new LeaseTiming(1_000, 300_000));
+        assertThatThrownBy(() -> timingOfAlpha("    node-timeout: 62s\n"))
+                .hasMessageContaining("namespaces.alpha.node-timeout: 62s (expected: 63s to 1d)");
+        assertThatThrownBy(() -> timingOfAlpha("    heartbeat-interval: 999ms\n"))
+                .hasMessageContaining("namespaces.alpha.heartbeat-interval: 999ms (expected: 1s to 1h)");
+    }
+
+    private Optional<LeaseTiming> timingOfAlpha(String lines) throws IOException {
+        return read(MINIMAL + lines)
+                .namespaceSettings()
+                .get(new NamespaceName("alpha"))
+                .leaseTiming();
+    }
+
     private String policyOfAlpha(String lines) throws IOException {
         return read(MINIMAL + lines)
                 .namespaceSettings()

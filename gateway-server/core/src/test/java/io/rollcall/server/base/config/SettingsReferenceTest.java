@@ -80,8 +80,8 @@ class SettingsReferenceTest {
                 new ConfigSection(JsonNodeFactory.instance.objectNode(), "", Path.of(""), new ConfigErrors());
         assertThat(new NamespaceReader(section).read("alpha")).isEmpty();
         Set<String> keys = new HashSet<>(section.knownKeys());
-        // Add the "quotas" key explicitly, because it is read by ConfigReader and not by NamespaceReader.
-        keys.add("quotas");
+        // Add these keys explicitly, because they are read by ConfigReader and not by NamespaceReader.
+        keys.addAll(List.of("quotas", "heartbeat-interval", "node-timeout"));
         return keys;
     }
 

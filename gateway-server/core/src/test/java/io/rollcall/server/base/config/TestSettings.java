@@ -9,6 +9,9 @@ public final class TestSettings {
     /** The default values of all settings. Required settings have no default and are absent. */
     public static final Settings DEFAULTS = defaults();
 
+    /** The timing of the sessions that the test fixtures register. */
+    public static final LeaseTiming TIMING = new LeaseTiming(10_000, 60_000);
+
     private TestSettings() {}
 
     private static Settings defaults() {

@@ -477,11 +477,7 @@ final class ClusterSimulation {
                 digestsInFlight.forEach(reply -> ForwardedHeartbeatService.storeHeartbeatAges(reply, leases));
                 ManualCall<HeartbeatAgesReply, HeartbeatAgesReply> call = new ManualCall<>(reply -> reply);
                 owner().filter(owner -> owner != this).ifPresent(owner -> new ForwardedHeartbeatService(
-                                owner.registry.registry(),
-                                owner.leases,
-                                TestLease.renewer(owner.leases),
-                                GRACE,
-                                Runnable::run)
+                                owner.registry.registry(), owner.leases, TestLease.renewer(owner.leases), Runnable::run)
                         .heartbeatAges(HeartbeatAgesRequest.getDefaultInstance(), call));
                 digestsInFlight = call.responses;
                 registry.registry().of(ALPHA).state().nodes().values().forEach(this::requireRenewedByItsNode);
@@ -950,7 +946,13 @@ final class ClusterSimulation {
             long current = incarnation;
             if (!isRegistered) {
                 acknowledged.merge(new Session(node, current), 0L, Math::max);
-                pending = new PendingCall(change(edge, Registrations.command(node, current)), current, now);
+                pending = new PendingCall(
+                        change(
+                                edge,
+                                Registrations.command(
+                                        node, current, SETTINGS.leaseTiming().orElseThrow())),
+                        current,
+                        now);
             } else if (chance(0.1)) {
                 long before = elections.term();
                 // Pick a term close to the highest term accepted so far, so that some leader reports are stale or
@@ -959,7 +961,10 @@ final class ClusterSimulation {
                 pending = new PendingCall(
                         change(edge, Registrations.report(node, current, term)), current, now, term, before);
             } else if (chance(0.05)) {
-                change(edge, Registrations.command(node, current + 1));
+                change(
+                        edge,
+                        Registrations.command(
+                                node, current + 1, SETTINGS.leaseTiming().orElseThrow()));
                 incarnation++;
                 isRegistered = false;
             } else {
@@ -973,7 +978,10 @@ final class ClusterSimulation {
 
         CompletableFuture<?> registerAgain(Gateway.Process edge) {
             revokedUntil = 0;
-            return change(edge, Registrations.command(node, ++incarnation));
+            return change(
+                    edge,
+                    Registrations.command(
+                            node, ++incarnation, SETTINGS.leaseTiming().orElseThrow()));
         }
 
         private <R> CompletableFuture<R> change(Gateway.Process edge, Command<R> command) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -37,7 +38,7 @@ class DuplicateNodeDetectorTest {
     private final TestTicker ticker = new TestTicker();
     private final List<Optional<NamespaceName>> notifications = new ArrayList<>();
     private final Alarms alarms = new Alarms(Clock.systemUTC(), notifications::add);
-    private final DuplicateNodeDetector duplicates = new DuplicateNodeDetector(alarms, Duration.ofSeconds(30), ticker);
+    private final DuplicateNodeDetector duplicates = new DuplicateNodeDetector(alarms, ticker);
     private long incarnation = 1;
 
     private void register(int node, String host) {
@@ -49,7 +50,8 @@ class DuplicateNodeDetectorTest {
                 1,
                 AT,
                 incarnation,
-                NodeRole.MEMBER);
+                NodeRole.MEMBER,
+                new LeaseTiming(30_000, 300_000));
         SessionEnd displaced = new SessionEnd(new Incarnation(incarnation - 1, false), SessionEnd.Reason.REPLACED);
         duplicates.committed(
                 ALPHA,

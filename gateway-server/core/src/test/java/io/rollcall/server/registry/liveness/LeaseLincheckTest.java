@@ -1,5 +1,6 @@
 package io.rollcall.server.registry.liveness;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
@@ -26,7 +27,8 @@ import org.junit.jupiter.api.Test;
 public class LeaseLincheckTest {
     private static final int TIMEOUT = 4;
 
-    private final Lease lease = new Lease(new Session(NodeId.of(1), new Incarnation(11, false)), 0);
+    private final Lease lease =
+            new Lease(new Session(NodeId.of(1), new Incarnation(11, false)), 0, TestSettings.TIMING);
     private final Queue<CompletableFuture<Boolean>> pendingRenewals = new ConcurrentLinkedQueue<>();
 
     @Operation
@@ -94,7 +96,7 @@ public class LeaseLincheckTest {
     @Test
     void t4_theFirstHeartbeatOfARestoredLease_neverExposesTheOldRenewalTime() {
         Lincheck.runConcurrentTest(50, () -> {
-            Lease restored = new Lease(lease.session(), 0);
+            Lease restored = new Lease(lease.session(), 0, TestSettings.TIMING);
             restored.markRestored();
             new Thread(() -> restored.renew(nanos(9))).start();
             if (!restored.awaitsFirstHeartbeat() && restored.lastRenewal() == 0) {

@@ -3,8 +3,11 @@ package io.rollcall.server.registry.liveness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.rollcall.server.base.config.TestSettings;
+import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.SynchronousNamespace;
 import io.rollcall.server.registry.liveness.LeaseRenewer.Renewal;
@@ -24,7 +27,8 @@ class LeaseRenewerTest {
 
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
-    private final RenewableSession remoteSession = (lastHeartbeat, now) -> {};
+    private final RenewableSession remoteSession =
+            new Lease(new Session(NodeId.of(1), new Incarnation(11, false)), 0, TestSettings.TIMING);
     private final LeaseRenewer renewer = new LeaseRenewer(
             leases,
             (namespace, node, incarnation) -> CompletableFuture.completedFuture(Optional.of(remoteSession)),

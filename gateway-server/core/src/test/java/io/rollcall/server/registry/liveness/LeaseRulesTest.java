@@ -36,14 +36,14 @@ class LeaseRulesTest {
     private static final Session NODE_1 = new Session(NodeId.of(1), new Incarnation(11, false));
 
     private final TestTicker ticker = new TestTicker();
-    private Lease lease = new Lease(NODE_1, ticker.read());
+    private Lease lease = new Lease(NODE_1, ticker.read(), TestSettings.TIMING);
     /** The number of clock reads after which a heartbeat is injected, or 0 to inject none. */
     private int readsUntilHeartbeat;
 
     // GatewayPauses treats a late call to tick() as a gateway pause, and these tests never call tick(). A tick period
     // of one hour ensures that no pause is detected.
     private final GatewayPauses pauses = new GatewayPauses(this::nanos, Duration.ofHours(1), Duration.ofHours(1));
-    private final LeaseRules rules = new LeaseRules(SETTINGS.leases(), pauses);
+    private final LeaseRules rules = new LeaseRules(SETTINGS.leases(namespace -> Optional.empty()), pauses);
 
     @Test
     void aLease_isNearlyOverdue_oneHeartbeatIntervalBeforeItsTimeout() {
@@ -94,7 +94,7 @@ class LeaseRulesTest {
      * failed node, the lease expired that long ago.
      */
     private Lease agedLease(NodeStatus status, int ageSeconds, boolean isBroken) {
-        Lease aged = new Lease(NODE_1, ticker.read());
+        Lease aged = new Lease(NODE_1, ticker.read(), TestSettings.TIMING);
         if (status == NodeStatus.SUSPECTED) {
             aged.suspectIf(renewedAt -> true);
             aged.setSuspected(true);
@@ -141,7 +141,7 @@ class LeaseRulesTest {
      */
     private void assertNoHeartbeatIsLost(Runnable causeSuspicion) {
         for (int clockRead = 1; ; clockRead++) {
-            lease = new Lease(NODE_1, ticker.read());
+            lease = new Lease(NODE_1, ticker.read(), TestSettings.TIMING);
             causeSuspicion.run();
             readsUntilHeartbeat = clockRead;
             Optional<Kind> verdict = evaluate(NodeStatus.ACTIVE);
@@ -173,7 +173,8 @@ class LeaseRulesTest {
                 1,
                 Instant.EPOCH,
                 1,
-                NodeRole.MEMBER);
+                NodeRole.MEMBER,
+                TestSettings.TIMING);
         return rules.evaluate(node, lease).map(LeaseVerdict::kind);
     }
 }

@@ -4,6 +4,7 @@ import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.config.TestSettings;
@@ -21,7 +22,10 @@ import io.rollcall.server.testing.TestOwnership;
 import io.rollcall.server.testing.TestTicker;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -35,6 +39,8 @@ import org.junit.jupiter.api.Test;
 class LeaseSweeperTest {
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final NamespaceName BETA = new NamespaceName("beta");
+    private static final LeaseTiming SHORT = new LeaseTiming(1_000, 5_000);
+    private static final LeaseTiming LONG = new LeaseTiming(100_000, 600_000);
     private static final NodeId NODE_1 = NodeId.of(1);
     private static final Settings SETTINGS = TestSettings.DEFAULTS
             .with(Setting.HEARTBEAT_INTERVAL, Duration.ofSeconds(10))
@@ -45,6 +51,7 @@ class LeaseSweeperTest {
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
     private final AtomicBoolean hasHandshakeBacklog = new AtomicBoolean();
+    private final Map<NamespaceName, LeaseTiming> timings = new HashMap<>();
     private Registry registry;
     private LeaseSweeper sweeper;
 
@@ -54,7 +61,12 @@ class LeaseSweeperTest {
         // store.
         registry = Registry.open(
                 store, new DiscardingAuditSink(), List.of(ALPHA, BETA), List.of(leases), Clock.systemUTC(), () -> 0);
-        sweeper = new LeaseSweeper(registry, leases, SETTINGS.leases(), ticker, Clock.systemUTC());
+        sweeper = new LeaseSweeper(
+                registry,
+                leases,
+                SETTINGS.leases(namespace -> Optional.ofNullable(timings.get(namespace))),
+                ticker,
+                Clock.systemUTC());
         // The event loops never catch up, so only the test starts sweeps.
         sweeper.start(CompletableFuture::new, hasHandshakeBacklog::get);
         Registrations.register(registry.of(ALPHA), 1, 11);
@@ -87,6 +99,104 @@ class LeaseSweeperTest {
         Registrations.register(registry.of(ALPHA), 1, 12);
         assertThat(status()).isEqualTo("active");
         assertThat(TestLease.renew(leases, ALPHA, NODE_1, 12).join()).isTrue();
+    }
+
+    @Test
+    void t1_aLoweredTiming_keepsTheOldLease_evenIfTheReplyThatAnnouncesItIsLost() {
+        timings.put(ALPHA, SHORT);
+        sweepAfter(Duration.ofSeconds(10));
+        assertThat(heartbeat()).isEqualTo(SHORT);
+        registry.of(ALPHA).submit(Registrations.command(1, 11, SHORT)).join();
+
+        sweepAfter(Duration.ofSeconds(25));
+        assertThat(status()).isEqualTo("active");
+        assertExpiresAfter(25);
+    }
+
+    @Test
+    void t1_t4_aLoweredTiming_keepsTheOldLease_afterARestartWithABacklog() {
+        timings.put(ALPHA, SHORT);
+        sweep();
+        restart();
+        sweepDuringBacklog(Duration.ofMinutes(2));
+
+        assertExpiresAfter(60);
+    }
+
+    @Test
+    void t2_aLoweredTiming_appliesToARunningSession_afterOneOldTimeout() {
+        timings.put(ALPHA, SHORT);
+        for (int second = 0; second < 62; second++) {
+            sweepAfter(Duration.ofSeconds(1));
+            assertThat(status()).isEqualTo("active");
+            assertThat(heartbeat()).isEqualTo(SHORT);
+        }
+        sweepAfter(Duration.ofSeconds(3));
+        assertThat(status()).isEqualTo("suspected");
+        assertExpiresAfter(2);
+    }
+
+    @Test
+    void t1_t4_aRaisedTiming_isAnnouncedOnlyOnceStored_andBindsAnOwnerWithOtherSettings() {
+        timings.put(ALPHA, LONG);
+        store.holdNextCommit();
+        sweeper.sweep();
+        store.awaitHeldCommit();
+        LeaseTiming duringCommit = heartbeat();
+        store.releaseHeldCommit();
+        assertThat(duringCommit).isEqualTo(TestSettings.TIMING);
+        sweep();
+        sweep();
+        assertThat(heartbeat()).isEqualTo(LONG);
+
+        timings.clear();
+        restart();
+        pauseGatewayFor(Duration.ofMinutes(10));
+        sweep();
+        assertExpiresAfter(599); // The first sweep period of a pause counts against the lease.
+    }
+
+    @Test
+    void t1_aLegacySession_keepsTheGatewayWideTiming() {
+        Registrations.remove(registry.of(ALPHA), 1);
+        Registrations.register(registry.of(ALPHA), 1, 0);
+        timings.put(ALPHA, SHORT);
+        for (int i = 0; i < 10; i++) {
+            sweepAfter(Duration.ofSeconds(10));
+            assertThat(status()).isEqualTo("active");
+            assertThat(TestLease.renew(leases, ALPHA, NODE_1, 0).join()).isTrue();
+        }
+        assertExpiresAfter(60);
+    }
+
+    @Test
+    void aChangedTiming_isCommittedForOneBatchOfNodesPerSweep() {
+        for (int node = 2; node <= 100; node++) {
+            Registrations.register(registry.of(ALPHA), node, node);
+        }
+        long before = registry.of(ALPHA).state().revision();
+        timings.put(ALPHA, LONG);
+
+        sweep();
+        assertThat(registry.of(ALPHA).state().revision()).isEqualTo(before + NamespaceSweep.MAX_BATCH_SIZE);
+        sweepAfter(Duration.ofSeconds(5));
+        assertThat(registry.of(ALPHA).state().revision()).isEqualTo(before + 100);
+    }
+
+    private LeaseTiming heartbeat() {
+        return TestLease.renewer(leases)
+                .renew(ALPHA, NODE_1, 11)
+                .join()
+                .orElseThrow()
+                .session()
+                .announcedTiming();
+    }
+
+    private void assertExpiresAfter(int seconds) {
+        sweepAfter(Duration.ofSeconds(seconds));
+        assertThat(status()).isEqualTo("suspected");
+        sweepAfter(Duration.ofSeconds(2));
+        assertThat(status()).isEqualTo("failed");
     }
 
     @Test

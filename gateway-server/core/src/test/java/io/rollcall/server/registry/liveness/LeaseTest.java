@@ -3,6 +3,7 @@ package io.rollcall.server.registry.liveness;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NodeId;
@@ -19,7 +20,7 @@ class LeaseTest {
     private static final long TIMEOUT = 10 * SECOND;
     private static final Session NODE_1 = new Session(NodeId.of(1), new Incarnation(11, false));
 
-    private final Lease lease = new Lease(NODE_1, 0);
+    private final Lease lease = new Lease(NODE_1, 0, TestSettings.TIMING);
 
     @Test
     void t1_aLease_doesNotExpire_beforeItsLastRenewalPlusTheTimeout() {
@@ -49,7 +50,7 @@ class LeaseTest {
     @Test
     void theMonotonicClock_mayBeNegative_andOverflow() {
         long nearOverflow = Long.MAX_VALUE - SECOND;
-        Lease overflowing = new Lease(NODE_1, nearOverflow);
+        Lease overflowing = new Lease(NODE_1, nearOverflow, TestSettings.TIMING);
         assertThat(overflowing.renew(nearOverflow + 2 * SECOND)).isEqualTo(RenewResult.RENEWED);
         assertThat(overflowing.heartbeatAge(nearOverflow + 5 * SECOND)).isBetween(3 * SECOND, 3 * SECOND + 4);
         assertThat(tryExpire(overflowing, nearOverflow + 13 * SECOND)).isTrue();
@@ -71,7 +72,7 @@ class LeaseTest {
      */
     @Test
     void t1_aSuspicion_isClearedByAHeartbeat_evenOnAnExtendedLease() {
-        Lease extended = new Lease(NODE_1, 8 * SECOND);
+        Lease extended = new Lease(NODE_1, 8 * SECOND, TestSettings.TIMING);
         extended.setSuspected(true);
         assertThat(extended.wasRenewedSinceSuspected()).isFalse();
         extended.renew(2 * SECOND);
@@ -90,7 +91,8 @@ class LeaseTest {
      */
     @Test
     void t1_aNewLease_doesNotCountAsAHeartbeat() {
-        assertThat(new Lease(NODE_1, 5 * SECOND + 1).wasRenewedSinceSuspected()).isFalse();
+        assertThat(new Lease(NODE_1, 5 * SECOND + 1, TestSettings.TIMING).wasRenewedSinceSuspected())
+                .isFalse();
     }
 
     @Test

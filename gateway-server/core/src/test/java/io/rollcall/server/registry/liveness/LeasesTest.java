@@ -3,6 +3,7 @@ package io.rollcall.server.registry.liveness;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -161,7 +162,8 @@ class LeasesTest {
                 1,
                 active.joinedAt(),
                 active.revision(),
-                NodeRole.MEMBER);
+                NodeRole.MEMBER,
+                TestSettings.TIMING);
         assertThat(leases.lastSeen(ALPHA, suspected, now)).isEqualTo(now.minusSeconds(30));
 
         leases.remoteAges().update(ALPHA, Map.of(NODE_1, Duration.ofSeconds(45)));

@@ -19,6 +19,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,7 +52,8 @@ class MassFailureTest {
                 List.of(leases),
                 Clock.systemUTC(),
                 System::nanoTime);
-        sweeper = new LeaseSweeper(registry, leases, SETTINGS.leases(), ticker, Clock.systemUTC());
+        sweeper = new LeaseSweeper(
+                registry, leases, SETTINGS.leases(namespace -> Optional.empty()), ticker, Clock.systemUTC());
         for (int node = 1; node <= 40; node++) {
             Registrations.register(registry.of(ALPHA), node, node);
         }
@@ -162,7 +164,7 @@ class MassFailureTest {
                 registry,
                 leases,
                 SETTINGS.with(Setting.HEARTBEAT_INTERVAL, Duration.ofSeconds(30))
-                        .leases(),
+                        .leases(namespace -> Optional.empty()),
                 ticker,
                 Clock.systemUTC());
         runSeconds(60, 13);

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry.simulation;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.NodeDetails;
@@ -65,7 +66,8 @@ final class SimulatedSession {
                 Registrations.UNBOUNDED,
                 Instant.EPOCH,
                 NodeRole.of(isJoining, isEligible),
-                gateway.policy);
+                gateway.policy,
+                TestSettings.TIMING);
         gateway.call(
                 () -> {
                     RegisterNode.Registration reply = gateway.commit(request);

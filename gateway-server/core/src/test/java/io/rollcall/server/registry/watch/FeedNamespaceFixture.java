@@ -1,5 +1,6 @@
 package io.rollcall.server.registry.watch;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -62,7 +63,8 @@ final class FeedNamespaceFixture {
                         state.bootstrap().epoch(),
                         Instant.EPOCH,
                         state.revision() + 1,
-                        NodeRole.MEMBER),
+                        NodeRole.MEMBER,
+                        TestSettings.TIMING),
                 Optional.empty()));
     }
 

@@ -3,6 +3,7 @@ package io.rollcall.server.store.sqlite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
@@ -44,7 +45,8 @@ class StoredFormatTest {
             2,
             AT,
             9,
-            NodeRole.MEMBER);
+            NodeRole.MEMBER,
+            TestSettings.TIMING);
     private static final LeaderRegister LEADER =
             new LeaderRegister(3, NodeId.of(7), SESSION, AT, new LeaderConflict(3, NodeId.of(8), NodeId.of(9), AT));
     private static final SessionEnd ENDING = new SessionEnd(new Incarnation(5, true), SessionEnd.Reason.REPLACED);
@@ -54,7 +56,8 @@ class StoredFormatTest {
             + ",\"details\":{\"host\":\"10.0.0.7\",\"port\":5000,\"capabilities\":[\"raft\"],"
             + "\"metadata\":{\"zone\":\"\\\"ä\\u0000\"}},\"status\":\"SUSPECTED\","
             + "\"statusSince\":\"2026-11-01T12:00:00.000000001Z\",\"epoch\":2,"
-            + "\"joinedAt\":\"2026-11-01T12:00:00.000000001Z\",\"revision\":9,\"role\":\"MEMBER\"}";
+            + "\"joinedAt\":\"2026-11-01T12:00:00.000000001Z\",\"revision\":9,\"role\":\"MEMBER\","
+            + "\"timing\":{\"intervalMillis\":10000,\"timeoutMillis\":60000}}";
     private static final String LEADER_TEXT = "{\"term\":3,\"elected\":7,\"leader\":" + SESSION_TEXT
             + ",\"since\":\"2026-11-01T12:00:00.000000001Z\",\"conflict\":{\"term\":3,\"claimant\":8,\"reporter\":9,"
             + "\"since\":\"2026-11-01T12:00:00.000000001Z\"}}";
@@ -69,7 +72,8 @@ class StoredFormatTest {
     @Test
     void aRoleOtherThanMember_isStoredByName() throws IOException {
         for (String role : List.of("JOINING", "INELIGIBLE", "JOINING_INELIGIBLE")) {
-            Node node = new Node(SESSION, NODE.details(), NODE.status(), AT, 2, AT, 9, NodeRole.valueOf(role));
+            Node node = new Node(
+                    SESSION, NODE.details(), NODE.status(), AT, 2, AT, 9, NodeRole.valueOf(role), TestSettings.TIMING);
             assertRoundTrip(Row.NODE, node, NODE_TEXT.replace("MEMBER", role));
         }
     }

@@ -1,5 +1,6 @@
 package io.rollcall.server.store.testing;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -168,7 +169,8 @@ public final class ScriptedNamespace {
                         epoch,
                         NOW,
                         next(),
-                        NodeRole.values()[Math.floorMod(id - 1, NodeRole.values().length)]),
+                        NodeRole.values()[Math.floorMod(id - 1, NodeRole.values().length)],
+                        TestSettings.TIMING),
                 ended));
     }
 

@@ -1,0 +1,64 @@
+package io.rollcall.server.base.config;
+
+import io.rollcall.text.Durations;
+import java.time.Duration;
+
+/**
+ * The {@code heartbeat-interval} and {@code node-timeout} of a gateway, a namespace or a session. The constructor and
+ * the factories throw an {@link IllegalArgumentException} whose message starts with the name of the invalid setting.
+ *
+ * @param intervalMillis how often a node must send a heartbeat
+ * @param timeoutMillis the time without heartbeats after which a node's lease expires; longer than the interval
+ */
+public record LeaseTiming(long intervalMillis, long timeoutMillis) {
+    public static final Duration MAX_TIMEOUT = Duration.ofDays(1);
+
+    public LeaseTiming {
+        if (timeoutMillis <= intervalMillis) {
+            throw new IllegalArgumentException("node-timeout: " + Durations.format(Duration.ofMillis(timeoutMillis))
+                    + " (expected: more than heartbeat-interval, which is "
+                    + Durations.format(Duration.ofMillis(intervalMillis)) + ")");
+        }
+    }
+
+    public static LeaseTiming of(Duration interval, Duration timeout) {
+        return new LeaseTiming(interval.toMillis(), timeout.toMillis());
+    }
+
+    /**
+     * Validates the values of one namespace. The minimum interval limits the load that a tenant causes. The minimum
+     * timeout allows for a lost heartbeat, and for a gateway pause of two seconds, which may go undetected (T4).
+     */
+    public static LeaseTiming forNamespace(Duration interval, Duration timeout) {
+        requireRange("heartbeat-interval", interval, Duration.ofSeconds(1), Duration.ofHours(1));
+        requireRange("node-timeout", timeout, interval.multipliedBy(2).plusSeconds(3), MAX_TIMEOUT);
+        return of(interval, timeout);
+    }
+
+    private static void requireRange(String name, Duration value, Duration min, Duration max) {
+        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+            throw new IllegalArgumentException(name + ": " + Durations.format(value) + " (expected: "
+                    + Durations.format(min) + " to " + Durations.format(max) + ")");
+        }
+    }
+
+    public Duration heartbeatInterval() {
+        return Duration.ofMillis(intervalMillis);
+    }
+
+    public Duration nodeTimeout() {
+        return Duration.ofMillis(timeoutMillis);
+    }
+
+    /** Returns the shorter interval with the shorter timeout. */
+    public LeaseTiming min(LeaseTiming other) {
+        return new LeaseTiming(
+                Math.min(intervalMillis, other.intervalMillis), Math.min(timeoutMillis, other.timeoutMillis));
+    }
+
+    /** Returns the longer interval with the longer timeout. */
+    public LeaseTiming max(LeaseTiming other) {
+        return new LeaseTiming(
+                Math.max(intervalMillis, other.intervalMillis), Math.max(timeoutMillis, other.timeoutMillis));
+    }
+}

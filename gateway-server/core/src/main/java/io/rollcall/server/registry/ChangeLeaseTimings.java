@@ -1,0 +1,25 @@
+package io.rollcall.server.registry;
+
+import io.rollcall.server.base.config.LeaseTiming;
+import io.rollcall.server.base.identity.Session;
+import java.util.Map;
+
+/** Stores new values of {@link Node#timing}, and returns the number of sessions that were still live. */
+public record ChangeLeaseTimings(Map<Session, LeaseTiming> timings) implements Command<Integer> {
+    @Override
+    public String name() {
+        return "ChangeLeaseTimings";
+    }
+
+    @Override
+    public Map<String, Object> parameters() {
+        return Map.of();
+    }
+
+    @Override
+    public Integer decide(Draft draft) {
+        timings.forEach(
+                (session, timing) -> draft.state().live(session).ifPresent(node -> draft.put(node.with(timing))));
+        return draft.entries().size();
+    }
+}
