@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.Diagnosis.Problem
+@import io.rollcall.server.admin.view.Diagnosis.Problem
 @import java.time.Instant
 @param Problem problem
 @param Instant now

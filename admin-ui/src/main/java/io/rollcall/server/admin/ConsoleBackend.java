@@ -1,5 +1,6 @@
 package io.rollcall.server.admin;
 
+import io.rollcall.server.admin.view.NodeReadiness;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

@@ -1,6 +1,9 @@
 package io.rollcall.server.admin;
 
-import io.rollcall.server.admin.Diagnosis.Problem;
+import io.rollcall.server.admin.view.Diagnosis;
+import io.rollcall.server.admin.view.Diagnosis.Problem;
+import io.rollcall.server.admin.view.EventId;
+import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.QuotaChange;
 import java.time.Duration;

@@ -1,5 +1,8 @@
 package io.rollcall.server.admin;
 
+import io.rollcall.server.admin.view.GatewayHistory;
+import io.rollcall.server.admin.view.NamespaceHistory;
+import io.rollcall.server.admin.view.NodeCells;
 import java.time.Instant;
 import java.util.Optional;
 

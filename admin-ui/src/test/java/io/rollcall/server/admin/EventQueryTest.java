@@ -3,6 +3,7 @@ package io.rollcall.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
+import io.rollcall.server.admin.view.EventQuery;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

@@ -4,6 +4,7 @@ import io.rollcall.net.HostPort;
 import io.rollcall.server.admin.ConsoleBackend.GatewayView;
 import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
 import io.rollcall.server.admin.ConsoleBackend.NodeState;
+import io.rollcall.server.admin.view.NodeReadiness;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

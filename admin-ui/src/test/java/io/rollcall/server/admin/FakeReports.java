@@ -1,9 +1,11 @@
 package io.rollcall.server.admin;
 
 import io.rollcall.server.admin.ConsoleBackend.NodeView;
-import io.rollcall.server.admin.Diagnosis.Problem;
-import io.rollcall.server.admin.Diagnosis.RefusalView;
-import io.rollcall.server.admin.Diagnosis.Stage;
+import io.rollcall.server.admin.view.Diagnosis;
+import io.rollcall.server.admin.view.Diagnosis.Problem;
+import io.rollcall.server.admin.view.Diagnosis.RefusalView;
+import io.rollcall.server.admin.view.Diagnosis.Stage;
+import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.QuotaChange;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.admin.ConsoleBackend.NodeState;
+import io.rollcall.server.admin.view.NodeCells;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

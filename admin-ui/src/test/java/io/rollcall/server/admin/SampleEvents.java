@@ -6,6 +6,7 @@ import io.rollcall.server.admin.ConsoleReports.EventOrigin;
 import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
 import io.rollcall.server.admin.ConsoleReports.RefusalCount;
 import io.rollcall.server.admin.page.Formats;
+import io.rollcall.server.admin.view.EventId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

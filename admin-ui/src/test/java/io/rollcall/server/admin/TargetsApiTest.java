@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.admin.ConsoleBackend.NodeState;
 import io.rollcall.server.admin.ConsoleBackend.NodeView;
+import io.rollcall.server.admin.view.NodeReadiness;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.rollcall.server.admin.api;
 
-import io.rollcall.server.admin.NamespaceHistory;
-import io.rollcall.server.admin.NamespaceHistory.LeaderSpan;
-import io.rollcall.server.admin.Samples;
+import io.rollcall.server.admin.view.NamespaceHistory;
+import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
+import io.rollcall.server.admin.view.Samples;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -6,6 +6,7 @@ import io.rollcall.net.HostPort;
 import io.rollcall.server.admin.AdminConsole;
 import io.rollcall.server.admin.accounts.InitialPassword;
 import io.rollcall.server.admin.backend.events.ConsoleActionAudit;
+import io.rollcall.server.admin.oidc.OidcConfigReader;
 import io.rollcall.server.api.health.HealthProbes;
 import io.rollcall.server.api.health.Readiness;
 import io.rollcall.server.api.metrics.ConfiguredScrapeToken;

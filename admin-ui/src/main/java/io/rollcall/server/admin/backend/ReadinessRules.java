@@ -1,9 +1,9 @@
 package io.rollcall.server.admin.backend;
 
 import com.google.common.base.Suppliers;
-import io.rollcall.server.admin.NodeReadiness;
-import io.rollcall.server.admin.NodeReadiness.Reason;
-import io.rollcall.server.admin.NodeReadiness.Wait;
+import io.rollcall.server.admin.view.NodeReadiness;
+import io.rollcall.server.admin.view.NodeReadiness.Reason;
+import io.rollcall.server.admin.view.NodeReadiness.Wait;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.chart;
 
-import io.rollcall.server.admin.Samples;
+import io.rollcall.server.admin.view.Samples;
 
 /**
  * A column chart of two series over time. One series is drawn upward from a center line and the other downward. The

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.chart;
 
-import io.rollcall.server.admin.Samples;
+import io.rollcall.server.admin.view.Samples;
 
 /**
  * A small line chart. The y axis runs from 0 to the largest sample, unless the caller requests a larger range.

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.chart;
 
-import io.rollcall.server.admin.NamespaceHistory.LeaderSpan;
+import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;

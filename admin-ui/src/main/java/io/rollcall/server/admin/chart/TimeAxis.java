@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.chart;
 
-import io.rollcall.server.admin.Samples;
+import io.rollcall.server.admin.view.Samples;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;

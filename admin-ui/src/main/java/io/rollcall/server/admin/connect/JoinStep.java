@@ -1,8 +1,8 @@
 package io.rollcall.server.admin.connect;
 
-import io.rollcall.server.admin.Diagnosis;
-import io.rollcall.server.admin.Diagnosis.Problem;
-import io.rollcall.server.admin.Diagnosis.Stage;
+import io.rollcall.server.admin.view.Diagnosis;
+import io.rollcall.server.admin.view.Diagnosis.Problem;
+import io.rollcall.server.admin.view.Diagnosis.Stage;
 import java.util.List;
 import java.util.Optional;
 

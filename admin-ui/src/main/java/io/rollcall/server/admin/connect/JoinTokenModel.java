@@ -1,9 +1,9 @@
 package io.rollcall.server.admin.connect;
 
 import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.Diagnosis;
-import io.rollcall.server.admin.Diagnosis.Problem;
-import io.rollcall.server.admin.Diagnosis.Stage;
+import io.rollcall.server.admin.view.Diagnosis;
+import io.rollcall.server.admin.view.Diagnosis.Problem;
+import io.rollcall.server.admin.view.Diagnosis.Stage;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenRecord;

@@ -3,10 +3,10 @@ package io.rollcall.server.admin.events;
 import io.javalin.config.RoutesConfig;
 import io.rollcall.server.admin.ConsoleBackend;
 import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
-import io.rollcall.server.admin.EventQuery;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.time.Clock;
 

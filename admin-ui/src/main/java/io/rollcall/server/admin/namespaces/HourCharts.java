@@ -2,14 +2,14 @@ package io.rollcall.server.admin.namespaces;
 
 import io.rollcall.server.admin.ConsoleBackend.GatewayView;
 import io.rollcall.server.admin.ConsoleBackend.NamespaceDetail;
-import io.rollcall.server.admin.NamespaceHistory;
-import io.rollcall.server.admin.NamespaceHistory.LeaderSpan;
-import io.rollcall.server.admin.Samples;
 import io.rollcall.server.admin.chart.ColumnChart;
 import io.rollcall.server.admin.chart.Sparkline;
 import io.rollcall.server.admin.chart.TermChart;
 import io.rollcall.server.admin.chart.TimeAxis;
 import io.rollcall.server.admin.page.Formats;
+import io.rollcall.server.admin.view.NamespaceHistory;
+import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
+import io.rollcall.server.admin.view.Samples;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

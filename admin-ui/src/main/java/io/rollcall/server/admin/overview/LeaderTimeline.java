@@ -3,10 +3,10 @@ package io.rollcall.server.admin.overview;
 import static java.util.Comparator.comparing;
 import static java.util.Comparator.naturalOrder;
 
-import io.rollcall.server.admin.NamespaceHistory;
-import io.rollcall.server.admin.NamespaceHistory.LeaderSpan;
 import io.rollcall.server.admin.chart.TimeAxis;
 import io.rollcall.server.admin.page.Formats;
+import io.rollcall.server.admin.view.NamespaceHistory;
+import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

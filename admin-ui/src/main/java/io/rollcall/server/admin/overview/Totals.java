@@ -2,11 +2,11 @@ package io.rollcall.server.admin.overview;
 
 import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
 import io.rollcall.server.admin.ConsoleBackend.Severity;
-import io.rollcall.server.admin.GatewayHistory;
-import io.rollcall.server.admin.NamespaceHistory;
-import io.rollcall.server.admin.Samples;
 import io.rollcall.server.admin.chart.Sparkline;
 import io.rollcall.server.admin.page.Formats;
+import io.rollcall.server.admin.view.GatewayHistory;
+import io.rollcall.server.admin.view.NamespaceHistory;
+import io.rollcall.server.admin.view.Samples;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;

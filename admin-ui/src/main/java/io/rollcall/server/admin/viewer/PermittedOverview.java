@@ -1,10 +1,10 @@
 package io.rollcall.server.admin.viewer;
 
-import io.rollcall.server.admin.GatewayHistory;
-import io.rollcall.server.admin.NamespaceHistory;
-import io.rollcall.server.admin.NodeCells;
 import io.rollcall.server.admin.OverviewBackend;
-import io.rollcall.server.admin.Samples;
+import io.rollcall.server.admin.view.GatewayHistory;
+import io.rollcall.server.admin.view.NamespaceHistory;
+import io.rollcall.server.admin.view.NodeCells;
+import io.rollcall.server.admin.view.Samples;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -1,9 +1,9 @@
 package io.rollcall.server.admin.viewer;
 
 import io.rollcall.server.admin.ConsoleReports;
-import io.rollcall.server.admin.Diagnosis;
-import io.rollcall.server.admin.Diagnosis.Problem;
-import io.rollcall.server.admin.EventQuery;
+import io.rollcall.server.admin.view.Diagnosis;
+import io.rollcall.server.admin.view.Diagnosis.Problem;
+import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import java.util.Comparator;
 import java.util.List;

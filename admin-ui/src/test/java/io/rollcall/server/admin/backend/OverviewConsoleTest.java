@@ -3,8 +3,8 @@ package io.rollcall.server.admin.backend;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.admin.ConsoleBackend.NodeState;
-import io.rollcall.server.admin.NodeCells;
 import io.rollcall.server.admin.backend.history.LastHour;
+import io.rollcall.server.admin.view.NodeCells;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.server.registry.Registry;

@@ -2,8 +2,8 @@ package io.rollcall.server.admin.chart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.admin.NamespaceHistory.LeaderSpan;
-import io.rollcall.server.admin.Samples;
+import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
+import io.rollcall.server.admin.view.Samples;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.admin.ConsoleBackend.NodeState;
 import io.rollcall.server.admin.ConsoleBackend.NodeView;
-import io.rollcall.server.admin.NodeReadiness;
+import io.rollcall.server.admin.view.NodeReadiness;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;

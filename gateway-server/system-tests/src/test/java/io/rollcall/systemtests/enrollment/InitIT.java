@@ -11,7 +11,7 @@ import com.google.common.collect.ObjectArrays;
 import io.rollcall.cli.Main;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.server.access.cert.GatewayCa;
-import io.rollcall.server.admin.backend.AdminToken;
+import io.rollcall.server.admin.accounts.AdminToken;
 import io.rollcall.server.app.command.CommandResult;
 import io.rollcall.server.app.init.Installation;
 import io.rollcall.server.base.system.OwnerOnly;

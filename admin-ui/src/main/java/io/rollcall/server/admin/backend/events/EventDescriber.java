@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.admin.ConsoleReports.EventKind;
 import io.rollcall.server.admin.ConsoleReports.EventOrigin;
 import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
-import io.rollcall.server.admin.EventId;
+import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.store.audit.AuditEvent;
 import io.rollcall.server.store.audit.AuditEvent.Category;
 import io.rollcall.server.store.audit.AuditEvent.Kind;

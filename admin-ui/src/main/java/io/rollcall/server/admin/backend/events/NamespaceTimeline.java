@@ -1,8 +1,8 @@
 package io.rollcall.server.admin.backend.events;
 
-import io.rollcall.server.admin.EventId;
 import io.rollcall.server.admin.backend.events.ReplicatedEvent.RegistryChange;
 import io.rollcall.server.admin.backend.events.ReplicatedEvent.Takeover;
+import io.rollcall.server.admin.view.EventId;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;

@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.backend.events;
 
-import io.rollcall.server.admin.EventId;
-import io.rollcall.server.admin.EventQuery;
+import io.rollcall.server.admin.view.EventId;
+import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.audit.AuditEvent;
 import io.rollcall.server.store.audit.AuditEvent.Category;

@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.backend.history;
 
-import io.rollcall.server.admin.GatewayHistory;
-import io.rollcall.server.admin.NamespaceHistory;
+import io.rollcall.server.admin.view.GatewayHistory;
+import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;

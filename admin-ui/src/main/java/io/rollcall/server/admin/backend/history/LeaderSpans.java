@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.backend.history;
 
-import io.rollcall.server.admin.NamespaceHistory.LeaderSpan;
+import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import java.time.Instant;
 import java.util.ArrayDeque;

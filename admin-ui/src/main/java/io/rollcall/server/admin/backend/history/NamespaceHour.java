@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.backend.history;
 
-import io.rollcall.server.admin.NamespaceHistory;
+import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.backend.history;
 
-import io.rollcall.server.admin.Samples;
+import io.rollcall.server.admin.view.Samples;
 
 /** A ring buffer of the latest {@value #CAPACITY} samples. Callers must synchronize access. */
 final class SampleRing {

@@ -10,7 +10,7 @@ import io.rollcall.server.admin.ConsoleReports.EventKind;
 import io.rollcall.server.admin.ConsoleReports.EventOrigin;
 import io.rollcall.server.admin.ConsoleReports.EventPage;
 import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
-import io.rollcall.server.admin.EventQuery;
+import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;

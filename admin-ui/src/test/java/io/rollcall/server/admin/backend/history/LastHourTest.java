@@ -3,8 +3,8 @@ package io.rollcall.server.admin.backend.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.testing.TestClock;
-import io.rollcall.server.admin.NamespaceHistory;
-import io.rollcall.server.admin.Samples;
+import io.rollcall.server.admin.view.NamespaceHistory;
+import io.rollcall.server.admin.view.Samples;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;

@@ -3,7 +3,7 @@ package io.rollcall.server.app.command;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
 import io.rollcall.server.access.cert.GatewayCa;
-import io.rollcall.server.admin.backend.AdminToken;
+import io.rollcall.server.admin.accounts.AdminToken;
 import io.rollcall.server.app.init.Installation;
 import java.io.IOException;
 import java.nio.file.Path;

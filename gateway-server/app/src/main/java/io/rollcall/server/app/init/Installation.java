@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.rollcall.issuer.Credential;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.access.cert.GatewayCa;
-import io.rollcall.server.admin.backend.AdminToken;
+import io.rollcall.server.admin.accounts.AdminToken;
 import io.rollcall.server.app.init.ConfigDirectory.NewFile;
 import io.rollcall.server.app.init.ConfigDirectory.Readers;
 import io.rollcall.server.base.config.Setting;

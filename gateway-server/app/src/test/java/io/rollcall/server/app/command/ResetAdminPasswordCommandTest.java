@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.rollcall.server.admin.backend.PasswordReset;
+import io.rollcall.server.admin.accounts.PasswordReset;
 import io.rollcall.server.store.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.rollcall.server.admin.backend;
+package io.rollcall.server.admin.accounts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,6 +1,5 @@
-package io.rollcall.server.admin.backend;
+package io.rollcall.server.admin.accounts;
 
-import io.rollcall.server.admin.accounts.ResetRequest;
 import io.rollcall.server.store.DataDirectory;
 import io.rollcall.server.store.sqlite.UnreleasedData;
 import java.io.IOException;

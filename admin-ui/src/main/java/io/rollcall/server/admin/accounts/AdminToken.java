@@ -1,8 +1,5 @@
-package io.rollcall.server.admin.backend;
+package io.rollcall.server.admin.accounts;
 
-import io.rollcall.server.admin.accounts.ApiTokens;
-import io.rollcall.server.admin.accounts.ConfiguredToken;
-import io.rollcall.server.admin.accounts.Secrets;
 import java.security.SecureRandom;
 import java.time.Duration;
 

@@ -1,4 +1,4 @@
-package io.rollcall.server.admin;
+package io.rollcall.server.admin.view;
 
 import java.time.Duration;
 

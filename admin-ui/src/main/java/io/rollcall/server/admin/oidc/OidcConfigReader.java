@@ -1,8 +1,6 @@
-package io.rollcall.server.admin.backend;
+package io.rollcall.server.admin.oidc;
 
 import io.rollcall.server.access.cert.PemFile;
-import io.rollcall.server.admin.oidc.GroupRoles;
-import io.rollcall.server.admin.oidc.OidcSettings;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.base.config.GatewayConfig;
@@ -47,7 +45,7 @@ public final class OidcConfigReader {
     }
 
     /** Reports each problem that would make {@link #of} fail. */
-    static void check(GatewayConfig config, Problems problems) {
+    public static void check(GatewayConfig config, Problems problems) {
         if (!problems.check(() -> of(config))) {
             problems.check(() -> secret(config));
         }

@@ -1,11 +1,10 @@
-package io.rollcall.server.admin.backend;
+package io.rollcall.server.admin.oidc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.server.admin.oidc.OidcSettings;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.tls.ServerTrust;
 import java.io.IOException;
