@@ -64,6 +64,19 @@
         </dependency>
         <dependency>
           <groupId>io.rollcall</groupId>
+          <artifactId>rollcall-admin-ui</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <!-- The console's tests create accounts with password hashes that are cheap to verify. -->
+          <groupId>com.password4j</groupId>
+          <artifactId>password4j</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.rollcall</groupId>
           <artifactId>rollcall-certs-dev</artifactId>
           <scope>test</scope>
         </dependency>

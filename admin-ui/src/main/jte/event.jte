@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.ConsoleReports.EventOrigin
+@import io.rollcall.server.admin.view.EventOrigin
 @import io.rollcall.server.admin.events.EventModel
 @import io.rollcall.server.admin.page.Formats
 @param EventModel model

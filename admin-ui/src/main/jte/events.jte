@@ -1,5 +1,5 @@
-@import io.rollcall.server.admin.ConsoleReports.EventKind
-@import io.rollcall.server.admin.ConsoleReports.EventOrigin
+@import io.rollcall.server.admin.view.EventKind
+@import io.rollcall.server.admin.view.EventOrigin
 @import io.rollcall.server.admin.events.EventsModel
 @import io.rollcall.server.admin.page.Formats
 @import io.rollcall.server.admin.page.Parameters

@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.ConsoleReports.GatewayState
+@import io.rollcall.server.admin.view.GatewayState
 @import io.rollcall.server.admin.gateways.GatewaysModel
 @import io.rollcall.server.admin.page.Formats
 @import java.time.Duration

@@ -1,7 +1,6 @@
-@import io.rollcall.server.admin.ConsoleBackend.NodeState
+@import io.rollcall.server.registry.NodeStatus
 @import io.rollcall.server.admin.nodes.NodeModel
 @import io.rollcall.server.admin.page.Formats
-@import io.rollcall.net.HostPort
 @param NodeModel model
 !{var report = model.report();}
 <div class="page" data-testid="node">
@@ -35,29 +34,29 @@
     <h2 id="h-heartbeats">Heartbeats</h2>
     <svg class="strip" viewBox="0 0 1000 40" preserveAspectRatio="none" role="img" aria-label="${Formats.count(strip.ticks().size(), "heartbeat", "heartbeats")} in the last ${Formats.duration(strip.window())}, ${Formats.count(strip.pauses().size(), "gap", "gaps")}">
         <rect class="unknown" x="0" y="12" width="${strip.recordingStart()}" height="16"/>
-        @if(node.state() != NodeState.FAILED)<rect class="lease" x="${strip.lastTick()}" y="12" width="${strip.deadline() - strip.lastTick()}" height="16"/>@endif
+        @if(node.state() != NodeStatus.FAILED)<rect class="lease" x="${strip.lastTick()}" y="12" width="${strip.deadline() - strip.lastTick()}" height="16"/>@endif
         @for(var pause : strip.pauses())<rect class="pause" x="${pause.from()}" y="12" width="${pause.until() - pause.from()}" height="16"/>@endfor
         @for(var tick : strip.ticks())<path class="tick" d="M${tick} 8v24"/>@endfor
         <path class="now" d="M${strip.now()} 2v36"/>
         <path class="deadline" d="M${strip.deadline()} 2v36"/>
     </svg>
-    <p class="axis"><span class="nowrap">${Formats.duration(strip.window())} ago</span><span>@if(node.state() == NodeState.FAILED)lease expired ${Formats.ago(model.leaseExpiry(), model.now())}@else now; without a heartbeat, the lease expires in ${Formats.duration(model.until(model.leaseExpiry()))}@endif</span></p>
+    <p class="axis"><span class="nowrap">${Formats.duration(strip.window())} ago</span><span>@if(node.state() == NodeStatus.FAILED)lease expired ${Formats.ago(model.leaseExpiry(), model.now())}@else now; without a heartbeat, the lease expires in ${Formats.duration(model.until(model.leaseExpiry()))}@endif</span></p>
     <p class="small">Recorded since <time datetime="${details.heartbeats().since().toString()}">${Formats.timestamp(details.heartbeats().since())}</time>. Recording starts when this page is opened and stops an hour after the page is closed. Heartbeat every ${Formats.duration(details.heartbeatInterval())}.</p>
 </section>
 <div class="halves">
     <section class="card" aria-labelledby="h-registration">
         <h2 id="h-registration">Registration</h2>
         <dl class="facts">
-            <dt>Address</dt><dd><code>${HostPort.text(node.host(), node.port())}</code> <button class="button copy" type="button" data-copy="${HostPort.text(node.host(), node.port())}">Copy</button></dd>
-            <dt>Registered</dt><dd><time datetime="${node.joinedAt().toString()}">${Formats.timestamp(node.joinedAt())}</time>, <span class="nowrap">${Formats.ago(node.joinedAt(), model.now())}</span></dd>
-            <dt>${Formats.capitalized(node.state().name())} since</dt><dd><time datetime="${details.stateSince().toString()}">${Formats.timestamp(details.stateSince())}</time>, <span class="nowrap">${Formats.ago(details.stateSince(), model.now())}</span></dd>
-            <dt>Epoch</dt><dd class="num">${Formats.number(details.epoch())}</dd>
+            <dt>Address</dt><dd><code>${node.details().address()}</code> <button class="button copy" type="button" data-copy="${node.details().address()}">Copy</button></dd>
+            <dt>Registered</dt><dd><time datetime="${node.entry().joinedAt().toString()}">${Formats.timestamp(node.entry().joinedAt())}</time>, <span class="nowrap">${Formats.ago(node.entry().joinedAt(), model.now())}</span></dd>
+            <dt>${Formats.capitalized(node.state().name())} since</dt><dd><time datetime="${node.entry().statusSince().toString()}">${Formats.timestamp(node.entry().statusSince())}</time>, <span class="nowrap">${Formats.ago(node.entry().statusSince(), model.now())}</span></dd>
+            <dt>Epoch</dt><dd class="num">${Formats.number(node.entry().epoch())}</dd>
             <dt>Incarnation</dt><dd>@if(details.incarnation() == 0)<span class="muted">not sent by the client</span>@else<code>${details.incarnationText()}</code>@endif</dd>
             <dt>Reported leader</dt><dd data-testid="claim">@if(node.claim().isPresent())@template.part.claim(claim = node.claim().get())<span class="muted">, ${Formats.ago(node.claim().get().at(), model.now())}</span>@else<span class="muted">none since the gateway started</span>@endif</dd>
-            <dt>Capabilities</dt><dd>@if(node.capabilities().isEmpty())<span class="muted">none</span>@endif@for(var capability : node.capabilities())<span class="tag">${capability}</span> @endfor</dd>
+            <dt>Capabilities</dt><dd>@if(node.details().capabilities().isEmpty())<span class="muted">none</span>@endif@for(var capability : node.details().capabilities())<span class="tag">${capability}</span> @endfor</dd>
         </dl>
         <h2>Metadata</h2>
-        @if(node.metadata().isEmpty())
+        @if(node.details().metadata().isEmpty())
             <p class="muted">None.</p>
         @else
         <dl class="facts">
@@ -73,16 +72,16 @@
         !{var connection = details.connections().get(details.connections().size() - 1);}
         !{var certificate = connection.certificate();}
         <dl class="facts">
-            <dt>Identity</dt><dd><code>${certificate.spiffeId()}</code></dd>
+            <dt>Identity</dt><dd><code>${connection.spiffeId()}</code></dd>
             <dt>Connected from</dt><dd><code>${connection.address()}</code>@if(details.connections().size() > 1) <span class="muted">and ${Formats.count(details.connections().size() - 1, "other address", "other addresses")}</span>@endif</dd>
-            <dt>Certificate expires</dt><dd>in ${Formats.duration(model.until(certificate.expiresAt()))}, <time datetime="${certificate.expiresAt().toString()}">${Formats.timestamp(certificate.expiresAt())}</time></dd>
+            <dt>Certificate expires</dt><dd>in ${Formats.duration(model.until(certificate.notAfter()))}, <time datetime="${certificate.notAfter().toString()}">${Formats.timestamp(certificate.notAfter())}</time></dd>
             <dt>Subject</dt><dd>${certificate.subject()}</dd>
             <dt>Issuer</dt><dd>${certificate.issuer()}</dd>
             <dt>Serial</dt><dd><code>${certificate.serial()}</code> <button class="button copy" type="button" data-copy="${certificate.serial()}">Copy</button></dd>
             <dt>SHA-256</dt><dd><code>${certificate.fingerprint()}</code></dd>
             @if(connection.token().isPresent())
             <dt>Token</dt><dd><code>${connection.token().get().id()}</code></dd>
-            !{var expiresAt = connection.token().get().expiresAt();}
+            !{var expiresAt = connection.token().get().validUntil();}
             @if(expiresAt.isAfter(model.now()))<dt>Token expires</dt><dd>in ${Formats.duration(model.until(expiresAt))}</dd>@else<dt>Token expired</dt><dd>${Formats.ago(expiresAt, model.now())}</dd>@endif
             @else
             <dt>Token</dt><dd class="muted">none accepted on this connection yet</dd>

@@ -13,7 +13,7 @@
         @for(var bar : model.validity().bars())
         !{var certificate = bar.certificate();}
         <tr data-state="${bar.state()}">
-<th scope="row">@if(certificate.namespace().isEmpty())gateway@else<a href="/namespaces/${certificate.namespace()}">${certificate.namespace()}</a>@endif</th>
+<th scope="row" class="wrap">@if(certificate.namespace().isEmpty())gateway@else<a href="/namespaces/${certificate.namespace()}">${certificate.namespace()}</a>@endif</th>
 <td class="wrap">${certificate.subject()} <span class="muted mono">${certificate.serial()}</span></td>
 <td class="line"><svg viewBox="0 0 1000 14" preserveAspectRatio="none" aria-hidden="true"><rect class="validity" x="${bar.from()}" y="3" width="${Math.max(3, bar.until() - bar.from())}" height="8"/><path class="today" d="M${model.validity().today()} 0v14"/></svg></td>
 <td class="right num nowrap"><time datetime="${certificate.expiresAt().toString()}" title="${Formats.timestamp(certificate.expiresAt())}">@if(bar.state().equals("expired"))<span class="sign problem">expired ${Formats.duration(bar.remaining().negated())} ago</span>@elseif(bar.state().equals("expiring"))<span class="sign warning"><span aria-hidden="true">△</span> ${Formats.duration(bar.remaining())}</span>@else${Formats.duration(bar.remaining())}@endif</time></td>

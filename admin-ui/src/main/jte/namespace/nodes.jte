@@ -1,10 +1,9 @@
 @import io.rollcall.server.admin.namespaces.NamespaceModel
 @import io.rollcall.server.admin.namespaces.NodeExcerpt
-@import io.rollcall.server.admin.ConsoleBackend.NodeState
+@import io.rollcall.server.registry.NodeStatus
 @import io.rollcall.server.admin.nodes.NodeOrder
 @import io.rollcall.server.admin.page.Formats
 @import io.rollcall.server.admin.page.Parameters
-@import io.rollcall.net.HostPort
 @param NamespaceModel model
 !{var summary = model.summary();}
 <section class="card" aria-labelledby="h-nodes">
@@ -17,7 +16,7 @@
             <input type="search" id="filter-text" name="text" value="${query.filter().text()}" maxlength="200" placeholder="ID, address, zone=north" aria-label="Search by id, address, capabilities or metadata" hx-preserve="true">
             <select id="filter-state" name="state" aria-label="State" hx-preserve="true">
                 <option value="">All states</option>
-                @for(var state : NodeState.values())
+                @for(var state : NodeStatus.values())
                 <option value="${Parameters.enumValue(state)}" selected="${query.filter().state().filter(state::equals).isPresent()}">${Parameters.enumValue(state)}</option>
                 @endfor
             </select>
@@ -51,11 +50,11 @@
             <tr data-node-id="${node.id()}" data-state="${Parameters.enumValue(node.state())}" data-leader="${String.valueOf(node.leader())}">
 <th scope="row" class="right num">@if(node.leader())<span class="leader" title="leader"><span aria-hidden="true">★</span><span class="sr">leader</span></span> @endif<a id="node-${node.id()}" href="/namespaces/${summary.name()}/nodes/${node.id()}">${node.id()}</a></th>
 <td data-label="State">@template.part.state(state = node.state())@if(node.bootstrapNode()) <span class="tag" title="Bootstrap node">bootstrap</span>@endif@template.part.readiness(readiness = node.readiness())@if(node.likelyCause().isPresent()) <span class="tag" title="Likely cause">${node.likelyCause().get().label()}</span>@endif</td>
-<td data-label="Address" class="mono wrap">${HostPort.text(node.host(), node.port())}</td>
+<td data-label="Address" class="mono wrap">${node.details().address()}</td>
 <td data-label="Last heartbeat" class="num">@if(node.hasHeartbeatSince(model.gateway().startedAt()))<time class="nowrap" datetime="${node.lastSeen().toString()}">${Formats.age(node.heartbeatAge())} ago</time>@else<span class="muted" title="No heartbeat since the gateway started">none yet</span>@endif@if(model.missedHeartbeats(node) > 0) <span class="muted nowrap">${Formats.number(model.missedHeartbeats(node))} missed</span>@endif</td>
-<td data-label="Capabilities" class="wrap">@if(node.capabilities().isEmpty())<span class="muted">none</span>@endif@for(var capability : excerpt.capabilities())<span class="tag">${capability}</span> @endfor@template.namespace.more(namespace = summary.name(), node = node.id(), omitted = node.capabilities().size() - excerpt.capabilities().size())</td>
-<td data-label="Metadata" class="wrap">@if(node.metadata().isEmpty())<span class="muted">none</span>@endif@for(var entry : excerpt.metadata())<span class="pair"><span class="muted">${entry.getKey()}</span> ${entry.getValue()}</span> @endfor@template.namespace.more(namespace = summary.name(), node = node.id(), omitted = node.metadata().size() - excerpt.metadata().size())</td>
-<td data-label="Joined" class="num nowrap">@template.part.ago(time = node.joinedAt(), now = model.now())</td>
+<td data-label="Capabilities" class="wrap">@if(node.details().capabilities().isEmpty())<span class="muted">none</span>@endif@for(var capability : excerpt.capabilities())<span class="tag">${capability}</span> @endfor@template.namespace.more(namespace = summary.name(), node = node.id(), omitted = node.details().capabilities().size() - excerpt.capabilities().size())</td>
+<td data-label="Metadata" class="wrap">@if(node.details().metadata().isEmpty())<span class="muted">none</span>@endif@for(var entry : excerpt.metadata())<span class="pair"><span class="muted">${entry.getKey()}</span> ${entry.getValue()}</span> @endfor@template.namespace.more(namespace = summary.name(), node = node.id(), omitted = node.details().metadata().size() - excerpt.metadata().size())</td>
+<td data-label="Joined" class="num nowrap">@template.part.ago(time = node.entry().joinedAt(), now = model.now())</td>
             </tr>
         @endfor
         </tbody>

@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.ConsoleBackend.NodeState
+@import io.rollcall.server.registry.NodeStatus
 @import io.rollcall.server.admin.namespaces.NamespaceModel
 @import java.util.List
 @import java.util.Map
@@ -12,10 +12,10 @@
     @template.part.ring(ring = ring.get(), namespace = summary.name())
     <p class="legend">
         @if(ring.get().leader().isPresent())<span><span class="leader" aria-hidden="true">★</span>leader</span>@endif
-        @if(summary.active() > 0)@template.part.state(state = NodeState.ACTIVE)@endif
+        @if(summary.active() > 0)@template.part.state(state = NodeStatus.ACTIVE)@endif
         @if(model.notReady() > 0)<span><svg class="line" viewBox="0 0 18 12" aria-hidden="true"><circle class="unready" cx="9" cy="6" r="4"/></svg>not ready</span>@endif
-        @if(summary.suspected() > 0)@template.part.state(state = NodeState.SUSPECTED)@endif
-        @if(summary.failed() > 0)@template.part.state(state = NodeState.FAILED)@endif
+        @if(summary.suspected() > 0)@template.part.state(state = NodeStatus.SUSPECTED)@endif
+        @if(summary.failed() > 0)@template.part.state(state = NodeStatus.FAILED)@endif
         @for(var line : List.of(Map.entry("agrees", "report agrees"), Map.entry("differs", "report differs"), Map.entry("refused", "report refused"), Map.entry("unreported", "no report")))
         @if(ring.get().hasLine(line.getKey()))<span><svg class="line" viewBox="0 0 18 12" aria-hidden="true"><path class="spoke ${line.getKey()}" d="M0 6h18"/></svg>${line.getValue()}</span>@endif
         @endfor

@@ -1,13 +1,13 @@
-@import io.rollcall.server.admin.ConsoleReports.XdsReport
+@import io.rollcall.server.admin.view.XdsReport
 @import io.rollcall.server.admin.page.Formats
 @param XdsReport xds
 !{int maxListed = 8;}
-@if(xds.streams() > 0 || xds.lastNack().isPresent())
+@if(xds.streams() > 0 || xds.lastNack() != null)
 <section class="card" aria-labelledby="h-xds" data-testid="xds">
     <h2 id="h-xds">xDS</h2>
     <p class="small">${Formats.count(xds.streams(), "xDS stream", "xDS streams")} open.@if(!xds.excludedNodes().isEmpty()) Excluded from xDS: ${String.join(", ", xds.excludedNodes().stream().limit(maxListed).map(node -> "node " + node.node() + " (" + node.reason() + ")").toList())}@if(xds.excludedNodes().size() > maxListed) and ${Formats.number(xds.excludedNodes().size() - maxListed)} more@endif.@endif</p>
-    @if(xds.lastNack().isPresent())
-    !{var nack = xds.lastNack().get();}
+    @if(xds.lastNack() != null)
+    !{var nack = xds.lastNack();}
     <p class="small">Last rejected update (NACK): at ${Formats.timestamp(nack.at())}, ${nack.client()} rejected the ${nack.resources()} that the gateway sent. Error: ${nack.message()}</p>
     @endif
 </section>

@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.ConsoleDeletion.Cause
+@import io.rollcall.server.tenant.deletion.NamespaceDeleter.Cause
 @import io.rollcall.server.admin.namespaces.UnservedModel
 @import io.rollcall.server.admin.page.Formats
 @param UnservedModel model
@@ -16,10 +16,10 @@
         <tbody>
         @for(var namespace : model.rows())
             <tr>
-                <th scope="row">${namespace.name()}</th>
+                <th scope="row">${namespace.name().value()}</th>
                 <td data-label="State">${UnservedModel.label(namespace.cause())}</td>
                 <td data-label="Stored nodes" class="right num">@if(namespace.cause() == Cause.DAMAGED)<span class="muted">unknown</span>@else${Formats.number(namespace.nodes())}@endif</td>
-                <td class="right">@if(model.canDelete() && namespace.cause() != Cause.DELETING)<a id="delete-${namespace.name()}" href="/namespaces/${namespace.name()}/delete">Delete<span class="sr"> ${namespace.name()}</span></a>@endif</td>
+                <td class="right">@if(model.canDelete() && namespace.cause() != Cause.DELETING)<a id="delete-${namespace.name().value()}" href="/namespaces/${namespace.name().value()}/delete">Delete<span class="sr"> ${namespace.name().value()}</span></a>@endif</td>
             </tr>
         @endfor
         </tbody>

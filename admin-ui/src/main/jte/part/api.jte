@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.ConsoleBackend.GatewayView
+@import io.rollcall.server.admin.view.GatewayView
 @import io.rollcall.server.admin.page.ApiEquivalent
 @import io.rollcall.server.admin.page.ShellCommand
 @param ApiEquivalent api

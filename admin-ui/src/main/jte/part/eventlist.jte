@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.ConsoleReports.GatewayEvent
+@import io.rollcall.server.admin.view.GatewayEvent
 @import java.time.Instant
 @import java.util.List
 @param List<GatewayEvent> events

@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.ConsoleBackend.Issue
+@import io.rollcall.server.admin.view.Issue
 @import io.rollcall.server.admin.page.Formats
 @import java.time.Instant
 @param Issue issue

@@ -1,4 +1,4 @@
-@import io.rollcall.server.admin.ConsoleReports.QuotaReport
+@import io.rollcall.server.admin.view.QuotaReport
 @import io.rollcall.server.admin.page.Formats
 @import java.util.List
 @param List<QuotaReport> quotas

@@ -2,7 +2,7 @@ package io.rollcall.server.admin;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.Javalin;
-import io.rollcall.net.Network;
+import io.rollcall.net.HostPort;
 import io.rollcall.server.access.https.ClientLimits;
 import io.rollcall.server.access.https.HttpsConnector;
 import io.rollcall.server.access.https.HttpsServer;
@@ -54,6 +54,7 @@ import io.rollcall.server.admin.namespaces.NamespacesPage;
 import io.rollcall.server.admin.namespaces.QuotasPage;
 import io.rollcall.server.admin.namespaces.SearchPage;
 import io.rollcall.server.admin.nodes.NodePage;
+import io.rollcall.server.admin.oidc.OidcConfigReader;
 import io.rollcall.server.admin.oidc.OidcSettings;
 import io.rollcall.server.admin.overview.OverviewPage;
 import io.rollcall.server.admin.page.Assets;
@@ -74,7 +75,14 @@ import io.rollcall.server.admin.signin.OidcSignInPage;
 import io.rollcall.server.admin.signin.PasswordPage;
 import io.rollcall.server.admin.signin.Sessions;
 import io.rollcall.server.admin.signin.SignInPage;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.threads.OutOfMemory;
+import io.rollcall.server.base.threads.SharedTimer;
+import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.records.RecordStore;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -85,6 +93,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpVersion;
@@ -96,18 +105,20 @@ import org.slf4j.LoggerFactory;
  * The gateway's web console, served only over HTTPS.
  *
  * <pre>
- *  requests:  browser ──TLS, HTTP/2──► security headers ─► authentication ─► page or API ─reads─► ConsoleBackend
- *  updates:   ConsoleBackend ──"namespace changed"──► ChangeBroadcaster ──server-sent event──► browser, which refreshes
+ *  requests:  browser ──TLS, HTTP/2──► security headers ─► authentication ─► page or API ─reads─► AdminFacade
+ *  updates:   ConsoleChanges ──"namespace changed"──► ChangeBroadcaster ──server-sent event──► browser, which refreshes
  * </pre>
  *
- * <p>The console holds no gateway state: every page is rendered from what {@link ConsoleBackend} currently returns.
+ * <p>The console holds no gateway state: every page is rendered from what {@link AdminFacade} currently returns.
  * Thread-safe.
  */
 public final class AdminConsole implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(AdminConsole.class);
     private static final int MAX_BODY_BYTES = 16 * 1024;
+    private static final long RESET_POLL_MILLIS = 500;
 
+    private final GatewayConfig settings;
     private final Accounts accounts;
     private final ApiTokens tokens;
     private final Sessions sessions;
@@ -116,150 +127,91 @@ public final class AdminConsole implements AutoCloseable {
     private final Javalin server;
     private final SslContextFactory.Server tls;
 
-    private AdminConsole(
-            Accounts accounts,
-            ApiTokens tokens,
-            Sessions sessions,
-            AdministratorReset reset,
-            ChangeBroadcaster broadcaster,
-            Javalin server,
-            SslContextFactory.Server tls) {
-        this.accounts = accounts;
-        this.tokens = tokens;
-        this.sessions = sessions;
-        this.reset = reset;
-        this.broadcaster = broadcaster;
-        this.server = server;
-        this.tls = tls;
-    }
+    /** A password reset waits for the store, so it cannot run on the gateway's shared timer. */
+    private final SharedTimer resets = new SharedTimer("console-reset");
 
     /**
-     * The console's settings.
+     * The console's intervals and time sources.
      *
-     * @param host the address to listen on, such as {@code localhost} or {@code 0.0.0.0}
-     * @param port the port to listen on, 0 to 65535; 0 selects a free port
-     * @param balancers the addresses from which a PROXY protocol header is accepted
-     * @param certificateChain the PEM certificate chain, starting with the console's own certificate
-     * @param privateKey the unencrypted EC or RSA private key, in PEM format
-     * @param dataDir the directory for the file that holds the initial administrator password
-     * @param initialPassword the first administrator's password, or empty to generate a one-time password
-     * @param adminTokenHash the SHA-256 hash of an administrator's API token to import, in lowercase hexadecimal
-     * @param externalUrl the origin at which browsers reach the console, without a trailing slash, or empty if browsers
-     *     connect directly
-     * @param oidc the OIDC provider through which users can sign in, in addition to local accounts
-     * @param isClustered whether the gateway is part of a gateway cluster, which enables the Gateways page
+     * @param ticker the time source for rate limits
+     * @param clock determines when sessions and API tokens expire
      */
-    public record Settings(
-            String host,
-            int port,
-            List<Network> balancers,
-            Path certificateChain,
-            Path privateKey,
-            Path dataDir,
-            Optional<InitialPassword> initialPassword,
-            Optional<String> adminTokenHash,
-            Optional<URI> externalUrl,
-            Optional<OidcSettings> oidc,
-            boolean isClustered) {
-        public Settings {
-            if (port < 0 || port > 65_535) {
-                throw new IllegalArgumentException("console port: " + port + " (expected: 0 to 65535)");
-            }
+    public record Timing(LiveTimings live, Ticker ticker, Clock clock) {
+        public static Timing defaults() {
+            return new Timing(LiveTimings.defaults(), Ticker.systemTicker(), Clock.systemUTC());
         }
     }
 
     /** Creates the gateway's endpoints that share the console's port, such as the probes and the metrics. */
     @FunctionalInterface
-    public interface Monitoring {
+    interface Monitoring {
         /** @param apiTokens verifies the console's API tokens, for an endpoint that accepts them */
         List<MonitoringEndpoint> endpoints(ApiTokenAuthenticator apiTokens) throws IOException;
     }
 
     /**
-     * Starts the console's HTTPS server, and creates the first administrator account if there are no accounts.
+     * Creates the console, and the first administrator account if there are no accounts.
      *
-     * @param store stores accounts, API tokens and sessions; the backend keeps certificate blocks and quota overrides
-     *     in the same store
-     * @param audit records every sign-in and action
-     * @param threadMonitor receives progress and failure reports from the console's threads
-     * @return the running console, which the caller must close
-     * @throws IOException if the certificate, the key or the files in the data directory cannot be used, or the port
-     *     cannot be opened
+     * @throws IOException if the certificate, the key, the store or the files in the data directory cannot be used
      */
-    public static AdminConsole start(
-            Settings settings,
+    AdminConsole(
+            GatewayConfig settings,
             RecordStore store,
-            ConsoleBackend backend,
+            boolean isClustered,
+            Freshness freshness,
+            AdminFacade.Factory facades,
             ConsoleAudit audit,
-            ThreadMonitor threadMonitor,
-            Monitoring monitoring)
-            throws IOException {
-        return start(
-                settings,
-                store,
-                backend,
-                audit,
-                threadMonitor,
-                monitoring,
-                LiveTimings.defaults(),
-                Ticker.systemTicker(),
-                Clock.systemUTC());
-    }
-
-    /**
-     * Starts the console with custom timings and time sources, for tests. The ticker is the time source for sign-in
-     * rate limits, and the clock determines when sessions and API tokens expire.
-     */
-    static AdminConsole start(
-            Settings settings,
-            RecordStore store,
-            ConsoleBackend backend,
-            ConsoleAudit audit,
-            ThreadMonitor threadMonitor,
             Monitoring monitoring,
-            LiveTimings timings,
-            Ticker ticker,
-            Clock clock)
+            Timing timing)
             throws IOException {
+        this.settings = settings;
+        Ticker ticker = timing.ticker();
+        Clock clock = timing.clock();
+        Optional<OidcSettings> provider = OidcConfigReader.of(settings);
         SecureRandom random = new SecureRandom();
-        SslContextFactory.Server tls =
-                HttpsConnector.tls(PemIdentity.read(settings.certificateChain(), settings.privateKey()));
+        tls = HttpsConnector.tls(
+                PemIdentity.read(settings.get(Setting.TLS_CERTIFICATE), settings.get(Setting.TLS_KEY)));
         Assets assets = new Assets();
         OpenApiDocument openApi = new OpenApiDocument();
-        Accounts accounts =
-                Accounts.open(store, settings.dataDir(), settings.host(), settings.initialPassword(), random, clock);
-        AdministratorReset reset = new AdministratorReset(new ResetRequest(settings.dataDir()), accounts, audit);
-        reset.poll();
-        ApiTokens tokens = new ApiTokens(store, random, clock);
-        if (settings.adminTokenHash().isPresent()) {
-            ConfiguredToken.importOnce(settings.adminTokenHash().get(), tokens, audit, clock.instant());
-        }
-        ApiTokenAuthenticator tokenAuthenticator = new ApiTokenAuthenticator(tokens, backend, audit, ticker);
-        List<MonitoringEndpoint> endpoints = monitoring.endpoints(tokenAuthenticator);
-        Sessions sessions = new Sessions(
-                new FailFastStore(store, backend),
-                accounts,
-                settings.oidc().map(OidcSettings::version).orElse(""),
+        accounts = Accounts.open(
+                store,
+                settings.get(Setting.DATA_DIR),
+                settings.get(Setting.HOST),
+                InitialPassword.of(settings),
                 random,
                 clock);
-        ConsoleOrigin origin = new ConsoleOrigin(settings.externalUrl());
+        reset = new AdministratorReset(new ResetRequest(settings.get(Setting.DATA_DIR)), accounts, audit);
+        reset.poll();
+        tokens = new ApiTokens(store, random, clock);
+        if (settings.get(Setting.ADMIN_TOKEN_SHA256).isPresent()) {
+            ConfiguredToken.importOnce(settings.get(Setting.ADMIN_TOKEN_SHA256).get(), tokens, audit, clock.instant());
+        }
+        ApiTokenAuthenticator tokenAuthenticator = new ApiTokenAuthenticator(tokens, facades, freshness, audit, ticker);
+        List<MonitoringEndpoint> endpoints = monitoring.endpoints(tokenAuthenticator);
+        sessions = new Sessions(
+                new FailFastStore(store, freshness),
+                accounts,
+                provider.map(OidcSettings::version).orElse(""),
+                random,
+                clock);
+        ConsoleOrigin origin = new ConsoleOrigin(settings.get(Setting.CONSOLE_URL));
         Optional<AttemptCookies> attempts =
-                settings.oidc().isPresent() ? Optional.of(new AttemptCookies(store, random, clock)) : Optional.empty();
-        ChangeBroadcaster broadcaster = new ChangeBroadcaster(backend, timings, threadMonitor);
-        Pages pages = new Pages(assets, backend, settings.isClustered(), broadcaster::tick);
+                provider.isPresent() ? Optional.of(new AttemptCookies(store, random, clock)) : Optional.empty();
+        broadcaster = new ChangeBroadcaster(freshness, timing.live());
+        Pages pages = new Pages(assets, freshness, isClustered, broadcaster::tick);
         AuditedActions actions = new AuditedActions(audit, ticker);
         ActionPage action = new ActionPage(pages, actions);
 
-        Javalin server = Javalin.create(config -> {
+        server = Javalin.create(config -> {
             config.startup.showJavalinBanner = false;
             config.startup.showOldJavalinVersionWarning = false;
             config.jsonMapper(ConsoleJson.mapper());
-            config.router.javaLangErrorHandler((response, error) -> handleError(threadMonitor, response, error));
+            config.router.javaLangErrorHandler(AdminConsole::handleError);
             HttpsServer.configure(
                     config,
-                    settings.host(),
-                    settings.port(),
-                    settings.balancers(),
+                    settings.get(Setting.HOST),
+                    settings.get(Setting.CONSOLE_PORT),
+                    settings.balancersOf("console"),
                     tls,
                     MAX_BODY_BYTES,
                     new ConsoleCallers(sessions, tokens, endpoints),
@@ -267,24 +219,18 @@ public final class AdminConsole implements AutoCloseable {
                     Ticker.systemTicker(),
                     HttpVersion.HTTP_2);
             config.jetty.modifyServer(jetty -> jetty.insertHandler(
-                    new MisdirectedGrpcHandler(() -> backend.gateway().address())));
+                    new MisdirectedGrpcHandler(() -> facades.forRoles(RoleBindings.in(List.of(), Role.VIEWER))
+                            .gateway()
+                            .address())));
 
             SecurityHeaders.register(config.routes);
             MalformedRequests.register(config.routes);
-            new StaleStateFilter(backend, pages, endpoints).register(config.routes);
-            new AuthFilter(sessions, tokenAuthenticator, backend, audit, origin, pathsWithoutSession(endpoints))
+            new StaleStateFilter(freshness, pages, endpoints).register(config.routes);
+            new AuthFilter(sessions, tokenAuthenticator, facades, audit, origin, pathsWithoutSession(endpoints))
                     .register(config.routes);
             assets.register(config.routes);
-            new SignInPage(
-                            accounts,
-                            sessions,
-                            ticker,
-                            pages,
-                            audit,
-                            settings.oidc().isPresent())
-                    .register(config.routes);
-            settings.oidc()
-                    .map(oidc ->
+            new SignInPage(accounts, sessions, ticker, pages, audit, provider.isPresent()).register(config.routes);
+            provider.map(oidc ->
                             new OidcSignInPage(oidc, origin, attempts.orElseThrow(), sessions, pages, audit, ticker))
                     .ifPresent(page -> page.register(config.routes));
             new PasswordPage(accounts, sessions, pages, actions).register(config.routes);
@@ -295,8 +241,8 @@ public final class AdminConsole implements AutoCloseable {
             new NamespacesPage(pages).register(config.routes);
             new SearchPage().register(config.routes);
             new NamespacePage(pages, clock).register(config.routes);
-            new NodePage(pages, settings.isClustered(), clock).register(config.routes);
-            new EnrollmentPage(pages, settings.isClustered(), clock).register(config.routes);
+            new NodePage(pages, isClustered, clock).register(config.routes);
+            new EnrollmentPage(pages, isClustered, clock).register(config.routes);
             new EnrollmentPages(action, clock).register(config.routes);
             new NamespaceSettingsPage(pages, actions).register(config.routes);
             new QuotasPage(pages).register(config.routes);
@@ -307,7 +253,7 @@ public final class AdminConsole implements AutoCloseable {
             new EventsPage(pages, clock).register(config.routes);
             new SecurityPage(pages, clock).register(config.routes);
             new ConnectPage(pages, actions, clock).register(config.routes);
-            if (settings.isClustered()) {
+            if (isClustered) {
                 new GatewaysPage(pages, clock).register(config.routes);
                 new DismissGatewayPage(action).register(config.routes);
                 new GatewaysApi().register(config.routes);
@@ -323,21 +269,25 @@ public final class AdminConsole implements AutoCloseable {
             new EventApi().register(config.routes);
             new SecurityApi().register(config.routes);
             new AccountApi(accounts, tokens, actions).register(config.routes);
-            new OperationApi(actions, settings.isClustered()).register(config.routes);
+            new OperationApi(actions, isClustered).register(config.routes);
             openApi.register(config.routes);
             endpoints.forEach(endpoint -> endpoint.register(config.routes));
             new EventStreams(broadcaster).register(config.routes);
             new ErrorPages(pages).register(config.routes);
         });
-        AdminConsole console = new AdminConsole(accounts, tokens, sessions, reset, broadcaster, server, tls);
+    }
+
+    /** Opens the port. If that fails, closes the console. */
+    void start() throws IOException {
         try {
             server.start();
-            return console;
+            resets.scheduleWithFixedDelay(reset::poll, RESET_POLL_MILLIS, RESET_POLL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RuntimeException e) {
-            console.closeAfterFailure(e);
-            throw HttpsServer.cannotListen("the console", settings.host(), settings.port(), "--console-port", e);
+            closeAfterFailure(e);
+            throw HttpsServer.cannotListen(
+                    "the console", settings.get(Setting.HOST), settings.get(Setting.CONSOLE_PORT), "--console-port", e);
         } catch (Error e) {
-            console.closeAfterFailure(e);
+            closeAfterFailure(e);
             throw e;
         }
     }
@@ -361,8 +311,8 @@ public final class AdminConsole implements AutoCloseable {
      * Responds with status 500 when a request handler throws an {@link Error}. {@link ErrorPages} cannot do this,
      * because Javalin passes only exceptions to its handlers.
      */
-    private static void handleError(ThreadMonitor threadMonitor, HttpServletResponse response, Error error) {
-        threadMonitor.requestFailed(error);
+    private static void handleError(HttpServletResponse response, Error error) {
+        OutOfMemory.exitOrRefuse(error);
         log.error("A console request failed with an internal error", error);
         response.setStatus(HttpServletResponse.SC_INTERNAL_SERVER_ERROR);
     }
@@ -370,6 +320,20 @@ public final class AdminConsole implements AutoCloseable {
     /** Returns the port on which the console listens. */
     public int port() {
         return server.port();
+    }
+
+    /** Returns the URL on which the console listens. */
+    public String url() {
+        return "https://" + HostPort.text(settings.get(Setting.HOST), port());
+    }
+
+    /**
+     * Returns the {@code host:port} at which browsers reach the console, which may be that of a proxy.
+     *
+     * @param publicHost the host at which clients reach the gateway
+     */
+    String externalAddress(String publicHost) {
+        return settings.get(Setting.CONSOLE_URL).map(URI::getAuthority).orElse(HostPort.text(publicHost, port()));
     }
 
     /** Returns the paths of all routes as registered, such as {@code /namespaces/{name}}. */
@@ -405,9 +369,8 @@ public final class AdminConsole implements AutoCloseable {
         return accounts.passwordFile();
     }
 
-    /** Applies the pending {@link ResetRequest}, if there is one. May block on the audit log and the store. */
-    public void pollPasswordReset() {
-        reset.poll();
+    ChangeBroadcaster broadcaster() {
+        return broadcaster;
     }
 
     /**
@@ -437,6 +400,7 @@ public final class AdminConsole implements AutoCloseable {
     /** Closes all event streams and stops listening. Idempotent. */
     @Override
     public void close() {
+        resets.shutdown();
         broadcaster.close();
         server.stop();
     }

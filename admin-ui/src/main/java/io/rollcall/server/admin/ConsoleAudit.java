@@ -1,6 +1,17 @@
 package io.rollcall.server.admin;
 
+import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
+import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.store.audit.Audit;
+import io.rollcall.server.store.audit.AuditEvent;
+import io.rollcall.server.store.audit.AuditEvent.Kind;
+import io.rollcall.server.store.audit.AuditRateLimiter;
+import io.rollcall.server.store.audit.AuditTrail;
 import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes console sign-ins and user actions to the audit log. Thread-safe. Only {@link #recordAction} may block or
@@ -10,7 +21,16 @@ import java.io.IOException;
  * because it may be a password typed into the wrong field. {@code address} is the client's IP address, taken from the
  * socket and never from a header.
  */
-public interface ConsoleAudit {
+public final class ConsoleAudit {
+    private static final AuditRateLimiter.Budget REFUSAL_BUDGET = new AuditRateLimiter.Budget(10, 10);
+
+    /** The budget for each type of event that a signed-in user can repeat at will. */
+    private static final AuditRateLimiter.Budget USER_BUDGET =
+            new AuditRateLimiter.Budget(30, 1.0 / 60, Duration.ofMinutes(1));
+
+    private final AuditTrail trail;
+    private final AuditRateLimiter limiter;
+    private final Clock clock;
 
     /**
      * An action that a console user requests.
@@ -22,7 +42,7 @@ public interface ConsoleAudit {
      * @param node the id of the node that the action affects, or an empty string if there is none
      * @param details a description of what the action changes; may be empty
      */
-    record UserAction(String name, String namespace, String node, String details) {
+    public record UserAction(String name, String namespace, String node, String details) {
         /** A change of the user's own password. */
         public static final UserAction CHANGE_PASSWORD = new UserAction("change-password", "");
 
@@ -38,7 +58,7 @@ public interface ConsoleAudit {
     }
 
     /** The reason for refusing a sign-in or action. The constant names are written to the audit log. */
-    enum RefusalReason {
+    public enum RefusalReason {
         /** The user name or the password is wrong. */
         WRONG_PASSWORD,
         /** The one-time password is correct, but has expired. */
@@ -70,22 +90,85 @@ public interface ConsoleAudit {
         FAILED
     }
 
-    void signedIn(String user, String address);
+    public ConsoleAudit(Audit audit, Clock clock) {
+        this.trail = audit.trail();
+        this.limiter = audit.limiter();
+        this.clock = clock;
+    }
+
+    public void signedIn(String user, String address) {
+        enqueueAccepted(user, event(Kind.SIGN_IN, user, address));
+    }
 
     /** Also records the user's display name, because the subject in {@code user} is usually an opaque ID. */
-    void signedInWithOidc(String user, String displayName, String address);
+    public void signedInWithOidc(String user, String displayName, String address) {
+        enqueueAccepted(user, event(Kind.SIGN_IN, user, address).with("display_name", displayName));
+    }
 
-    void signedOut(String user, String address);
+    public void signInRefused(String user, String address, RefusalReason reason) {
+        if (limiter.tryAcquire(Kind.SIGN_IN, null, reason.name(), REFUSAL_BUDGET)) {
+            trail.enqueue(event(Kind.SIGN_IN, user, address).refused(reason.name()));
+        }
+    }
 
-    void signInRefused(String user, String address, RefusalReason reason);
+    public void signedOut(String user, String address) {
+        enqueueAccepted(user, event(Kind.SIGN_OUT, user, address));
+    }
 
     /**
      * Records an action. The caller may execute the action only after this method returns.
      *
      * @throws IOException if the action could not be recorded; it must then not be executed
      */
-    void recordAction(String user, String address, UserAction action) throws IOException;
+    public void recordAction(String user, String address, UserAction action) throws IOException {
+        trail.record(permitted(user, address, action).accepted());
+    }
 
     /** Records that an action was refused or failed. */
-    void actionRefused(String user, String address, UserAction action, RefusalReason reason);
+    public void actionRefused(String user, String address, UserAction action, RefusalReason reason) {
+        AuditRateLimiter.Budget budget = user.isEmpty() ? REFUSAL_BUDGET : USER_BUDGET;
+        if (reason == RefusalReason.FAILED) {
+            // A failure corrects an earlier "accepted" record, so it is never suppressed. The console limits actions.
+            trail.enqueue(permitted(user, address, action).refused(reason.name()));
+        } else if (limiter.tryAcquire(Kind.CONSOLE_ACTION, namespace(action), reason.name(), caller(user), budget)) {
+            trail.enqueue(event(user, address, action).refused(reason.name()));
+        }
+    }
+
+    /** Only permitted actions go to the chain of account changes, because any user can cause a refusal. */
+    private AuditEvent permitted(String user, String address, UserAction action) {
+        AuditEvent event = event(user, address, action);
+        return AccountChange.includes(action.name()) ? event.inAccounts() : event;
+    }
+
+    private void enqueueAccepted(String user, AuditEvent event) {
+        if (limiter.tryAcquire(event.kind(), null, "ACCEPTED", caller(user), USER_BUDGET)) {
+            trail.enqueue(event.accepted());
+        }
+    }
+
+    private static String caller(String user) {
+        return user.isEmpty() ? "" : "console/" + user;
+    }
+
+    private AuditEvent event(String user, String address, UserAction action) {
+        return event(Kind.CONSOLE_ACTION, namespace(action), user, address)
+                .with("method", action.name())
+                .with("details", action.details());
+    }
+
+    private static @Nullable NamespaceName namespace(UserAction action) {
+        return NamespaceName.parse(action.namespace()).orElse(null);
+    }
+
+    private AuditEvent event(Kind kind, String user, String address) {
+        return event(kind, null, user, address);
+    }
+
+    private AuditEvent event(Kind kind, @Nullable NamespaceName namespace, String user, String address) {
+        return AuditEvent.of(clock.instant(), kind)
+                .in(namespace)
+                .with("caller", caller(user))
+                .with("from", address);
+    }
 }

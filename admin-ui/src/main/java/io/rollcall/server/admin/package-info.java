@@ -1,6 +1,4 @@
-/**
- * The administrators' browser console. It accesses the gateway only through {@link io.rollcall.server.admin.ConsoleBackend}.
- */
+/** The console and the administration API, whose routes reach the core only through {@code AdminFacade}. */
 @NullMarked
 package io.rollcall.server.admin;
 

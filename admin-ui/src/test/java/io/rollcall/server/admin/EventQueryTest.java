@@ -2,8 +2,9 @@ package io.rollcall.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.base.identity.NamespaceName;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,7 @@ class EventQueryTest {
         assertThat(query.matches(OTHER)).isFalse();
         assertThat(query.matches(UNAUTHENTICATED)).isFalse();
         assertThat(query.inNamespace("beta").matches(OTHER)).isFalse();
-        assertThat(query.inNamespace(ConsoleBackend.GATEWAY).matches(UNAUTHENTICATED))
+        assertThat(query.inNamespace(NamespaceName.GATEWAY).matches(UNAUTHENTICATED))
                 .isFalse();
         assertThat(query.olderThan(SampleEvents.id("", 4)).matches(UNAUTHENTICATED))
                 .isFalse();
@@ -30,7 +31,7 @@ class EventQueryTest {
 
     @Test
     void eventsWithoutANamespace_belongToTheGateway() {
-        EventQuery gateway = EventQuery.newest(10).inNamespace(ConsoleBackend.GATEWAY);
+        EventQuery gateway = EventQuery.newest(10).inNamespace(NamespaceName.GATEWAY);
         assertThat(gateway.matches(UNAUTHENTICATED)).isTrue();
         assertThat(gateway.matches(OWN)).isFalse();
     }

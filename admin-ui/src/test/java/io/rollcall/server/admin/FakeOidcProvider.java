@@ -50,7 +50,7 @@ import javax.net.ssl.SSLContext;
 public final class FakeOidcProvider implements AutoCloseable {
     private static final String CLIENT = "rollcall";
     private static final String ACCESS_TOKEN = "the-access-token";
-    private static final String SECRET = "a secret with : and %";
+    static final String SECRET = "a secret with : and %";
 
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 

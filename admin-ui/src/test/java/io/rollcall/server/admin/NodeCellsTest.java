@@ -3,8 +3,8 @@ package io.rollcall.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rollcall.server.admin.ConsoleBackend.NodeState;
 import io.rollcall.server.admin.view.NodeCells;
+import io.rollcall.server.registry.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,11 +30,11 @@ class NodeCellsTest {
 
     private static NodeCells cells(int nodesPerCell) {
         return new NodeCells.Builder(nodesPerCell, 5)
-                .add(1, NodeState.ACTIVE, false)
-                .add(2, NodeState.ACTIVE, true)
-                .add(3, NodeState.FAILED, false)
-                .add(9, NodeState.SUSPECTED, false)
-                .add(10, NodeState.ACTIVE, false)
+                .add(1, NodeStatus.ACTIVE, false)
+                .add(2, NodeStatus.ACTIVE, true)
+                .add(3, NodeStatus.FAILED, false)
+                .add(9, NodeStatus.SUSPECTED, false)
+                .add(10, NodeStatus.ACTIVE, false)
                 .build();
     }
 

@@ -17,7 +17,7 @@ import io.rollcall.issuer.Keys;
 import io.rollcall.issuer.PemText;
 import io.rollcall.join.JoinToken;
 import io.rollcall.server.access.cert.PemFile;
-import io.rollcall.server.tenant.keys.MasterKey;
+import io.rollcall.server.tenant.state.MasterKey;
 import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.GetLeaderRequest;
 import java.io.IOException;

@@ -119,7 +119,7 @@ public final class AccountsPage {
         boolean isLastManager = accounts.isLastManager(account);
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
         List<IssuedCredential> issued =
-                IssuedCredential.of(account.name(), tokens.all(), Viewer.of(ctx).backend(), clock.instant());
+                IssuedCredential.of(account.name(), tokens.all(), Viewer.of(ctx).facade(), clock.instant());
         pages.renderStatic(
                 ctx,
                 account.name(),

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.accounts;
 
-import io.rollcall.server.admin.ConsoleActions.Actor;
+import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;

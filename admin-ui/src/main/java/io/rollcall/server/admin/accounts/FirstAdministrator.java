@@ -2,11 +2,14 @@ package io.rollcall.server.admin.accounts;
 
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.store.DurableFiles;
 import io.rollcall.server.store.records.WriteConflictException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -69,7 +72,7 @@ final class FirstAdministrator {
         }
         settlePendingFile(accounts);
         prepared = accounts;
-        if (!accounts.isOneTimePassword(USER, PrivateFiles.read(passwordFile))) {
+        if (!accounts.isOneTimePassword(USER, readIfExists(passwordFile))) {
             Files.deleteIfExists(passwordFile);
             accounts.find(USER)
                     .map(Account::passwordLocation)
@@ -89,14 +92,14 @@ final class FirstAdministrator {
 
     private void issuePassword(Accounts accounts, SecureRandom random) throws IOException {
         String password = OneTimePassword.generate(random);
-        PrivateFiles.write(pendingFile, password + "\n");
+        DurableFiles.write(pendingFile, (password + "\n").getBytes(StandardCharsets.UTF_8));
         accounts.create(USER, FULL_ACCESS, OneTimePassword.hash(password), location(), List.of());
     }
 
     /** Makes the pending file the password file if the store has accepted its password, and deletes it otherwise. */
     private void settlePendingFile(Accounts accounts) throws IOException {
-        if (accounts.isOneTimePassword(USER, PrivateFiles.read(pendingFile))) {
-            PrivateFiles.rename(pendingFile, passwordFile);
+        if (accounts.isOneTimePassword(USER, readIfExists(pendingFile))) {
+            DurableFiles.replace(pendingFile, passwordFile);
             log.info("Wrote a new one-time password for console user {} to {}", USER, passwordFile);
         } else {
             Files.deleteIfExists(pendingFile);
@@ -128,11 +131,20 @@ final class FirstAdministrator {
             return;
         }
         try {
-            if (!accounts.isOneTimePassword(USER, PrivateFiles.read(passwordFile))) {
+            if (!accounts.isOneTimePassword(USER, readIfExists(passwordFile))) {
                 Files.deleteIfExists(passwordFile);
             }
         } catch (IOException e) {
             log.warn("Cannot delete {}, whose password may no longer be valid", passwordFile, e);
+        }
+    }
+
+    /** Returns the text of a file without surrounding white space, or an empty string if the file does not exist. */
+    static String readIfExists(Path file) throws IOException {
+        try {
+            return Files.readString(file).strip();
+        } catch (NoSuchFileException e) {
+            return "";
         }
     }
 }

@@ -1,5 +1,12 @@
 package io.rollcall.server.admin.accounts;
 
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.system.SmallFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
 /** The password that the operator has configured for the first administrator. */
 public record InitialPassword(String text) {
     private static final char INVALID_UTF8 = '\uFFFD';
@@ -20,5 +27,19 @@ public record InitialPassword(String text) {
     @Override
     public String toString() {
         return "InitialPassword";
+    }
+
+    /** Reads the configured password. Returns empty if the gateway must generate a one-time password. */
+    public static Optional<InitialPassword> of(GatewayConfig config) throws IOException {
+        Setting<Optional<Path>> setting = Setting.CONSOLE_ADMIN_PASSWORD;
+        Optional<Path> file = config.get(setting);
+        if (file.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new InitialPassword(SmallFile.secret(setting.name(), file.get())));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(setting + ": in " + file.get() + ", " + e.getMessage(), e);
+        }
     }
 }

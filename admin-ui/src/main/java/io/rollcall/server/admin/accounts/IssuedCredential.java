@@ -1,8 +1,8 @@
 package io.rollcall.server.admin.accounts;
 
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
 import io.rollcall.server.admin.page.EnrollmentLinks;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import java.time.Instant;
@@ -26,7 +26,7 @@ public record IssuedCredential(String name, String access, String revokePath) {
      * from a removed API token, whose creator is no longer known. Nodes are omitted, because a single join token can
      * enroll a whole cluster. Each credential precedes the API token that issued it.
      */
-    static List<IssuedCredential> of(String user, List<ApiToken> apiTokens, ConsoleBackend gateway, Instant now) {
+    static List<IssuedCredential> of(String user, List<ApiToken> apiTokens, AdminFacade gateway, Instant now) {
         Map<String, String> creators = new HashMap<>();
         apiTokens.forEach(token -> creators.put(token.userName(), token.createdBy()));
         List<IssuedCredential> all = new ArrayList<>();

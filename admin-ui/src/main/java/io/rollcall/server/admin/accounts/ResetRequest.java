@@ -1,6 +1,8 @@
 package io.rollcall.server.admin.accounts;
 
+import io.rollcall.server.store.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -37,7 +39,7 @@ public final class ResetRequest {
     public String submit(SecureRandom random) throws IOException {
         String password = OneTimePassword.generate(random);
         Files.deleteIfExists(failureFile);
-        PrivateFiles.write(requestFile, OneTimePassword.hash(password) + "\n");
+        DurableFiles.write(requestFile, (OneTimePassword.hash(password) + "\n").getBytes(StandardCharsets.UTF_8));
         return password;
     }
 
@@ -48,7 +50,7 @@ public final class ResetRequest {
 
     /** Returns the reason why the gateway refused the request, or empty if the gateway has not refused it. */
     public Optional<String> failure() throws IOException {
-        return Optional.of(PrivateFiles.read(failureFile)).filter(reason -> !reason.isEmpty());
+        return Optional.of(FirstAdministrator.readIfExists(failureFile)).filter(reason -> !reason.isEmpty());
     }
 
     /** Cancels the request, and returns false if the gateway has already applied or refused it. */
@@ -58,7 +60,7 @@ public final class ResetRequest {
 
     /** Returns the requested password hash, or an empty string if no request is pending. */
     String hash() throws IOException {
-        return isPending() ? PrivateFiles.read(requestFile) : "";
+        return isPending() ? FirstAdministrator.readIfExists(requestFile) : "";
     }
 
     /** Reports the outcome of the request for the given hash, unless a newer request has replaced it. */
@@ -67,8 +69,9 @@ public final class ResetRequest {
             return;
         }
         if (failure.isPresent()) {
-            PrivateFiles.write(failureFile, failure.get() + "\n");
+            DurableFiles.write(failureFile, (failure.get() + "\n").getBytes(StandardCharsets.UTF_8));
         }
-        PrivateFiles.delete(requestFile);
+        Files.deleteIfExists(requestFile);
+        DurableFiles.forceParentDirectory(requestFile);
     }
 }

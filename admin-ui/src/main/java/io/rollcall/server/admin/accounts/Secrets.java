@@ -1,11 +1,9 @@
 package io.rollcall.server.admin.accounts;
 
+import com.google.common.hash.Hashing;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
-import java.util.HexFormat;
 
 /**
  * Generates random secrets and computes their fingerprints (SHA-256 hashes). A 256-bit secret cannot be guessed, so a
@@ -26,11 +24,6 @@ public final class Secrets {
 
     /** Returns the SHA-256 hash of a secret in hexadecimal, which is safe to store and compare. */
     public static String fingerprint(String secret) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-        }
+        return Hashing.sha256().hashString(secret, StandardCharsets.UTF_8).toString();
     }
 }

@@ -2,7 +2,6 @@ package io.rollcall.server.admin.actions;
 
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
-import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
 import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.page.FormVersion;
 import io.rollcall.server.admin.page.Operation;
@@ -10,6 +9,7 @@ import io.rollcall.server.admin.page.PageUser;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.page.Reasons;
+import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.store.records.WriteConflictException;
 import java.util.Optional;
 

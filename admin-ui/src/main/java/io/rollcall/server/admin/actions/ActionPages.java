@@ -2,13 +2,13 @@ package io.rollcall.server.admin.actions;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
-import io.rollcall.server.admin.ConsoleBackend.NodeState;
-import io.rollcall.server.admin.ConsoleBackend.NodeView;
-import io.rollcall.server.admin.ConsoleReports.NodeReport;
 import io.rollcall.server.admin.nodes.NodePage;
 import io.rollcall.server.admin.page.Formats;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.view.NodeReport;
+import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.registry.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -45,12 +45,12 @@ public final class ActionPages {
     private static ActionForm removeForm(Context ctx) {
         String namespace = ctx.pathParam("name");
         NodeReport report = Viewer.of(ctx)
-                .backend()
+                .facade()
                 .reports()
                 .node(namespace, NodePage.id(ctx))
                 .orElseThrow(NodePage::noSuchNode);
         NodeView node = report.node();
-        boolean hasFailed = node.state() == NodeState.FAILED;
+        boolean hasFailed = node.state() == NodeStatus.FAILED;
         List<String> consequences = new ArrayList<>();
         if (hasFailed) {
             consequences.add("The node has already failed. Removing it only hides it from the console.");
@@ -62,7 +62,7 @@ public final class ActionPages {
             consequences.add("This node is the leader. No leader is listed until the cluster reports a new one.");
         }
         boolean isManaged =
-                Viewer.of(ctx).backend().enrollment().namespace(namespace).isPresent();
+                Viewer.of(ctx).facade().enrollment().namespace(namespace).isPresent();
         consequences.add("The node can register again if it is restarted. To prevent that, "
                 + (isManaged ? "revoke it instead." : "block its certificate."));
         return new ActionForm(

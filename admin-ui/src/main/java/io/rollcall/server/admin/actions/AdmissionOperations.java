@@ -1,19 +1,21 @@
 package io.rollcall.server.admin.actions;
 
 import io.javalin.http.NotFoundResponse;
-import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ConsoleReports.QuotaReport;
 import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.page.Operation.Done;
+import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.admin.view.QuotaReport;
+import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.viewer.AdmissionFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.CertificateBlock;
 import io.rollcall.server.tenant.state.MemberCertificate;
 import io.rollcall.server.tenant.state.QuotaChange;
 
-/** The operations of {@link ConsoleAdmission}, which block certificates and override quotas. */
+/** The operations of {@link AdmissionFacade}, which block certificates and override quotas. */
 public final class AdmissionOperations {
 
     private AdmissionOperations() {}
@@ -29,7 +31,7 @@ public final class AdmissionOperations {
                 });
     }
 
-    private static void requireFileBased(ConsoleBackend gateway, MemberCertificate certificate)
+    private static void requireFileBased(AdminFacade gateway, MemberCertificate certificate)
             throws ActionRefusedException {
         String namespace = certificate.namespace();
         if (gateway.enrollment().namespace(namespace).isPresent()) {
@@ -42,7 +44,7 @@ public final class AdmissionOperations {
 
     /** Returns a certificate's block. Responds with 404 if there is none that the viewer may see. */
     public static CertificateBlock existingBlock(Viewer viewer, String member, String serial) {
-        return viewer.backend().admission().blocks().stream()
+        return viewer.facade().admission().blocks().stream()
                 .filter(block -> block.certificate().member().equals(member)
                         && block.certificate().serial().equals(serial))
                 .findFirst()
@@ -63,7 +65,7 @@ public final class AdmissionOperations {
 
     /** Returns a namespace's quota. Responds with 404 if there is none that the viewer may see. */
     public static QuotaReport quota(Viewer viewer, String namespace, String setting) {
-        return viewer.backend().reports().quotas(namespace).stream()
+        return viewer.facade().reports().quotas(namespace).stream()
                 .filter(quota -> quota.setting().equals(setting))
                 .findFirst()
                 .orElseThrow(() -> new NotFoundResponse("Quota not found."));
@@ -75,7 +77,7 @@ public final class AdmissionOperations {
         return Operation.withoutResult(
                 action("change-quota", namespace, quota, change),
                 Role.ADMINISTRATOR,
-                ConsoleBackend.GATEWAY,
+                NamespaceName.GATEWAY,
                 (gateway, actor, reason) -> gateway.admission()
                         .changeQuota(actor, namespace, quota.setting(), value, reason, quota.change()));
     }
@@ -84,7 +86,7 @@ public final class AdmissionOperations {
         return Operation.withoutResult(
                 action("restore-quota", namespace, quota, " to " + configSyntax(quota, quota.configured())),
                 Role.ADMINISTRATOR,
-                ConsoleBackend.GATEWAY,
+                NamespaceName.GATEWAY,
                 (gateway, actor, reason) -> gateway.admission().restoreQuota(actor, override(quota)));
     }
 

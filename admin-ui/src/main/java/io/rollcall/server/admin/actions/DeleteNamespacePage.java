@@ -37,7 +37,7 @@ public final class DeleteNamespacePage {
     private static ActionForm form(Context ctx) {
         Viewer viewer = Viewer.of(ctx);
         String name = RegistryOperations.servedOrStoredNamespace(viewer, ctx.pathParam("name"));
-        Optional<ManagedNamespace> managed = viewer.backend().enrollment().namespace(name);
+        Optional<ManagedNamespace> managed = viewer.facade().enrollment().namespace(name);
         List<String> consequences = List.of(
                 managed.isPresent()
                         ? "All nodes are disconnected. The namespace's CA, join tokens and enrolled identities are deleted, so its credentials stop working."

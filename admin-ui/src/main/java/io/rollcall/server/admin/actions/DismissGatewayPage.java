@@ -2,7 +2,7 @@ package io.rollcall.server.admin.actions;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
-import io.rollcall.server.admin.ConsoleReports.GatewayMemberView;
+import io.rollcall.server.admin.view.GatewayMemberView;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.util.List;
 

@@ -4,13 +4,14 @@ import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ConsoleEnrollment.CreatedToken;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.page.Operation.Done;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
+import io.rollcall.server.admin.viewer.EnrollmentFacade.CreatedToken;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
@@ -22,7 +23,7 @@ import io.rollcall.text.Durations;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The operations of {@link ConsoleEnrollment}, which manage namespaces, join tokens and identities. */
+/** The operations of {@link EnrollmentFacade}, which manage namespaces, join tokens and identities. */
 public final class EnrollmentOperations {
 
     private EnrollmentOperations() {}
@@ -31,7 +32,7 @@ public final class EnrollmentOperations {
         return Operation.withoutResult(
                 new UserAction("create-namespace", name + ": " + describe(settings)),
                 Role.ADMINISTRATOR,
-                ConsoleBackend.GATEWAY,
+                NamespaceName.GATEWAY,
                 (gateway, actor, reason) -> gateway.enrollment().createNamespace(actor, name, settings));
     }
 
@@ -41,16 +42,16 @@ public final class EnrollmentOperations {
         return Operation.withoutResult(
                 new UserAction("configure-namespace", previous.name(), details),
                 Role.ADMINISTRATOR,
-                ConsoleBackend.GATEWAY,
+                NamespaceName.GATEWAY,
                 (gateway, actor, reason) -> gateway.enrollment().configureNamespace(actor, previous, settings));
     }
 
-    /** See {@link ConsoleEnrollment#rotateCa}. */
+    /** See {@link EnrollmentFacade#rotateCa}. */
     public static Operation<ManagedNamespace> rotateCa(String namespace, boolean immediately) {
         return new Operation<>(
                 new UserAction("rotate-ca", namespace, namespace + (immediately ? ", immediately" : "")),
                 Role.ADMINISTRATOR,
-                immediately ? ConsoleBackend.GATEWAY : namespace,
+                immediately ? NamespaceName.GATEWAY : namespace,
                 (gateway, actor, reason) -> gateway.enrollment().rotateCa(actor, namespace, immediately));
     }
 
@@ -74,7 +75,7 @@ public final class EnrollmentOperations {
                 (gateway, actor, reason) -> gateway.enrollment().revokeJoinToken(actor, namespace, token.id(), reason));
     }
 
-    /** See {@link ConsoleEnrollment#revoke}. */
+    /** See {@link EnrollmentFacade#revoke}. */
     public static Operation<Optional<String>> revokeIdentity(String namespace, IdentityName name) {
         return new Operation<>(
                 new UserAction("revoke-identity", namespace, node(name), name + " of " + namespace),
@@ -94,7 +95,7 @@ public final class EnrollmentOperations {
     /** Returns a stored join token. Responds with 404 if there is none that the viewer may see. */
     public static JoinTokenRecord joinToken(Viewer viewer, String namespace, String id) {
         return viewer
-                .backend()
+                .facade()
                 .enrollment()
                 .joinTokens(viewer.managedNamespace(namespace).name())
                 .stream()
@@ -113,7 +114,7 @@ public final class EnrollmentOperations {
         } catch (IllegalArgumentException e) {
             throw new BadRequestResponse(String.valueOf(e.getMessage()));
         }
-        return viewer.backend()
+        return viewer.facade()
                 .enrollment()
                 .identity(namespace, name)
                 .orElseThrow(() -> new NotFoundResponse(name + " is not enrolled in " + namespace + "."));

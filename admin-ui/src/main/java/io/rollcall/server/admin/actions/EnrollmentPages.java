@@ -139,7 +139,7 @@ public final class EnrollmentPages {
 
     private Optional<JoinTokenRecord> usableToken(Context ctx, EnrolledIdentity identity) {
         return Viewer.of(ctx)
-                .backend()
+                .facade()
                 .enrollment()
                 .joinTokens(identity.namespace().name())
                 .stream()

@@ -3,8 +3,6 @@ package io.rollcall.server.admin.actions;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
-import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
-import io.rollcall.server.admin.ConsoleBackend;
 import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.page.EnrollmentLinks;
 import io.rollcall.server.admin.page.FormVersion;
@@ -13,8 +11,10 @@ import io.rollcall.server.admin.page.PageUser;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.page.QueryString;
+import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NamespaceSettings;
 import java.util.function.Function;
@@ -36,7 +36,7 @@ public final class NamespaceSettingsPage {
 
     public void register(RoutesConfig routes) {
         routes.get(CREATE, ctx -> {
-            NamespaceSettings initial = Viewer.of(ctx).backend().enrollment().initialSettings();
+            NamespaceSettings initial = Viewer.of(ctx).facade().enrollment().initialSettings();
             show(ctx, "", SettingsFields.of(initial), "", "");
         });
         routes.post(CREATE, ctx -> {
@@ -108,10 +108,10 @@ public final class NamespaceSettingsPage {
     }
 
     private static String obstacle(Viewer viewer, boolean isNew) {
-        if (!viewer.access().allows(Role.ADMINISTRATOR, ConsoleBackend.GATEWAY)) {
+        if (!viewer.access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY)) {
             return "Only an administrator of all namespaces can create and configure namespaces.";
         }
-        return isNew && !viewer.backend().enrollment().isEnabled()
+        return isNew && !viewer.facade().enrollment().isEnabled()
                 ? "This gateway has no master key, so it cannot issue credentials. Set master-key and restart the"
                         + " gateway, or add a namespace with your own CA to the configuration file."
                 : "";

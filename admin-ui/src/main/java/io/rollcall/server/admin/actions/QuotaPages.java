@@ -2,10 +2,10 @@ package io.rollcall.server.admin.actions;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
-import io.rollcall.server.admin.ConsoleReports.QuotaReport;
 import io.rollcall.server.admin.actions.ActionForm.Field;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.view.QuotaReport;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.util.List;
 

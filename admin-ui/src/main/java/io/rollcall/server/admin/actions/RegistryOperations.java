@@ -1,17 +1,18 @@
 package io.rollcall.server.admin.actions;
 
 import io.javalin.http.NotFoundResponse;
-import io.rollcall.server.admin.ConsoleActions;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
-import io.rollcall.server.admin.ConsoleDeletion;
-import io.rollcall.server.admin.ConsoleReports.GatewayMemberView;
-import io.rollcall.server.admin.ConsoleReports.GatewayState;
 import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.page.Operation.Done;
+import io.rollcall.server.admin.view.GatewayMemberView;
+import io.rollcall.server.admin.view.GatewayState;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
+import io.rollcall.server.admin.viewer.RegistryFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.identity.NamespaceName;
 
 /** The operations that change the registry of nodes or the gateway cluster. */
 public final class RegistryOperations {
@@ -26,7 +27,7 @@ public final class RegistryOperations {
                 (gateway, actor, reason) -> gateway.actions().removeNode(actor, namespace, node));
     }
 
-    /** See {@link ConsoleActions#resetBootstrap}. */
+    /** See {@link RegistryFacade#resetBootstrap}. */
     public static Operation<Done> resetBootstrap(String namespace, long epoch, boolean force) {
         return Operation.withoutResult(
                 new UserAction("reset-bootstrap", namespace, namespace + ", epoch " + epoch),
@@ -35,7 +36,7 @@ public final class RegistryOperations {
                 (gateway, actor, reason) -> gateway.actions().resetBootstrap(actor, namespace, epoch, force, reason));
     }
 
-    /** See {@link ConsoleActions#clearLeader}. */
+    /** See {@link RegistryFacade#clearLeader}. */
     public static Operation<Done> clearLeader(NamespaceSummary namespace) {
         String name = namespace.name();
         return Operation.withoutResult(
@@ -47,28 +48,28 @@ public final class RegistryOperations {
 
     /** Returns the name of a namespace that is served or has data. Responds with 404 for any other name. */
     public static String servedOrStoredNamespace(Viewer viewer, String name) {
-        ConsoleBackend backend = viewer.backend();
-        if (backend.summary(name).isEmpty()
-                && backend.enrollment().namespace(name).isEmpty()
-                && backend.deletion().unserved().stream()
-                        .noneMatch(stored -> stored.name().equals(name))) {
+        AdminFacade facade = viewer.facade();
+        if (facade.summary(name).isEmpty()
+                && facade.enrollment().namespace(name).isEmpty()
+                && facade.enrollment().unserved().stream()
+                        .noneMatch(stored -> stored.name().value().equals(name))) {
             throw Viewer.noSuchNamespace();
         }
         return name;
     }
 
-    /** See {@link ConsoleDeletion#delete}. */
+    /** See {@link EnrollmentFacade#deleteNamespace}. */
     public static Operation<Boolean> deleteNamespace(String namespace) {
         return new Operation<>(
                 new UserAction("delete-namespace", namespace, namespace),
                 Role.ADMINISTRATOR,
-                ConsoleBackend.GATEWAY,
-                (gateway, actor, reason) -> gateway.deletion().delete(actor, namespace));
+                NamespaceName.GATEWAY,
+                (gateway, actor, reason) -> gateway.enrollment().deleteNamespace(actor, namespace));
     }
 
     /** Returns a lost or stopped gateway. Responds with 404 if there is none with this id. */
     public static GatewayMemberView absentGateway(Viewer viewer, String id) {
-        return viewer.backend().reports().gatewayCluster().gateways().stream()
+        return viewer.facade().reports().gatewayCluster().gateways().stream()
                 .filter(gateway -> gateway.id().equals(id) && gateway.state() != GatewayState.RUNNING)
                 .findFirst()
                 .orElseThrow(() -> new NotFoundResponse(
@@ -79,7 +80,7 @@ public final class RegistryOperations {
         return Operation.withoutResult(
                 new UserAction("dismiss-gateway", "gateway " + absent.id() + " at " + absent.nodeAddress()),
                 Role.ADMINISTRATOR,
-                ConsoleBackend.GATEWAY,
-                (gateway, actor, reason) -> gateway.actions().dismissGateway(absent.id()));
+                NamespaceName.GATEWAY,
+                (gateway, actor, reason) -> gateway.dismissGateway(absent.id()));
     }
 }

@@ -1,11 +1,11 @@
 package io.rollcall.server.admin.api;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.ConsoleReports;
-import io.rollcall.server.admin.ConsoleReports.EventPage;
-import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
 import io.rollcall.server.admin.events.EventRequests;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.view.EventPage;
+import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.admin.viewer.ReportsFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.time.Instant;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class EventApi {
 
     public void register(RoutesConfig routes) {
         routes.get("/api/v1/audit", ctx -> {
-            ConsoleReports reports = Viewer.of(ctx).backend().reports();
+            ReportsFacade reports = Viewer.of(ctx).facade().reports();
             EventPage page = reports.events(EventRequests.query(ctx, MAX_EVENTS, MAX_EVENTS));
             Events envelope = new Events(
                     page.since().orElse(null),

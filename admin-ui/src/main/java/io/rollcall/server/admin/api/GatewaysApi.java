@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.api;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.ConsoleReports.GatewayMemberView;
+import io.rollcall.server.admin.view.GatewayMemberView;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +11,7 @@ public final class GatewaysApi {
     public void register(RoutesConfig routes) {
         routes.get(
                 "/api/v1/gateways",
-                ctx -> ctx.json(Viewer.of(ctx).backend().reports().gatewayCluster().gateways().stream()
+                ctx -> ctx.json(Viewer.of(ctx).facade().reports().gatewayCluster().gateways().stream()
                         .map(Gateway::of)
                         .toList()));
     }

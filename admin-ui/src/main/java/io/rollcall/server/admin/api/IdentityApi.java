@@ -3,10 +3,10 @@ package io.rollcall.server.admin.api;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
-import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
-import io.rollcall.server.admin.ConsoleEnrollment;
 import io.rollcall.server.admin.actions.EnrollmentOperations;
 import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
@@ -42,8 +42,7 @@ public final class IdentityApi {
 
     private void list(Context ctx) {
         ManagedNamespace namespace = ManagedNamespaceApi.requested(ctx);
-        List<EnrolledIdentity> identities =
-                Viewer.of(ctx).backend().enrollment().identities(namespace.name());
+        List<EnrolledIdentity> identities = Viewer.of(ctx).facade().enrollment().identities(namespace.name());
         Instant now = clock.instant();
         JsonLists.respond(
                 ctx,
@@ -73,7 +72,7 @@ public final class IdentityApi {
 
     record Identities(List<Identity> identities) {}
 
-    /** @param revokedJoinTokenId see {@link ConsoleEnrollment#revoke} */
+    /** @param revokedJoinTokenId see {@link EnrollmentFacade#revoke} */
     record Revoked(String identity, @Nullable String revokedJoinTokenId) {}
 
     record Identity(

@@ -1,13 +1,13 @@
 package io.rollcall.server.admin.api;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
 import io.rollcall.server.admin.connect.JoinStep;
 import io.rollcall.server.admin.nodes.NodePage;
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.admin.view.Diagnosis.RefusalView;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class JoinApi {
     public void register(RoutesConfig routes) {
         routes.get("/api/v1/namespaces/{name}/nodes/{id}/joining", ctx -> {
-            ConsoleBackend backend = Viewer.of(ctx).backend();
-            NamespaceSummary namespace = backend.summary(ctx.pathParam("name")).orElseThrow(Viewer::noSuchNamespace);
-            Diagnosis diagnosis = backend.reports().diagnosis(namespace.name(), NodePage.id(ctx));
+            AdminFacade facade = Viewer.of(ctx).facade();
+            NamespaceSummary namespace = facade.summary(ctx.pathParam("name")).orElseThrow(Viewer::noSuchNamespace);
+            Diagnosis diagnosis = facade.reports().diagnosis(namespace.name(), NodePage.id(ctx));
             ctx.json(new Steps(
                     diagnosis.isWorking(),
                     JoinStep.of(diagnosis).stream().map(Step::of).toList()));

@@ -5,10 +5,10 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
-import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
-import io.rollcall.server.admin.ConsoleEnrollment.CreatedToken;
 import io.rollcall.server.admin.actions.EnrollmentOperations;
 import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.admin.viewer.EnrollmentFacade.CreatedToken;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
@@ -84,7 +84,7 @@ public final class JoinTokenApi {
 
     private static List<JoinTokenRecord> tokens(Context ctx) {
         return Viewer.of(ctx)
-                .backend()
+                .facade()
                 .enrollment()
                 .joinTokens(ManagedNamespaceApi.requested(ctx).name());
     }

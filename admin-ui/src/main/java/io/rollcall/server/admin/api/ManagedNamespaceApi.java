@@ -3,9 +3,9 @@ package io.rollcall.server.admin.api;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
-import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
 import io.rollcall.server.admin.actions.EnrollmentOperations;
 import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.KubernetesRule;
@@ -45,7 +45,7 @@ public final class ManagedNamespaceApi {
     private void create(Context ctx) throws ActionRefusedException {
         JsonBody body = JsonBody.of(ctx, "name", LIFETIME, DISCOVERY, KUBERNETES, POLICY);
         String name = body.parsed("name", RoleBindings::requireValidName).orElseThrow(() -> body.missing("name"));
-        NamespaceSettings initial = Viewer.of(ctx).backend().enrollment().initialSettings();
+        NamespaceSettings initial = Viewer.of(ctx).facade().enrollment().initialSettings();
         actions.perform(ctx, EnrollmentOperations.createNamespace(name, settings(body, initial)), "");
         respond(ctx.status(HttpStatus.CREATED), Viewer.of(ctx).managedNamespace(name));
     }
@@ -69,7 +69,7 @@ public final class ManagedNamespaceApi {
     }
 
     private void respond(Context ctx, ManagedNamespace namespace) {
-        ctx.json(ManagedNamespaceJson.of(namespace, Viewer.of(ctx).backend().enrollment(), clock.instant()));
+        ctx.json(ManagedNamespaceJson.of(namespace, Viewer.of(ctx).facade().enrollment(), clock.instant()));
     }
 
     /** Returns {@code base} with the settings that the body contains. */

@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.api;
 
 import io.rollcall.join.JoinToken;
-import io.rollcall.server.admin.ConsoleEnrollment;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.tenant.state.Authority;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.KubernetesRule;
@@ -34,7 +34,7 @@ record ManagedNamespaceJson(
     static final String BOTH = "both";
     static final String CERTIFICATE = "certificate";
 
-    static ManagedNamespaceJson of(ManagedNamespace namespace, ConsoleEnrollment enrollment, Instant now) {
+    static ManagedNamespaceJson of(ManagedNamespace namespace, EnrollmentFacade enrollment, Instant now) {
         NamespaceSettings settings = namespace.settings();
         KubernetesRule rule = settings.kubernetes();
         List<EnrolledIdentity> identities = enrollment.identities(namespace.name());

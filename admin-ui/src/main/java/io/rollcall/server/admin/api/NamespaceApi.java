@@ -7,18 +7,19 @@ import io.javalin.http.NotFoundResponse;
 import io.javalin.http.ServiceUnavailableResponse;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.access.https.StreamedBody;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceDetail;
-import io.rollcall.server.admin.ConsoleBackend.NodeView;
-import io.rollcall.server.admin.ConsoleDeletion.UnservedNamespace;
-import io.rollcall.server.admin.ConsoleEnrollment;
-import io.rollcall.server.admin.OverviewBackend;
 import io.rollcall.server.admin.namespaces.NamespaceOrder;
 import io.rollcall.server.admin.namespaces.NamespaceQuery;
 import io.rollcall.server.admin.nodes.NodeCsv;
 import io.rollcall.server.admin.nodes.NodeSelection;
 import io.rollcall.server.admin.nodes.NodeTableQuery;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.view.NamespaceDetail;
+import io.rollcall.server.admin.view.NodeView;
+import io.rollcall.server.admin.view.XdsReport;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
+import io.rollcall.server.admin.viewer.OverviewFacade;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.tenant.deletion.NamespaceDeleter;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -46,11 +47,11 @@ public final class NamespaceApi {
                 "/api/v1/namespaces",
                 ctx -> ctx.json(new Namespaces(
                         NamespaceQuery.of(new Parameters(ctx), NamespaceOrder.NAME)
-                                .select(Viewer.of(ctx).backend().namespaces())
+                                .select(Viewer.of(ctx).facade().namespaces())
                                 .stream()
                                 .map(summary -> NamespaceJson.of(summary, enrollment(ctx)))
                                 .toList(),
-                        Viewer.of(ctx).backend().deletion().unserved().stream()
+                        Viewer.of(ctx).facade().enrollment().unserved().stream()
                                 .map(Unserved::of)
                                 .toList())));
         routes.get("/api/v1/namespaces/{name}", ctx -> {
@@ -59,17 +60,14 @@ public final class NamespaceApi {
                     NamespaceJson.of(detail.summary(), enrollment(ctx)),
                     seconds(detail.heartbeatInterval()),
                     seconds(detail.nodeTimeout()),
-                    XdsJson.of(Viewer.of(ctx)
-                            .backend()
-                            .reports()
-                            .xds(detail.summary().name())),
+                    Viewer.of(ctx).facade().reports().xds(detail.summary().name()),
                     enrollment(ctx)
                             .namespace(detail.summary().name())
                             .map(managed -> ManagedNamespaceJson.of(managed, enrollment(ctx), clock.instant()))
                             .orElse(null)));
         });
         routes.get("/api/v1/namespaces/{name}/history", ctx -> {
-            OverviewBackend overview = Viewer.of(ctx).backend().overview();
+            OverviewFacade overview = Viewer.of(ctx).facade().overview();
             ctx.json(overview.history(ctx.pathParam("name"))
                     .map(history ->
                             HistoryJson.of(history, overview.gatewayHistory().interval()))
@@ -84,7 +82,7 @@ public final class NamespaceApi {
                     selection.found().size(),
                     List.of());
             List<NodeView> nodes = nodes(ctx, selection);
-            JsonLists.respond(ctx, envelope, nodes, NodeJson::of, bytes(nodes));
+            JsonLists.respond(ctx, envelope, nodes, NodeApi::json, bytes(nodes));
         });
         routes.get("/api/v1/namespaces/{name}/nodes.csv", ctx -> {
             NamespaceDetail detail = requestedNamespace(ctx);
@@ -105,7 +103,7 @@ public final class NamespaceApi {
     private static void targets(Context ctx) {
         String name = ctx.pathParam("name");
         // The check precedes the read, because a list that was read first could be older than the result.
-        boolean isComplete = Viewer.of(ctx).backend().hasCompleteNodeList(name);
+        boolean isComplete = Viewer.of(ctx).facade().hasCompleteNodeList(name);
         NamespaceDetail detail = requestedNamespace(ctx);
         TargetQuery query = TargetQuery.of(ctx.queryParamMap());
         if (!isComplete) {
@@ -135,10 +133,10 @@ public final class NamespaceApi {
         long bytes = 0;
         for (NodeView node : nodes) {
             bytes += NODE_BYTES;
-            for (String capability : node.capabilities()) {
+            for (String capability : node.details().capabilities()) {
                 bytes += STRING_BYTES + capability.length();
             }
-            for (Map.Entry<String, String> entry : node.metadata().entrySet()) {
+            for (Map.Entry<String, String> entry : node.details().metadata().entrySet()) {
                 bytes += 2L * STRING_BYTES
                         + entry.getKey().length()
                         + entry.getValue().length();
@@ -151,8 +149,8 @@ public final class NamespaceApi {
         return Viewer.of(ctx).namespace(ctx.pathParam("name"));
     }
 
-    private static ConsoleEnrollment enrollment(Context ctx) {
-        return Viewer.of(ctx).backend().enrollment();
+    private static EnrollmentFacade enrollment(Context ctx) {
+        return Viewer.of(ctx).facade().enrollment();
     }
 
     private static double seconds(Duration duration) {
@@ -162,8 +160,8 @@ public final class NamespaceApi {
     record Namespaces(List<NamespaceJson> namespaces, List<Unserved> unserved) {}
 
     record Unserved(String name, String cause, int nodes) {
-        static Unserved of(UnservedNamespace stored) {
-            return new Unserved(stored.name(), Parameters.enumValue(stored.cause()), stored.nodes());
+        static Unserved of(NamespaceDeleter.Unserved stored) {
+            return new Unserved(stored.name().value(), Parameters.enumValue(stored.cause()), stored.nodes());
         }
     }
 
@@ -171,16 +169,17 @@ public final class NamespaceApi {
             @JsonUnwrapped NamespaceJson namespace,
             double heartbeatInterval,
             double nodeTimeout,
-            XdsJson xds,
+            XdsReport xds,
             @Nullable ManagedNamespaceJson enrollment) {}
 
     /** @param matched the total number of nodes that match the filter, before pagination */
-    record Nodes(String namespace, long revision, int matched, List<NodeJson> nodes) {}
+    record Nodes(String namespace, long revision, int matched, List<?> nodes) {}
 
     /** Any further field would make Prometheus reject the whole list. */
     record TargetGroup(List<String> targets, Map<String, String> labels) {
         static TargetGroup of(String namespace, NodeView node, TargetQuery query) {
-            String address = HostPort.text(node.host(), query.portOf(node).orElseThrow());
+            String address =
+                    HostPort.text(node.details().host(), query.portOf(node).orElseThrow());
             return new TargetGroup(List.of(address), TargetLabels.of(namespace, node));
         }
     }

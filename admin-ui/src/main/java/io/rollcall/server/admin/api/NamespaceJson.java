@@ -1,10 +1,10 @@
 package io.rollcall.server.admin.api;
 
-import io.rollcall.server.admin.ConsoleBackend.Issue;
-import io.rollcall.server.admin.ConsoleBackend.LeaderView;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
-import io.rollcall.server.admin.ConsoleEnrollment;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.view.Issue;
+import io.rollcall.server.admin.view.LeaderView;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ record NamespaceJson(
         Counts nodes,
         List<IssueJson> issues) {
 
-    static NamespaceJson of(NamespaceSummary namespace, ConsoleEnrollment enrollment) {
+    static NamespaceJson of(NamespaceSummary namespace, EnrollmentFacade enrollment) {
         return new NamespaceJson(
                 namespace.name(),
                 enrollment.namespace(namespace.name()).isPresent(),

@@ -1,16 +1,19 @@
 package io.rollcall.server.admin.api;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.ConsoleReports.CertificateView;
-import io.rollcall.server.admin.ConsoleReports.ConnectionView;
-import io.rollcall.server.admin.ConsoleReports.Heartbeats;
-import io.rollcall.server.admin.ConsoleReports.NodeReport;
-import io.rollcall.server.admin.ConsoleReports.TokenView;
+import io.rollcall.server.access.auth.ConnectionInfo;
+import io.rollcall.server.access.cert.CertificateInfo;
 import io.rollcall.server.admin.nodes.NodePage;
+import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.view.CauseView;
+import io.rollcall.server.admin.view.NodeReadiness;
+import io.rollcall.server.admin.view.NodeReport;
+import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.time.Instant;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /api/v1/namespaces/{name}/nodes/{id}}, the JSON equivalent of a node's page. */
@@ -19,47 +22,86 @@ public final class NodeApi {
         routes.get("/api/v1/namespaces/{name}/nodes/{id}", ctx -> {
             String namespace = ctx.pathParam("name");
             ctx.json(Viewer.of(ctx)
-                    .backend()
+                    .facade()
                     .reports()
                     .node(namespace, NodePage.id(ctx))
-                    .map(report -> Node.of(namespace, report))
+                    .map(report -> json(namespace, report))
                     .orElseThrow(NodePage::noSuchNode));
         });
     }
 
-    record Connection(
-            String from,
-            CertificateView certificate,
-            @Nullable TokenView token) {
-        static Connection of(ConnectionView connection) {
-            return new Connection(
-                    connection.address(),
-                    connection.certificate(),
-                    connection.token().orElse(null));
+    /** Returns the fields of a node, with the names of the proto message {@code NodeInfo}. */
+    static Map<String, @Nullable Object> json(NodeView node) {
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("node_id", node.id());
+        json.put("ip_address", node.details().host());
+        json.put("port", node.details().port());
+        json.put("capabilities", node.details().capabilities());
+        json.put("status", node.state().wireName());
+        json.put("last_seen", node.lastSeen());
+        json.put("join_timestamp", node.entry().joinedAt());
+        json.put("metadata", new TreeMap<>(node.details().metadata()));
+        json.put("leader", node.leader());
+        json.put("bootstrap_node", node.bootstrapNode());
+        json.put("heartbeat_age", node.heartbeatAge().toMillis() / 1_000.0);
+        json.put("revision", node.entry().revision());
+        json.put("leader_claim", node.claim().orElse(null));
+        json.put("likely_cause", node.likelyCause().map(CauseView::code).orElse(null));
+        json.put("ready", node.readiness().ready());
+        json.put("joining", node.readiness().joining());
+        json.put("leader_ineligible", !node.readiness().leaderEligible());
+        json.put("waiting", node.readiness().waiting().map(Waiting::of).orElse(null));
+        return json;
+    }
+
+    private static Map<String, @Nullable Object> json(String namespace, NodeReport report) {
+        Map<String, @Nullable Object> json = new LinkedHashMap<>();
+        json.put("namespace", namespace);
+        json.putAll(json(report.node()));
+        json.put("status_since", report.node().entry().statusSince());
+        json.put("epoch", report.node().entry().epoch());
+        json.put("incarnation", report.incarnationText()); // JavaScript numbers cannot hold 64-bit integers.
+        json.put(
+                "connections", report.connections().stream().map(Connection::of).toList());
+        json.put("heartbeats", report.heartbeats());
+        return json;
+    }
+
+    record Waiting(String reason, String summary, String advice) {
+        static Waiting of(NodeReadiness.Wait wait) {
+            return new Waiting(Parameters.enumValue(wait.reason()), wait.label(), wait.advice());
         }
     }
 
-    /**
-     * @param incarnation the unsigned number that identifies this run of the node's process, or 0 if the client did not
-     *     send one. The number is encoded as a string because JavaScript numbers cannot hold 64-bit integers.
-     */
-    record Node(
-            String namespace,
-            @JsonUnwrapped NodeJson node,
-            Instant statusSince,
-            long epoch,
-            String incarnation,
-            List<Connection> connections,
-            Heartbeats heartbeats) {
-        static Node of(String namespace, NodeReport report) {
-            return new Node(
-                    namespace,
-                    NodeJson.of(report.node()),
-                    report.stateSince(),
-                    report.epoch(),
-                    report.incarnationText(),
-                    report.connections().stream().map(Connection::of).toList(),
-                    report.heartbeats());
+    record Connection(
+            String from, Certificate certificate, @Nullable Token token) {
+        static Connection of(ConnectionInfo connection) {
+            CertificateInfo certificate = connection.certificate();
+            return new Connection(
+                    connection.address(),
+                    new Certificate(
+                            connection.spiffeId(),
+                            certificate.subject(),
+                            certificate.issuer(),
+                            certificate.serial(),
+                            certificate.fingerprint(),
+                            certificate.notBefore(),
+                            certificate.notAfter()),
+                    connection
+                            .token()
+                            .map(token -> new Token(token.id(), token.validUntil()))
+                            .orElse(null));
         }
     }
+
+    record Certificate(
+            String spiffeId,
+            String subject,
+            String issuer,
+            String serial,
+            String fingerprint,
+            Instant validFrom,
+            Instant expiresAt) {}
+
+    record Token(String id, Instant expiresAt) {}
 }

@@ -4,13 +4,13 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
-import io.rollcall.server.admin.ConsoleReports.QuotaReport;
 import io.rollcall.server.admin.actions.AdmissionOperations;
 import io.rollcall.server.admin.actions.RegistryOperations;
 import io.rollcall.server.admin.nodes.NodePage;
 import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.page.Operation.Done;
+import io.rollcall.server.admin.view.QuotaReport;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.MemberCertificate;
 import java.util.function.BiFunction;
@@ -81,7 +81,7 @@ public final class OperationApi {
     private static Operation<Done> removeNode(Context ctx, JsonBody body) {
         String namespace = ctx.pathParam("name");
         int node = NodePage.id(ctx);
-        if (Viewer.of(ctx).backend().reports().node(namespace, node).isEmpty()) {
+        if (Viewer.of(ctx).facade().reports().node(namespace, node).isEmpty()) {
             throw NodePage.noSuchNode();
         }
         return RegistryOperations.removeNode(namespace, node);

@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.api;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.ConsoleReports.QuotaReport;
+import io.rollcall.server.admin.view.QuotaReport;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.QuotaChange;
 import java.util.List;
@@ -15,7 +15,7 @@ public final class QuotaApi {
     public void register(RoutesConfig routes) {
         routes.get("/api/v1/namespaces/{name}/quotas", ctx -> {
             String name = ctx.pathParam("name");
-            List<QuotaReport> quotas = Viewer.of(ctx).backend().reports().quotas(name);
+            List<QuotaReport> quotas = Viewer.of(ctx).facade().reports().quotas(name);
             if (quotas.isEmpty()) {
                 throw Viewer.noSuchNamespace();
             }

@@ -1,9 +1,9 @@
 package io.rollcall.server.admin.api;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ConsoleReports.CertificateValidity;
-import io.rollcall.server.admin.ConsoleReports.RefusalCount;
+import io.rollcall.server.admin.view.CertificateValidity;
+import io.rollcall.server.admin.view.RefusalCount;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.CertificateBlock;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.List;
 public final class SecurityApi {
     public void register(RoutesConfig routes) {
         routes.get("/api/v1/security", ctx -> {
-            ConsoleBackend gateway = Viewer.of(ctx).backend();
+            AdminFacade gateway = Viewer.of(ctx).facade();
             ctx.json(new Security(
                     gateway.reports().credentials(),
                     gateway.admission().blocks(),

@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.api;
 
-import io.rollcall.server.admin.ConsoleBackend.NodeView;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.view.NodeView;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,10 +34,10 @@ final class TargetLabels {
         labels.put(PREFIX + "node_id", Integer.toString(node.id()));
         labels.put(PREFIX + "status", Parameters.enumValue(node.state()));
         labels.put(PREFIX + "leader", Boolean.toString(node.leader()));
-        for (String capability : node.capabilities()) {
+        for (String capability : node.details().capabilities()) {
             labels.put(PREFIX + "capability_" + sanitize(capability), "true");
         }
-        Map<String, String> metadata = node.metadata();
+        Map<String, String> metadata = node.details().metadata();
         for (String key : keysByPrecedence(metadata)) {
             labels.putIfAbsent(PREFIX + "metadata_" + sanitize(key), metadata.get(key));
         }

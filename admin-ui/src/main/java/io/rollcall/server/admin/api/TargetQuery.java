@@ -2,7 +2,7 @@ package io.rollcall.server.admin.api;
 
 import io.javalin.http.BadRequestResponse;
 import io.rollcall.net.HostPort;
-import io.rollcall.server.admin.ConsoleBackend.NodeView;
+import io.rollcall.server.admin.view.NodeView;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -66,12 +66,12 @@ record TargetQuery(Set<String> capabilities, String portName, int port) {
 
     /** Returns the port at which to scrape the node, or empty if the node is not ready or does not match. */
     OptionalInt portOf(NodeView node) {
-        if (!node.readiness().ready() || !node.capabilities().containsAll(capabilities)) {
+        if (!node.readiness().ready() || !node.details().capabilities().containsAll(capabilities)) {
             return OptionalInt.empty();
         }
         if (!portName.isEmpty()) {
-            return HostPort.parsePort(node.metadata().getOrDefault("port." + portName, ""));
+            return node.details().port(portName);
         }
-        return OptionalInt.of(port == 0 ? node.port() : port);
+        return OptionalInt.of(port == 0 ? node.details().port() : port);
     }
 }

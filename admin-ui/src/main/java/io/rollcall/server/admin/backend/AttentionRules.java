@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.backend;
 
-import io.rollcall.server.admin.ConsoleBackend.Issue;
-import io.rollcall.server.admin.ConsoleBackend.Severity;
+import io.rollcall.server.admin.view.Issue;
+import io.rollcall.server.admin.view.Severity;
 import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.identity.NodeId;
@@ -26,7 +26,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Finds the conditions in a namespace that need an administrator's attention, most severe first. */
-final class AttentionRules {
+public final class AttentionRules {
     private AttentionRules() {}
 
     /**
@@ -150,7 +150,7 @@ final class AttentionRules {
      * @param prefix text that is prepended to the issue's summary to show what the alarm is about, such as
      *     {@code "gateway: "}. It may be empty.
      */
-    static Issue of(Alarm alarm, String prefix) {
+    public static Issue of(Alarm alarm, String prefix) {
         AlarmType type = alarm.subject().type();
         boolean isWarning = type == AlarmType.EXPIRES_SOON || type == AlarmType.NODE_CREDENTIALS;
         return new Issue(

@@ -1,15 +1,11 @@
 package io.rollcall.server.admin.backend;
 
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ConsoleBackend.Subscription;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.RegistryListener;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -18,16 +14,16 @@ import java.util.function.Consumer;
  * Thread-safe.
  */
 public final class ConsoleChanges implements RegistryListener {
-    private final Set<Consumer<String>> listeners = ConcurrentHashMap.newKeySet();
+    private volatile Consumer<String> listener = scope -> {};
 
     @Override
     public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
-        notifyListeners(namespace.value());
+        listener.accept(namespace.value());
     }
 
     @Override
     public void end(NamespaceName namespace) {
-        notifyListeners(namespace.value());
+        listener.accept(namespace.value());
     }
 
     /**
@@ -35,20 +31,20 @@ public final class ConsoleChanges implements RegistryListener {
      * argument is empty if the alarm or event concerns the whole gateway.
      */
     public void reported(Optional<NamespaceName> namespace) {
-        notifyListeners(namespace.map(NamespaceName::value).orElse(ConsoleBackend.GATEWAY));
+        listener.accept(namespace.map(NamespaceName::value).orElse(NamespaceName.GATEWAY));
     }
 
     @Override
     public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
-        notifyListeners(namespace.value());
+        listener.accept(namespace.value());
     }
 
-    private void notifyListeners(String scope) {
-        listeners.forEach(listener -> listener.accept(scope));
-    }
-
-    Subscription subscribe(Consumer<String> listener) {
-        listeners.add(listener);
-        return () -> listeners.remove(listener);
+    /**
+     * Sets the listener, which receives a namespace's name after each change to that namespace, and
+     * {@link NamespaceName#GATEWAY} after a change to the gateway's own state. The listener runs on the thread that
+     * made the change, so it must not block or throw.
+     */
+    public void onChange(Consumer<String> newListener) {
+        listener = newListener;
     }
 }

@@ -4,7 +4,6 @@ import io.rollcall.server.access.auth.ConnectionInfo;
 import io.rollcall.server.access.auth.LastRefusal;
 import io.rollcall.server.access.auth.LastRefusals;
 import io.rollcall.server.access.cert.HandshakeFailure.Reason;
-import io.rollcall.server.admin.ConsoleEnrollment;
 import io.rollcall.server.admin.backend.events.Remedies;
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
@@ -20,6 +19,7 @@ import io.rollcall.server.registry.SessionEnd;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.EnrollmentState;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.Revocation;
@@ -34,7 +34,7 @@ import java.util.Optional;
  * refusals and connections. Reads only memory. Thread-safe.
  */
 public record Diagnoses(
-        NodeViews views, LastRefusals refusals, ConsoleEnrollment enrollment, CertificateBlocklist blocklist) {
+        NodeViews views, LastRefusals refusals, EnrollmentState enrollment, CertificateBlocklist blocklist) {
     /** A lease starts slightly after the recorded time of the registration, which must not count as a heartbeat. */
     private static final Duration REGISTRATION_MARGIN = Duration.ofMillis(250);
 
@@ -42,7 +42,7 @@ public record Diagnoses(
     private static final Duration IN_FLIGHT = Duration.ofSeconds(1);
 
     /** Reports the most reliable finding, so an unverified refusal never hides a known cause. */
-    Diagnosis of(NamespaceName namespace, NamespaceState state, NodeId id) {
+    public Diagnosis of(NamespaceName namespace, NamespaceState state, NodeId id) {
         NodeCaller caller = new NodeCaller(namespace, id);
         Optional<EnrolledIdentity> identity = identity(caller);
         // After a key was replaced, the registry still lists the machine that had the previous key.
@@ -59,7 +59,7 @@ public record Diagnoses(
                 .orElseGet(() -> ofUnlisted(caller, state));
     }
 
-    Optional<Problem> of(JoinTokenRecord token) {
+    public Optional<Problem> of(JoinTokenRecord token) {
         String namespace = token.namespace().name();
         Optional<EnrolledIdentity> enrolled =
                 Optional.ofNullable(token.lastEnrolled()).flatMap(name -> enrollment.identity(namespace, name));

@@ -3,7 +3,7 @@ package io.rollcall.server.admin.backend;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
-import io.rollcall.server.admin.ConsoleReports.Heartbeats;
+import io.rollcall.server.admin.view.Heartbeats;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;

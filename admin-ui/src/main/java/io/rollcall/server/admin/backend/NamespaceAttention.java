@@ -4,9 +4,9 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.rollcall.net.Host;
 import io.rollcall.server.access.auth.LastRefusal;
-import io.rollcall.server.admin.ConsoleBackend.Issue;
 import io.rollcall.server.admin.backend.AttentionRules.Refused;
 import io.rollcall.server.admin.backend.events.Remedies;
+import io.rollcall.server.admin.view.Issue;
 import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -77,7 +77,7 @@ public final class NamespaceAttention {
 
     private record CachedResult(Inputs inputs, List<Issue> attention, Instant computedAt, boolean expires) {}
 
-    List<Issue> of(NamespaceName name, NamespaceState state) {
+    public List<Issue> of(NamespaceName name, NamespaceState state) {
         Inputs current = new Inputs(
                 views.policies().apply(name),
                 massFailure.apply(name),

@@ -1,25 +1,17 @@
 package io.rollcall.server.admin.backend;
 
 import io.rollcall.net.HostPort;
-import io.rollcall.server.access.auth.ConnectionInfo;
 import io.rollcall.server.access.auth.Connections;
-import io.rollcall.server.access.cert.CertificateInfo;
 import io.rollcall.server.access.expiry.NodeCredentialMonitor;
-import io.rollcall.server.admin.ConsoleBackend.CauseView;
-import io.rollcall.server.admin.ConsoleBackend.LeaderClaim;
-import io.rollcall.server.admin.ConsoleBackend.NodeState;
-import io.rollcall.server.admin.ConsoleBackend.NodeView;
-import io.rollcall.server.admin.ConsoleReports.CertificateView;
-import io.rollcall.server.admin.ConsoleReports.ConnectionView;
-import io.rollcall.server.admin.ConsoleReports.NodeReport;
-import io.rollcall.server.admin.ConsoleReports.TokenView;
 import io.rollcall.server.admin.backend.events.Remedies;
+import io.rollcall.server.admin.view.CauseView;
+import io.rollcall.server.admin.view.ClaimView;
 import io.rollcall.server.admin.view.NodeReadiness;
+import io.rollcall.server.admin.view.NodeReport;
+import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.base.config.LeaseSettings;
 import io.rollcall.server.base.identity.Caller.NodeCaller;
-import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.cluster.membership.LocalNetwork;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.LeaderClaims;
@@ -48,7 +40,7 @@ public record NodeViews(
         Clock clock) {
 
     /** Returns a function that describes the nodes of one snapshot, and scans that snapshot at most once. */
-    Function<Node, NodeView> in(NamespaceName namespace, NamespaceState state) {
+    public Function<Node, NodeView> in(NamespaceName namespace, NamespaceState state) {
         ReadinessRules rules = new ReadinessRules(state, policies.apply(namespace));
         return node -> of(namespace, state, node, rules.of(node));
     }
@@ -57,18 +49,11 @@ public record NodeViews(
         Instant now = clock.instant();
         Instant lastSeen = leases.lastSeen(namespace, node, now);
         return new NodeView(
-                node.id().value(),
-                node.details().host(),
-                node.details().port(),
-                NodeState.valueOf(node.status().name()),
+                node,
                 node.session().equals(state.leader().leader()),
                 node.session().equals(state.bootstrap().bootstrapNode()),
-                node.details().capabilities(),
-                node.details().metadata(),
-                node.joinedAt(),
                 lastSeen,
                 Duration.between(lastSeen, now),
-                node.revision(),
                 claims.of(namespace, node.session()).map(claim -> view(claim, state)),
                 likelyCause(namespace, node),
                 readiness);
@@ -82,17 +67,13 @@ public record NodeViews(
                         .map(cause -> new CauseView(cause.code(), cause.label(), Remedies.of(cause.code())));
     }
 
-    NodeReport report(NamespaceName namespace, NamespaceState state, Node node) {
-        Incarnation incarnation = node.session().incarnation();
+    public NodeReport report(NamespaceName namespace, NamespaceState state, Node node) {
         return new NodeReport(
                 in(namespace, state).apply(node),
                 state.revision(),
-                node.statusSince(),
-                node.epoch(),
-                incarnation.implicit() ? 0 : incarnation.number(),
                 node.timing().heartbeatInterval(),
                 node.timing().nodeTimeout(),
-                connectionsOf(namespace, node.id()),
+                connections.of(new NodeCaller(namespace, node.id())),
                 heartbeats.of(namespace, node.id()));
     }
 
@@ -110,29 +91,8 @@ public record NodeViews(
                 .findFirst();
     }
 
-    private List<ConnectionView> connectionsOf(NamespaceName namespace, NodeId node) {
-        return connections.of(new NodeCaller(namespace, node)).stream()
-                .map(NodeViews::view)
-                .toList();
-    }
-
-    private static ConnectionView view(ConnectionInfo connection) {
-        CertificateInfo certificate = connection.certificate();
-        return new ConnectionView(
-                connection.address(),
-                new CertificateView(
-                        connection.spiffeId(),
-                        certificate.subject(),
-                        certificate.issuer(),
-                        certificate.serial(),
-                        certificate.fingerprint(),
-                        certificate.notBefore(),
-                        certificate.notAfter()),
-                connection.token().map(token -> new TokenView(token.id(), token.validUntil())));
-    }
-
-    private static LeaderClaim view(LeaderClaims.Claim claim, NamespaceState state) {
-        return new LeaderClaim(
+    private static ClaimView view(LeaderClaims.Claim claim, NamespaceState state) {
+        return new ClaimView(
                 claim.leader().value(),
                 claim.term(),
                 claim.at(),

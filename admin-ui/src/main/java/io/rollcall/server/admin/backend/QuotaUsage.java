@@ -2,7 +2,7 @@ package io.rollcall.server.admin.backend;
 
 import io.rollcall.server.access.admission.OpenCalls;
 import io.rollcall.server.access.limits.NamespaceQuotas;
-import io.rollcall.server.admin.ConsoleReports.QuotaReport;
+import io.rollcall.server.admin.view.QuotaReport;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -28,7 +28,7 @@ public record QuotaUsage(
         ToIntFunction<NamespaceName> watchers,
         Function<NamespaceName, OpenCalls.Usage> calls) {
 
-    List<QuotaReport> of(NamespaceName namespace, NamespaceState state) {
+    public List<QuotaReport> of(NamespaceName namespace, NamespaceState state) {
         OpenCalls.Usage use = calls.apply(namespace);
         Rows rows = new Rows(namespace, quotas.effective(namespace), quotas.configured(namespace));
         return List.of(

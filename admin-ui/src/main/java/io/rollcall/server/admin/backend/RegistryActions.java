@@ -3,11 +3,7 @@ package io.rollcall.server.admin.backend;
 import io.rollcall.peer.ActionOutcome;
 import io.rollcall.peer.AdministratorAction;
 import io.rollcall.peer.BootstrapReset;
-import io.rollcall.peer.LeaderClearing;
-import io.rollcall.peer.NodeRemoval;
-import io.rollcall.server.admin.ConsoleActions;
-import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
-import io.rollcall.server.admin.ConsoleActions.Actor;
+import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.base.error.NoOwnerRetry;
 import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.CallIdentity;
@@ -20,7 +16,6 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RemoveNode;
 import io.rollcall.server.registry.ResetBootstrap;
-import java.io.IOException;
 import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -31,9 +26,9 @@ import java.util.function.Predicate;
 
 /**
  * Submits administrators' changes to the registry. If another gateway owns the affected namespace, the change is
- * forwarded to that gateway instead. Also dismisses absent gateways. Thread-safe.
+ * forwarded to that gateway instead. Thread-safe.
  */
-public final class RegistryActions implements ConsoleActions {
+public final class RegistryActions {
     private static final int DEADLINE_SECONDS = 10;
     private static final String TIMEOUT_MESSAGE =
             "The registry did not respond in time. The change may still be applied, so check again shortly.";
@@ -41,14 +36,8 @@ public final class RegistryActions implements ConsoleActions {
     private final Registry registry;
     private final ActionHandler remote;
     private final NoOwnerRetry noOwnerRetry;
-    private final Dismissal dismissal;
     private final Predicate<Caller> lacksEnrollment;
     private final Clock clock;
-
-    /** See {@link io.rollcall.server.cluster.Cluster#dismiss}. */
-    public interface Dismissal {
-        boolean dismiss(String gatewayId) throws IOException;
-    }
 
     /**
      * @param remote forwards actions for namespaces that another gateway owns
@@ -59,59 +48,17 @@ public final class RegistryActions implements ConsoleActions {
             Registry registry,
             ActionHandler remote,
             NoOwnerRetry noOwnerRetry,
-            Dismissal dismissal,
             Predicate<Caller> lacksEnrollment,
             Clock clock) {
         this.registry = registry;
         this.remote = remote;
         this.noOwnerRetry = noOwnerRetry;
-        this.dismissal = dismissal;
         this.lacksEnrollment = lacksEnrollment;
         this.clock = clock;
     }
 
-    @Override
-    public void removeNode(Actor actor, String namespace, int node) throws ActionRefusedException {
-        submit(action(actor, namespace).setRemoveNode(NodeRemoval.newBuilder().setNodeId(node)));
-    }
-
-    /** Removes a node that has just been revoked or forgotten. Also succeeds if the node is not listed. */
-    void removeRevokedNode(Actor actor, String namespace, int node) throws ActionRefusedException {
-        submit(action(actor, namespace)
-                .setRemoveRevokedNode(NodeRemoval.newBuilder().setNodeId(node)));
-    }
-
-    @Override
-    public void clearLeader(Actor actor, String namespace, String reason) throws ActionRefusedException {
-        submit(action(actor, namespace)
-                .setClearLeader(LeaderClearing.newBuilder().setReason(reason)));
-    }
-
-    @Override
-    public void resetBootstrap(Actor actor, String namespace, long epoch, boolean force, String reason)
-            throws ActionRefusedException {
-        submit(action(actor, namespace)
-                .setResetBootstrap(BootstrapReset.newBuilder()
-                        .setEpoch(epoch)
-                        .setForce(force)
-                        .setReason(reason)));
-    }
-
-    @Override
-    public void dismissGateway(String id) throws IOException, ActionRefusedException {
-        if (!dismissal.dismiss(id)) {
-            throw new ActionRefusedException("Nothing was changed: the gateway has returned or was already dismissed.");
-        }
-    }
-
-    private static AdministratorAction.Builder action(Actor actor, String namespace) {
-        return AdministratorAction.newBuilder()
-                .setNamespace(namespace)
-                .setUser(actor.user())
-                .setAddress(actor.address());
-    }
-
-    private void submit(AdministratorAction.Builder builder) throws ActionRefusedException {
+    /** Blocks until the change is durable, for at most {@value #DEADLINE_SECONDS} seconds. */
+    public void submit(AdministratorAction.Builder builder) throws ActionRefusedException {
         AdministratorAction action = builder.build();
         NamespaceRegistry namespace = NamespaceName.parse(action.getNamespace())
                 .flatMap(registry::find)
@@ -126,7 +73,7 @@ public final class RegistryActions implements ConsoleActions {
             }
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RefusedException refused) {
-                throw new ActionRefusedException("Nothing was changed: " + refused.getMessage() + ".");
+                throw ActionRefusedException.unchanged(refused.getMessage());
             }
             if (e.getCause() instanceof TimeoutException) {
                 throw new ActionRefusedException(TIMEOUT_MESSAGE);
@@ -206,6 +153,7 @@ public final class RegistryActions implements ConsoleActions {
     }
 
     private static CompletableFuture<ActionOutcome> refusal(String cause) {
-        return CompletableFuture.completedFuture(outcome("Nothing was changed: " + cause + "."));
+        return CompletableFuture.completedFuture(
+                outcome("Nothing was changed: " + cause + (cause.endsWith(".") ? "" : ".")));
     }
 }

@@ -1,4 +1,4 @@
-/** Implements {@code ConsoleBackend}, which gives the console access to the gateway's state. */
+/** Derives diagnoses, events and history from the core for {@code AdminFacade}. Checks no permissions. */
 @NullMarked
 package io.rollcall.server.admin.backend;
 

@@ -1,11 +1,11 @@
 package io.rollcall.server.admin.connect;
 
-import io.rollcall.server.admin.ConsoleBackend.GatewayView;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.page.QueryString;
 import io.rollcall.server.admin.page.ShellCommand;
 import io.rollcall.server.admin.view.Diagnosis;
+import io.rollcall.server.admin.view.GatewayView;
 import java.time.Instant;
 import java.util.List;
 

@@ -3,10 +3,6 @@ package io.rollcall.server.admin.connect;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
-import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
-import io.rollcall.server.admin.ConsoleEnrollment.CreatedToken;
 import io.rollcall.server.admin.actions.EnrollmentOperations;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.AuditedActions;
@@ -16,7 +12,11 @@ import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.page.Part;
 import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.view.Diagnosis;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.viewer.EnrollmentFacade.CreatedToken;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
@@ -68,7 +68,7 @@ public final class ConnectPage {
             }
             String selected =
                     namespace.isEmpty() ? names(viewer).stream().findFirst().orElse("") : namespace;
-            return viewer.backend()
+            return viewer.facade()
                     .enrollment()
                     .namespace(selected)
                     .map(managed -> formView(viewer, managed, fields))
@@ -125,18 +125,18 @@ public final class ConnectPage {
 
     private View progressView(Viewer viewer, JoinTokenRecord token) {
         String namespace = token.namespace().name();
-        JoinTokenModel progress = JoinTokenModel.of(viewer.backend(), token, clock.instant());
+        JoinTokenModel progress = JoinTokenModel.of(viewer.facade(), token, clock.instant());
         return view(viewer, TITLE + " to " + namespace, tokenApi(namespace), "connect/token.jte", progress);
     }
 
     private View fileBasedView(Viewer viewer, String namespace, int node, Language language) {
-        ConsoleBackend backend = viewer.backend();
-        if (!namespace.isEmpty() && backend.summary(namespace).isEmpty()) {
+        AdminFacade facade = viewer.facade();
+        if (!namespace.isEmpty() && facade.summary(namespace).isEmpty()) {
             throw Viewer.noSuchNamespace();
         }
-        Diagnosis diagnosis = backend.reports().diagnosis(namespace, node);
+        Diagnosis diagnosis = facade.reports().diagnosis(namespace, node);
         ConnectModel model = new ConnectModel(
-                names(viewer), namespace, node, diagnosis, language, backend.gateway(), clock.instant());
+                names(viewer), namespace, node, diagnosis, language, facade.gateway(), clock.instant());
         return view(viewer, TITLE, model.api(), "connect/files.jte", model);
     }
 
@@ -145,7 +145,7 @@ public final class ConnectPage {
                 title,
                 "connect",
                 "/api/v1/events",
-                View.revision(viewer.backend().namespaces()),
+                View.revision(viewer.facade().namespaces()),
                 api,
                 List.of(new Part("connect-heading", "connect/heading.jte", title), new Part("page", template, model)));
     }
@@ -156,8 +156,6 @@ public final class ConnectPage {
     }
 
     private static List<String> names(Viewer viewer) {
-        return viewer.backend().namespaces().stream()
-                .map(NamespaceSummary::name)
-                .toList();
+        return viewer.facade().namespaces().stream().map(NamespaceSummary::name).toList();
     }
 }

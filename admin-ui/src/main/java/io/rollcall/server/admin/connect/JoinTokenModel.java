@@ -1,9 +1,9 @@
 package io.rollcall.server.admin.connect;
 
-import io.rollcall.server.admin.ConsoleBackend;
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.admin.view.Diagnosis.Stage;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
@@ -17,19 +17,19 @@ import java.util.Optional;
  * with several uses, the page follows the node that enrolled last.
  */
 public record JoinTokenModel(JoinTokenRecord token, List<JoinStep> steps, Instant now) {
-    static JoinTokenModel of(ConsoleBackend backend, JoinTokenRecord token, Instant now) {
+    static JoinTokenModel of(AdminFacade facade, JoinTokenRecord token, Instant now) {
         String namespace = token.namespace().name();
         Optional<IdentityName> enrolled = Optional.ofNullable(token.lastEnrolled())
-                .flatMap(name -> backend.enrollment().identity(namespace, name))
+                .flatMap(name -> facade.enrollment().identity(namespace, name))
                 .filter(found -> token.id().equals(found.joinToken()))
                 .map(EnrolledIdentity::name);
-        Optional<Problem> problem = backend.reports().lastRefusal(token).or(() -> unusable(token, now));
+        Optional<Problem> problem = facade.reports().lastRefusal(token).or(() -> unusable(token, now));
         List<JoinStep> steps = new ArrayList<>();
         steps.add(new JoinStep("Join token", token.uses() > 0, problem));
         steps.add(enrolledStep(token, enrolled));
         if (enrollsNodes(token)) {
             Diagnosis node = enrolled.map(name ->
-                            backend.reports().diagnosis(namespace, name.nodeId().orElseThrow()))
+                            facade.reports().diagnosis(namespace, name.nodeId().orElseThrow()))
                     .orElse(Diagnosis.UNSEEN);
             steps.add(JoinStep.of("Connected", Stage.CONNECTION, Stage.TOKEN, node));
             steps.add(JoinStep.of("Registered", Stage.REGISTRATION, Stage.REGISTRATION, node));

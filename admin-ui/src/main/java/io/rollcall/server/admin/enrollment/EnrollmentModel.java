@@ -1,10 +1,10 @@
 package io.rollcall.server.admin.enrollment;
 
 import io.rollcall.join.JoinToken;
-import io.rollcall.server.admin.ConsoleBackend;
 import io.rollcall.server.admin.page.EnrollmentLinks;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.Authority;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.ManagedNamespace;
@@ -44,7 +44,7 @@ public record EnrollmentModel(
     }
 
     public boolean mayConfigure() {
-        return access.allows(Role.ADMINISTRATOR, ConsoleBackend.GATEWAY);
+        return access.allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
     }
 
     public boolean isRotating() {

@@ -1,14 +1,14 @@
 package io.rollcall.server.admin.enrollment;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.ConsoleBackend.GatewayView;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
-import io.rollcall.server.admin.ConsoleEnrollment;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.page.Part;
 import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.view.GatewayView;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import java.time.Clock;
@@ -37,8 +37,8 @@ public final class EnrollmentPage {
 
     private View view(Viewer viewer, String name, EnrollmentQuery query) {
         ManagedNamespace namespace = viewer.managedNamespace(name);
-        ConsoleEnrollment enrollment = viewer.backend().enrollment();
-        GatewayView gateway = viewer.backend().gateway();
+        EnrollmentFacade enrollment = viewer.facade().enrollment();
+        GatewayView gateway = viewer.facade().gateway();
         Instant now = clock.instant();
         List<IdentityRow> rows = enrollment.identities(name).stream()
                 .map(identity -> IdentityRow.of(identity, namespace, gateway, isClustered, now))
@@ -54,7 +54,7 @@ public final class EnrollmentPage {
                 "Enrollment of " + name,
                 "ns:" + name,
                 "/api/v1/namespaces/" + name + "/events",
-                viewer.backend().summary(name).map(NamespaceSummary::revision).orElse(0L),
+                viewer.facade().summary(name).map(NamespaceSummary::revision).orElse(0L),
                 new ApiEquivalent("/api/v1/namespaces/" + name + "/identities", "rollcall node list " + name),
                 List.of(
                         new Part("enrollment-namespace", "enrollment/namespace.jte", model),

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.enrollment;
 
-import io.rollcall.server.admin.ConsoleBackend.GatewayView;
+import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import java.time.Instant;

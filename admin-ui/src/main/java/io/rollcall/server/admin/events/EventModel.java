@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.events;
 
-import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
+import io.rollcall.server.admin.view.GatewayEvent;
 import java.time.Instant;
 
 /**

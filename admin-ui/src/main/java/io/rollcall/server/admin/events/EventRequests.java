@@ -3,12 +3,12 @@ package io.rollcall.server.admin.events;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
-import io.rollcall.server.admin.ConsoleReports;
-import io.rollcall.server.admin.ConsoleReports.EventKind;
-import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.view.EventId;
+import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.admin.viewer.ReportsFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -50,14 +50,14 @@ public final class EventRequests {
      * @throws NotFoundResponse if the event does not exist or the user may not see it
      */
     public static GatewayEvent event(Context ctx) {
-        ConsoleReports reports = Viewer.of(ctx).backend().reports();
+        ReportsFacade reports = Viewer.of(ctx).facade().reports();
         return EventId.parse(ctx.pathParam("event"))
                 .flatMap(id -> find(reports, id))
                 .orElseThrow(() -> new NotFoundResponse(
                         "This event is not in this gateway's audit log. Retention may have deleted it."));
     }
 
-    private static Optional<GatewayEvent> find(ConsoleReports reports, EventId id) {
+    private static Optional<GatewayEvent> find(ReportsFacade reports, EventId id) {
         EventQuery query = EventQuery.newest(1)
                 .inNamespace(id.namespace())
                 .olderThan(new EventId(id.namespace(), id.number() + 1));

@@ -1,12 +1,12 @@
 package io.rollcall.server.admin.events;
 
-import io.rollcall.server.admin.ConsoleReports.EventOrigin;
-import io.rollcall.server.admin.ConsoleReports.EventPage;
-import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.page.QueryString;
 import io.rollcall.server.admin.view.EventId;
+import io.rollcall.server.admin.view.EventOrigin;
+import io.rollcall.server.admin.view.EventPage;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.GatewayEvent;
 import java.util.Optional;
 
 /**

@@ -1,12 +1,12 @@
 package io.rollcall.server.admin.events;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.View;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.time.Clock;
 
@@ -28,34 +28,34 @@ public final class EventsPage {
     public void register(RoutesConfig routes) {
         routes.get("/events", ctx -> {
             EventQuery query = EventRequests.query(ctx, PAGE_SIZE, MAX_PAGE_SIZE);
-            pages.renderLive(ctx, () -> listView(Viewer.of(ctx).backend(), query));
+            pages.renderLive(ctx, () -> listView(Viewer.of(ctx).facade(), query));
         });
         routes.get(
                 "/events/{event}",
-                ctx -> pages.renderLive(ctx, () -> detailView(Viewer.of(ctx).backend(), EventRequests.event(ctx))));
+                ctx -> pages.renderLive(ctx, () -> detailView(Viewer.of(ctx).facade(), EventRequests.event(ctx))));
     }
 
-    private View listView(ConsoleBackend backend, EventQuery query) {
+    private View listView(AdminFacade facade, EventQuery query) {
         EventsModel model = new EventsModel(
-                query, backend.reports().events(query), backend.reports().auditHead());
+                query, facade.reports().events(query), facade.reports().auditHead());
         return new View(
                 "Events",
                 "events",
                 "/api/v1/events",
-                View.revision(backend.namespaces()),
+                View.revision(facade.namespaces()),
                 new ApiEquivalent("/api/v1/audit" + model.queryString()),
                 "events.jte",
                 model);
     }
 
-    private View detailView(ConsoleBackend backend, GatewayEvent event) {
+    private View detailView(AdminFacade facade, GatewayEvent event) {
         EventModel model = new EventModel(event, clock.instant());
 
         return new View(
                 "Event",
                 "events",
                 "/api/v1/events",
-                View.revision(backend.namespaces()),
+                View.revision(facade.namespaces()),
                 new ApiEquivalent("/api/v1/audit/" + event.id()),
                 "event.jte",
                 model);

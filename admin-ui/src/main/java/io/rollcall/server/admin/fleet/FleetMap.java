@@ -2,10 +2,10 @@ package io.rollcall.server.admin.fleet;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
-import io.rollcall.server.admin.ConsoleBackend.NodeState;
-import io.rollcall.server.admin.OverviewBackend;
+import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.NodeCells;
+import io.rollcall.server.admin.viewer.OverviewFacade;
+import io.rollcall.server.registry.NodeStatus;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +43,7 @@ public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, Li
     /**
      * Builds the map for the given namespaces, which must already be sorted in display order.
      */
-    public static FleetMap of(List<NamespaceSummary> namespaces, OverviewBackend backend) {
+    public static FleetMap of(List<NamespaceSummary> namespaces, OverviewFacade facade) {
         List<NamespaceSummary> withNodes =
                 namespaces.stream().filter(namespace -> namespace.nodes() > 0).toList();
         List<NamespaceSummary> shown = withNodes.stream().limit(MAX_GROUPS).toList();
@@ -51,7 +51,7 @@ public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, Li
         int perCell = (int) Math.max(1, (nodes + MAX_CELLS - 1) / MAX_CELLS);
         Map<NamespaceSummary, NodeCells> cells = new LinkedHashMap<>();
         shown.forEach(
-                namespace -> backend.cells(namespace.name(), perCell).ifPresent(found -> cells.put(namespace, found)));
+                namespace -> facade.cells(namespace.name(), perCell).ifPresent(found -> cells.put(namespace, found)));
         boolean hasIds = perCell == 1 && length(encode(cells, true)) <= MAX_CHARACTERS;
         return new FleetMap(
                 perCell,
@@ -102,7 +102,7 @@ public record FleetMap(int nodesPerCell, boolean hasIds, int cells, int more, Li
         return cells.hasLeader(cell) ? Character.toUpperCase(letter) : letter;
     }
 
-    private static char letter(NodeState state) {
+    private static char letter(NodeStatus state) {
         return switch (state) {
             case ACTIVE -> 'a';
             case SUSPECTED -> 's';

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.gateways;
 
-import io.rollcall.server.admin.ConsoleReports.GatewayClusterView;
+import io.rollcall.server.admin.view.GatewayClusterView;
 import java.time.Instant;
 
 /**

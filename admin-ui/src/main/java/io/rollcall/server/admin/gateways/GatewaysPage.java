@@ -1,12 +1,13 @@
 package io.rollcall.server.admin.gateways;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.ConsoleBackend;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.identity.NamespaceName;
 import java.time.Clock;
 
 /**
@@ -27,10 +28,10 @@ public final class GatewaysPage {
     }
 
     private View view(Viewer viewer) {
-        ConsoleBackend backend = viewer.backend();
-        boolean canDismiss = viewer.access().allows(Role.ADMINISTRATOR, ConsoleBackend.GATEWAY);
-        long revision = View.revision(backend.namespaces());
-        GatewaysModel model = new GatewaysModel(backend.reports().gatewayCluster(), canDismiss, clock.instant());
+        AdminFacade facade = viewer.facade();
+        boolean canDismiss = viewer.access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
+        long revision = View.revision(facade.namespaces());
+        GatewaysModel model = new GatewaysModel(facade.reports().gatewayCluster(), canDismiss, clock.instant());
         return new View(
                 "Gateways",
                 "gateways",

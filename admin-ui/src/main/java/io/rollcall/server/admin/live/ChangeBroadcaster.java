@@ -4,10 +4,11 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.https.limits.FairPool;
 import io.rollcall.server.access.https.limits.FairPool.Permit;
 import io.rollcall.server.access.https.limits.LimitExceededException;
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ThreadMonitor;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.threads.SharedTimer;
+import io.rollcall.server.base.threads.ThreadHeartbeat;
+import io.rollcall.server.registry.Freshness;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -16,13 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends a server-sent event to open console pages when a namespace has changed. The event does not describe the change;
@@ -39,44 +36,42 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChangeBroadcaster implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(ChangeBroadcaster.class);
-
     private static final int MAX_STREAMS_PER_USER = 50;
     private static final int MAX_STREAMS_PER_NAMESPACE = 100;
 
-    private final ConsoleBackend backend;
+    private final Freshness freshness;
     private final FairPool openStreams;
     private final LiveTimings timings;
-    private final ThreadMonitor threadMonitor;
     private final Ticker ticker = Ticker.systemTicker();
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
     private final Map<StreamGroup.Scope, StreamGroup> groups = new HashMap<>(); // guarded by this
     private final AtomicLong tick = new AtomicLong();
     private final Map<String, Long> lastChangeTicks = new ConcurrentHashMap<>();
     private volatile long lastAgeRefreshTick;
-    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(work -> {
-        Thread worker = new Thread(work, "console-live");
-        worker.setDaemon(true);
-        return worker;
-    });
-    private final ConsoleBackend.Subscription subscription;
+    private final SharedTimer scheduler = new SharedTimer("console-live");
     private final ScheduledFuture<?> tickTask;
     private long lastAgeRefresh;
     private long lastPing;
 
-    /** @param threadMonitor notified of the progress and failures of the broadcaster thread */
-    public ChangeBroadcaster(ConsoleBackend backend, LiveTimings timings, ThreadMonitor threadMonitor) {
-        this.backend = backend;
+    public ChangeBroadcaster(Freshness freshness, LiveTimings timings) {
+        this.freshness = freshness;
         this.openStreams = new FairPool(
                 "open console pages", MAX_STREAMS_PER_USER, MAX_STREAMS_PER_NAMESPACE, timings.maxStreams());
         this.timings = timings;
-        this.threadMonitor = threadMonitor;
         this.lastAgeRefresh = ticker.read();
         this.lastPing = lastAgeRefresh;
-        this.subscription = backend.onChange(changed::add);
         long intervalNanos = timings.tickInterval().toNanos();
         this.tickTask =
-                scheduler.scheduleWithFixedDelay(this::tickSafely, intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
+                scheduler.scheduleWithFixedDelay(this::tickOnce, intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Marks a namespace as changed. Never blocks. */
+    public void changed(String namespace) {
+        changed.add(namespace);
+    }
+
+    public ThreadHeartbeat threadHeartbeat() {
+        return scheduler.heartbeat();
     }
 
     /**
@@ -103,13 +98,14 @@ public final class ChangeBroadcaster implements AutoCloseable {
         Permit permit = openStreams.acquire(viewer.access().caller(viewer.name()), 1);
         StreamGroup group = groups.computeIfAbsent(
                 new StreamGroup.Scope(viewer.access(), namespace),
-                scope -> new StreamGroup(scope, timings.minEventInterval().toNanos(), ticker.read()));
+                scope -> new StreamGroup(
+                        scope, viewer.facade(), timings.minEventInterval().toNanos(), ticker.read()));
         EventStream stream = new EventStream(viewer, closed -> {
             group.leave(closed);
             permit.close();
         });
         try {
-            group.join(stream, backend);
+            group.join(stream, !freshness.age().isZero());
         } catch (RuntimeException | Error e) {
             stream.close();
             throw e;
@@ -121,19 +117,8 @@ public final class ChangeBroadcaster implements AutoCloseable {
         return groups.values().stream().flatMap(StreamGroup::streams).toList();
     }
 
-    private void tickSafely() {
-        threadMonitor.heartbeat();
-        try {
-            tickOnce();
-        } catch (RuntimeException | Error e) {
-            threadMonitor.failed(e);
-            // Do not rethrow. A scheduled task that throws never runs again, so pages would stop updating.
-            log.error("Failed to send live updates to open console pages; will retry", e);
-        }
-    }
-
     private void tickOnce() {
-        boolean isBehind = backend.isBehind();
+        boolean isBehind = freshness.isBehind();
         streams().stream().filter(stream -> isBehind || !stream.isPermitted()).forEach(EventStream::close);
         long now = ticker.read();
         boolean isAgeRefreshDue =
@@ -163,7 +148,9 @@ public final class ChangeBroadcaster implements AutoCloseable {
         // Queue the changes in every stream group before notifying any group. If notifyStreams() throws, the changes
         // remain queued for the next run of the periodic task.
         groups.values().forEach(group -> group.queueChanges(names));
-        groups.values().forEach(group -> group.notifyStreams(isAgeRefreshDue, backend, now));
+        groups.values()
+                .forEach(group ->
+                        group.notifyStreams(isAgeRefreshDue, !freshness.age().isZero(), now));
     }
 
     /**
@@ -182,7 +169,6 @@ public final class ChangeBroadcaster implements AutoCloseable {
 
     @Override
     public void close() {
-        subscription.close();
         tickTask.cancel(false);
         scheduler.shutdown();
         streams().forEach(EventStream::close);

@@ -23,7 +23,7 @@ public final class EventStreams {
         routes.get("/api/v1/events", ctx -> open(ctx, Optional.empty()));
         routes.get("/api/v1/namespaces/{name}/events", ctx -> {
             String name = ctx.pathParam("name");
-            if (Viewer.of(ctx).backend().summary(name).isEmpty()) {
+            if (Viewer.of(ctx).facade().summary(name).isEmpty()) {
                 throw Viewer.noSuchNamespace();
             }
             open(ctx, Optional.of(name));

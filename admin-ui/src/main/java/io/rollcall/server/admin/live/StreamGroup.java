@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.live;
 
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +28,7 @@ final class StreamGroup {
     private static final int MAX_NAMES_PER_EVENT = 50;
 
     private final Scope scope;
+    private final AdminFacade gateway;
     private final Set<EventStream> streams = ConcurrentHashMap.newKeySet();
     private final Map<String, NamespaceSummary> reported = new HashMap<>();
     private final SortedSet<String> pendingChanges = new TreeSet<>();
@@ -39,11 +40,13 @@ final class StreamGroup {
     private boolean hasBanner;
 
     /**
+     * @param gateway the facade for the roles of the scope
      * @param minIntervalNanos the minimum interval between two change events, in nanoseconds
      * @param now the current time on the monotonic clock, in nanoseconds
      */
-    StreamGroup(Scope scope, long minIntervalNanos, long now) {
+    StreamGroup(Scope scope, AdminFacade gateway, long minIntervalNanos, long now) {
         this.scope = scope;
+        this.gateway = gateway;
         this.minIntervalNanos = minIntervalNanos;
         this.nextEventTime = now;
     }
@@ -76,14 +79,12 @@ final class StreamGroup {
     /**
      * Adds a stream to this group and sends it a "hello" event with the current revision of the subscribed namespaces.
      */
-    void join(EventStream stream, ConsoleBackend gateway) {
+    void join(EventStream stream, boolean isStale) {
         List<NamespaceSummary> followed = scope.namespace()
                 .map(name -> gateway.summary(name).stream().toList())
                 .orElseGet(gateway::namespaces);
-        followed.stream()
-                .filter(summary -> scope.access().canView(summary.name()))
-                .forEach(summary -> updateSummary(summary.name(), summary));
-        hasBanner |= !gateway.stateAge().isZero();
+        followed.forEach(summary -> updateSummary(summary.name(), summary));
+        hasBanner |= isStale;
         streams.add(stream);
         stream.offer(SseEvents.event("hello", revision));
     }
@@ -103,8 +104,7 @@ final class StreamGroup {
      * @param isAgeRefreshDue whether the relative times on pages that show nodes are due for a refresh
      * @param now the current time on the monotonic clock, in nanoseconds
      */
-    void notifyStreams(boolean isAgeRefreshDue, ConsoleBackend gateway, long now) {
-        boolean isStale = !gateway.stateAge().isZero();
+    void notifyStreams(boolean isAgeRefreshDue, boolean isStale, long now) {
         hasBanner |= isStale;
         if (pendingChanges.isEmpty()) {
             if (isAgeRefreshDue && (nodeCount > 0 || hasBanner)) {

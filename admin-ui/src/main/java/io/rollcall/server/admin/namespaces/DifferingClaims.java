@@ -1,8 +1,8 @@
 package io.rollcall.server.admin.namespaces;
 
-import io.rollcall.server.admin.ConsoleBackend.LeaderClaim;
-import io.rollcall.server.admin.ConsoleBackend.NodeState;
-import io.rollcall.server.admin.ConsoleBackend.NodeView;
+import io.rollcall.server.admin.view.ClaimView;
+import io.rollcall.server.admin.view.NodeView;
+import io.rollcall.server.registry.NodeStatus;
 import java.util.Comparator;
 import java.util.List;
 
@@ -21,11 +21,11 @@ public record DifferingClaims(List<Row> rows, int more) {
     private static final int MAX_ROWS = 5;
 
     /** A node's id, together with the leader and term that the node last reported. */
-    public record Row(int node, LeaderClaim claim) {}
+    public record Row(int node, ClaimView claim) {}
 
     static DifferingClaims of(List<NodeView> nodes) {
         List<Row> all = nodes.stream()
-                .filter(node -> node.state() != NodeState.FAILED)
+                .filter(node -> node.state() != NodeStatus.FAILED)
                 .flatMap(node -> node.claim().stream()
                         .filter(claim -> !claim.matchesRegistry() && !claim.superseded())
                         .map(claim -> new Row(node.id(), claim)))

@@ -1,12 +1,12 @@
 package io.rollcall.server.admin.namespaces;
 
-import io.rollcall.server.admin.ConsoleBackend.GatewayView;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceDetail;
 import io.rollcall.server.admin.chart.ColumnChart;
 import io.rollcall.server.admin.chart.Sparkline;
 import io.rollcall.server.admin.chart.TermChart;
 import io.rollcall.server.admin.chart.TimeAxis;
 import io.rollcall.server.admin.page.Formats;
+import io.rollcall.server.admin.view.GatewayView;
+import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NamespaceHistory;
 import io.rollcall.server.admin.view.NamespaceHistory.LeaderSpan;
 import io.rollcall.server.admin.view.Samples;

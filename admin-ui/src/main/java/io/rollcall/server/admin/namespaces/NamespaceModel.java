@@ -1,16 +1,16 @@
 package io.rollcall.server.admin.namespaces;
 
-import io.rollcall.server.admin.ConsoleBackend.GatewayView;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceDetail;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
-import io.rollcall.server.admin.ConsoleBackend.NodeState;
-import io.rollcall.server.admin.ConsoleBackend.NodeView;
-import io.rollcall.server.admin.ConsoleReports.EventPage;
-import io.rollcall.server.admin.ConsoleReports.QuotaReport;
 import io.rollcall.server.admin.fleet.FleetMap;
 import io.rollcall.server.admin.nodes.NodeSelection;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.ShellCommand;
+import io.rollcall.server.admin.view.EventPage;
+import io.rollcall.server.admin.view.GatewayView;
+import io.rollcall.server.admin.view.NamespaceDetail;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.view.NodeView;
+import io.rollcall.server.admin.view.QuotaReport;
+import io.rollcall.server.registry.NodeStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -66,14 +66,14 @@ public record NamespaceModel(
     public long missedHeartbeats(NodeView node) {
         long interval = detail.heartbeatInterval().toMillis();
         long overdue = node.heartbeatAge().toMillis() - interval / 2;
-        return interval <= 0 || overdue < 0 || node.state() == NodeState.FAILED ? 0 : overdue / interval;
+        return interval <= 0 || overdue < 0 || node.state() == NodeStatus.FAILED ? 0 : overdue / interval;
     }
 
     /** Returns the number of nodes that hold a lease but are not ready. */
     public long notReady() {
         return detail.nodes().stream()
                 .filter(node ->
-                        node.state() != NodeState.FAILED && !node.readiness().ready())
+                        node.state() != NodeStatus.FAILED && !node.readiness().ready())
                 .count();
     }
 

@@ -3,7 +3,7 @@ package io.rollcall.server.admin.namespaces;
 import static java.util.Comparator.naturalOrder;
 import static java.util.Comparator.nullsLast;
 
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
+import io.rollcall.server.admin.view.NamespaceSummary;
 import java.util.Comparator;
 
 /** The sort orders of the namespace list. Ties are broken by name. */

@@ -1,11 +1,6 @@
 package io.rollcall.server.admin.namespaces;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ConsoleBackend.GatewayView;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceDetail;
-import io.rollcall.server.admin.ConsoleReports.EventKind;
-import io.rollcall.server.admin.OverviewBackend;
 import io.rollcall.server.admin.fleet.FleetMap;
 import io.rollcall.server.admin.nodes.NodeSelection;
 import io.rollcall.server.admin.nodes.NodeTableQuery;
@@ -13,7 +8,12 @@ import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.page.Part;
 import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.GatewayView;
+import io.rollcall.server.admin.view.NamespaceDetail;
+import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.viewer.OverviewFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.time.Clock;
@@ -44,23 +44,23 @@ public final class NamespacePage {
     }
 
     private View view(Viewer viewer, String name, NodeTableQuery query) {
-        ConsoleBackend backend = viewer.backend();
+        AdminFacade facade = viewer.facade();
         NamespaceDetail detail = viewer.namespace(name);
         String events = "/api/v1/namespaces/" + name + "/events";
-        OverviewBackend overview = backend.overview();
-        GatewayView gateway = backend.gateway();
+        OverviewFacade overview = facade.overview();
+        GatewayView gateway = facade.gateway();
         Instant now = clock.instant();
         NamespaceModel model = new NamespaceModel(
                 detail,
                 NodeSelection.of(detail.nodes(), query),
-                backend.reports().quotas(name),
-                backend.reports()
+                facade.reports().quotas(name),
+                facade.reports()
                         .events(EventQuery.newest(MAX_CHANGES).inNamespace(name).ofKind(EventKind.CHANGE)),
                 FleetMap.of(RingDiagram.fits(detail.nodes()) ? List.of() : List.of(detail.summary()), overview),
                 overview.history(name)
                         .map(hour ->
                                 HourCharts.of(hour, overview.gatewayHistory().interval(), detail, gateway, now)),
-                backend.enrollment().namespace(name).isPresent(),
+                facade.enrollment().namespace(name).isPresent(),
                 viewer.access().allows(Role.OPERATOR, name),
                 gateway,
                 now);
@@ -82,6 +82,6 @@ public final class NamespacePage {
                         new Part(
                                 "namespace-xds",
                                 "namespace/xds.jte",
-                                backend.reports().xds(name))));
+                                facade.reports().xds(name))));
     }
 }

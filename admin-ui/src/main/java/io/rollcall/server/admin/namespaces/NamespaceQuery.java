@@ -1,9 +1,9 @@
 package io.rollcall.server.admin.namespaces;
 
 import io.javalin.http.BadRequestResponse;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.page.QueryString;
+import io.rollcall.server.admin.view.NamespaceSummary;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;

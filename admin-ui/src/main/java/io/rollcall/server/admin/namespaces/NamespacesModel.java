@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.namespaces;
 
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
-import io.rollcall.server.admin.ConsoleEnrollment;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -19,7 +19,7 @@ public record NamespacesModel(
         NamespaceQuery query, int total, int found, List<NamespaceSummary> rows, Set<String> managed) {
     static final int PAGE_SIZE = 50;
 
-    static NamespacesModel of(NamespaceQuery query, List<NamespaceSummary> namespaces, ConsoleEnrollment enrollment) {
+    static NamespacesModel of(NamespaceQuery query, List<NamespaceSummary> namespaces, EnrollmentFacade enrollment) {
         List<NamespaceSummary> selected = query.select(namespaces);
         int page = Math.min(query.page(), pages(selected.size()));
         List<NamespaceSummary> rows =

@@ -1,15 +1,16 @@
 package io.rollcall.server.admin.namespaces;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.page.Part;
 import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.identity.NamespaceName;
 import java.util.List;
 
 /** Serves {@code /namespaces}, the namespace list, filtered, sorted and paginated by query parameters. */
@@ -29,11 +30,11 @@ public final class NamespacesPage {
     }
 
     private static View view(Viewer viewer, NamespaceQuery query) {
-        ConsoleBackend backend = viewer.backend();
-        boolean mayManage = viewer.access().allows(Role.ADMINISTRATOR, ConsoleBackend.GATEWAY);
-        UnservedModel unserved = new UnservedModel(backend.deletion().unserved(), mayManage);
-        List<NamespaceSummary> all = backend.namespaces();
-        NamespacesModel model = NamespacesModel.of(query, all, backend.enrollment());
+        AdminFacade facade = viewer.facade();
+        boolean mayManage = viewer.access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
+        UnservedModel unserved = new UnservedModel(facade.enrollment().unserved(), mayManage);
+        List<NamespaceSummary> all = facade.namespaces();
+        NamespacesModel model = NamespacesModel.of(query, all, facade.enrollment());
         return new View(
                 "Namespaces",
                 "namespaces",

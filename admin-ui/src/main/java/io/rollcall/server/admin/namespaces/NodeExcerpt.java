@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.namespaces;
 
-import io.rollcall.server.admin.ConsoleBackend.NodeView;
+import io.rollcall.server.admin.view.NodeView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,12 +18,16 @@ public record NodeExcerpt(List<String> capabilities, List<Map.Entry<String, Stri
     private static final int MAX_TEXT_LENGTH = 80;
 
     public static NodeExcerpt of(NodeView node) {
-        List<Map.Entry<String, String>> sorted = node.metadata().entrySet().stream()
+        List<Map.Entry<String, String>> sorted = node.details().metadata().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .map(entry -> Map.entry(shorten(entry.getKey()), shorten(entry.getValue())))
                 .toList();
         return new NodeExcerpt(
-                fitting(node.capabilities().stream().map(NodeExcerpt::shorten).toList(), String::length),
+                fitting(
+                        node.details().capabilities().stream()
+                                .map(NodeExcerpt::shorten)
+                                .toList(),
+                        String::length),
                 fitting(
                         sorted,
                         entry -> entry.getKey().length() + entry.getValue().length()));

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.namespaces;
 
-import io.rollcall.server.admin.ConsoleReports.QuotaReport;
+import io.rollcall.server.admin.view.QuotaReport;
 import java.util.List;
 
 /**

@@ -31,7 +31,7 @@ public final class QuotasPage {
                 "namespace/quotas.jte",
                 new QuotasModel(
                         name,
-                        viewer.backend().reports().quotas(name),
+                        viewer.facade().reports().quotas(name),
                         viewer.access().canChangeQuotas()));
     }
 }

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.namespaces;
 
-import io.rollcall.server.admin.ConsoleBackend.NodeView;
+import io.rollcall.server.admin.view.NodeView;
 import java.util.List;
 
 /**

@@ -3,7 +3,7 @@ package io.rollcall.server.admin.namespaces;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
-import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -27,12 +27,12 @@ public final class SearchPage {
                 .getOrDefault("")
                 .strip()
                 .toLowerCase(Locale.ROOT);
-        ConsoleBackend backend = Viewer.of(ctx).backend();
-        if (backend.summary(text).isPresent()) {
+        AdminFacade facade = Viewer.of(ctx).facade();
+        if (facade.summary(text).isPresent()) {
             return "/namespaces/" + text;
         }
         Matcher node = NODE.matcher(text);
-        if (node.matches() && backend.summary(node.group(1)).isPresent()) {
+        if (node.matches() && facade.summary(node.group(1)).isPresent()) {
             return "/namespaces/" + node.group(1) + "/nodes/" + node.group(2);
         }
         return "/namespaces?q=" + URLEncoder.encode(text, StandardCharsets.UTF_8);

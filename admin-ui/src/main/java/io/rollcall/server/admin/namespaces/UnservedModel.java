@@ -1,11 +1,11 @@
 package io.rollcall.server.admin.namespaces;
 
-import io.rollcall.server.admin.ConsoleDeletion.Cause;
-import io.rollcall.server.admin.ConsoleDeletion.UnservedNamespace;
+import io.rollcall.server.tenant.deletion.NamespaceDeleter;
+import io.rollcall.server.tenant.deletion.NamespaceDeleter.Cause;
 import java.util.List;
 
 /** The model of the list of namespaces that have data but are not served. */
-public record UnservedModel(List<UnservedNamespace> rows, boolean canDelete) {
+public record UnservedModel(List<NamespaceDeleter.Unserved> rows, boolean canDelete) {
 
     public static String label(Cause cause) {
         return switch (cause) {

@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.nodes;
 
-import io.rollcall.server.admin.ConsoleReports.Heartbeats;
-import io.rollcall.server.admin.ConsoleReports.NodeReport;
+import io.rollcall.server.admin.view.Heartbeats;
+import io.rollcall.server.admin.view.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.rollcall.server.admin.nodes;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rollcall.server.admin.ConsoleBackend.NodeView;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.view.NodeView;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
@@ -56,13 +56,13 @@ public final class NodeCsv {
                 Parameters.enumValue(node.state()),
                 Boolean.toString(node.leader()),
                 Boolean.toString(node.bootstrapNode()),
-                node.host(),
-                Integer.toString(node.port()),
-                json(node.capabilities()),
-                json(new TreeMap<>(node.metadata())),
+                node.details().host(),
+                Integer.toString(node.details().port()),
+                json(node.details().capabilities()),
+                json(new TreeMap<>(node.details().metadata())),
                 node.lastSeen().toString(),
-                node.joinedAt().toString(),
-                Long.toString(node.revision()),
+                node.entry().joinedAt().toString(),
+                Long.toString(node.entry().revision()),
                 Boolean.toString(node.readiness().ready()),
                 Boolean.toString(!node.readiness().leaderEligible()),
                 node.readiness()

@@ -1,8 +1,7 @@
 package io.rollcall.server.admin.nodes;
 
-import io.rollcall.net.HostPort;
-import io.rollcall.server.admin.ConsoleBackend.NodeState;
-import io.rollcall.server.admin.ConsoleBackend.NodeView;
+import io.rollcall.server.admin.view.NodeView;
+import io.rollcall.server.registry.NodeStatus;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +14,7 @@ import java.util.Optional;
  * @param text the search text. A node matches if its id starts with this text, or if the text occurs (ignoring case) in
  *     the node's address, a capability, or a metadata entry such as {@code zone=north}.
  */
-public record NodeFilter(Optional<NodeState> state, String capability, String text) {
+public record NodeFilter(Optional<NodeStatus> state, String capability, String text) {
     public static final NodeFilter ALL = new NodeFilter(Optional.empty(), "", "");
 
     public NodeFilter {
@@ -29,15 +28,15 @@ public record NodeFilter(Optional<NodeState> state, String capability, String te
 
     boolean matches(NodeView node) {
         return (state.isEmpty() || state.get() == node.state())
-                && (capability.isEmpty() || node.capabilities().contains(capability))
+                && (capability.isEmpty() || node.details().capabilities().contains(capability))
                 && (text.isEmpty() || hasText(node));
     }
 
     private boolean hasText(NodeView node) {
         return Integer.toString(node.id()).startsWith(text)
-                || containsText(HostPort.text(node.host(), node.port()))
-                || node.capabilities().stream().anyMatch(this::containsText)
-                || node.metadata().entrySet().stream().anyMatch(this::containsText);
+                || containsText(node.details().address())
+                || node.details().capabilities().stream().anyMatch(this::containsText)
+                || node.details().metadata().entrySet().stream().anyMatch(this::containsText);
     }
 
     private boolean containsText(Map.Entry<String, String> entry) {

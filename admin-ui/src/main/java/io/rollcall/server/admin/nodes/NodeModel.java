@@ -1,21 +1,21 @@
 package io.rollcall.server.admin.nodes;
 
-import io.rollcall.server.admin.ConsoleBackend.CauseView;
-import io.rollcall.server.admin.ConsoleBackend.GatewayView;
-import io.rollcall.server.admin.ConsoleBackend.NodeState;
-import io.rollcall.server.admin.ConsoleBackend.NodeView;
-import io.rollcall.server.admin.ConsoleReports.CertificateView;
-import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
-import io.rollcall.server.admin.ConsoleReports.NodeReport;
+import io.rollcall.server.access.cert.CertificateInfo;
 import io.rollcall.server.admin.enrollment.IdentityRow;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.CertificateLinks;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.page.ShellCommand;
+import io.rollcall.server.admin.view.CauseView;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
+import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.NodeReadiness;
+import io.rollcall.server.admin.view.NodeReport;
+import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.tenant.state.CertificateBlock;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,7 +51,7 @@ public record NodeModel(
         Instant now) {
 
     /** Returns the URL of the page on which an administrator can block one of this node's certificates. */
-    public String blockUrl(CertificateView certificate) {
+    public String blockUrl(CertificateInfo certificate) {
         return CertificateLinks.block(member(namespace, id), certificate.serial());
     }
 
@@ -79,7 +79,7 @@ public record NodeModel(
         String timeout = Formats.duration(details.nodeTimeout());
         if (!node.hasHeartbeatSince(gateway.startedAt())) {
             return "No heartbeat since the gateway started " + Formats.ago(gateway.startedAt(), now)
-                    + (node.state() == NodeState.FAILED
+                    + (node.state() == NodeStatus.FAILED
                             ? ". The node had already failed when the gateway started."
                             : ". The node's lease will expire if no heartbeat arrives within " + timeout
                                     + " of gateway startup.");
@@ -118,7 +118,7 @@ public record NodeModel(
 
     /** Returns the metadata ordered by key. */
     public TreeMap<String, String> metadata() {
-        return new TreeMap<>(report.orElseThrow().node().metadata());
+        return new TreeMap<>(report.orElseThrow().node().details().metadata());
     }
 
     public Duration until(Instant time) {

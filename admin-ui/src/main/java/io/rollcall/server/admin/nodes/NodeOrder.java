@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.nodes;
 
-import io.rollcall.server.admin.ConsoleBackend.NodeView;
+import io.rollcall.server.admin.view.NodeView;
 import java.util.Comparator;
 
 /**
@@ -20,9 +20,11 @@ public enum NodeOrder {
         return switch (this) {
             case NODE -> Comparator.comparingInt(NodeView::id);
             case STATE -> Comparator.comparing(NodeView::state);
-            case ADDRESS -> Comparator.comparing(NodeView::host).thenComparingInt(NodeView::port);
+            case ADDRESS ->
+                Comparator.comparing((NodeView node) -> node.details().host())
+                        .thenComparingInt(node -> node.details().port());
             case HEARTBEAT -> Comparator.comparing(NodeView::heartbeatAge);
-            case JOINED -> Comparator.comparing(NodeView::joinedAt);
+            case JOINED -> Comparator.comparing(node -> node.entry().joinedAt());
         };
     }
 

@@ -3,13 +3,13 @@ package io.rollcall.server.admin.nodes;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
-import io.rollcall.server.admin.ConsoleReports.NodeReport;
 import io.rollcall.server.admin.enrollment.IdentityRow;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.View;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.admin.view.NodeReport;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.ManagedNamespace;
@@ -56,15 +56,15 @@ public final class NodePage {
     }
 
     private View view(Viewer viewer, String namespace, int id) {
-        ConsoleBackend backend = viewer.backend();
+        AdminFacade facade = viewer.facade();
         EventQuery nodeEvents =
                 EventQuery.newest(MAX_EVENTS).inNamespace(namespace).aboutNode(id);
-        List<GatewayEvent> events = backend.reports().events(nodeEvents).events();
-        Optional<NodeReport> report = backend.reports().node(namespace, id);
-        Optional<ManagedNamespace> managed = backend.enrollment().namespace(namespace);
-        Optional<IdentityRow> enrollment = managed.flatMap(found -> backend.enrollment()
+        List<GatewayEvent> events = facade.reports().events(nodeEvents).events();
+        Optional<NodeReport> report = facade.reports().node(namespace, id);
+        Optional<ManagedNamespace> managed = facade.enrollment().namespace(namespace);
+        Optional<IdentityRow> enrollment = managed.flatMap(found -> facade.enrollment()
                 .identity(namespace, IdentityName.node(id))
-                .map(identity -> IdentityRow.of(identity, found, backend.gateway(), isClustered, clock.instant())));
+                .map(identity -> IdentityRow.of(identity, found, facade.gateway(), isClustered, clock.instant())));
         if (report.isEmpty() && events.isEmpty() && enrollment.isEmpty()) {
             throw noSuchNode();
         }
@@ -74,14 +74,14 @@ public final class NodePage {
                 report,
                 managed.isPresent(),
                 enrollment,
-                backend.reports().diagnosis(namespace, id).problem(),
+                facade.reports().diagnosis(namespace, id).problem(),
                 isClustered,
                 events,
-                backend.admission().blocks().stream()
+                facade.admission().blocks().stream()
                         .filter(block -> block.certificate().member().equals(NodeModel.member(namespace, id)))
                         .toList(),
                 viewer.access(),
-                backend.gateway(),
+                facade.gateway(),
                 clock.instant());
         return new View(
                 "Node " + id + " of " + namespace,

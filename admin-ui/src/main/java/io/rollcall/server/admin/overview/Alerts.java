@@ -2,10 +2,10 @@ package io.rollcall.server.admin.overview;
 
 import static java.util.Comparator.comparing;
 
-import io.rollcall.server.admin.ConsoleBackend.GatewayView;
-import io.rollcall.server.admin.ConsoleBackend.Issue;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
-import io.rollcall.server.admin.ConsoleBackend.Severity;
+import io.rollcall.server.admin.view.GatewayView;
+import io.rollcall.server.admin.view.Issue;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.view.Severity;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.overview;
 
-import io.rollcall.server.admin.ConsoleBackend.GatewayView;
 import io.rollcall.server.admin.view.GatewayHistory;
+import io.rollcall.server.admin.view.GatewayView;
 
 /**
  * The footer of the overview page. It shows the gateway's address and uptime, and the memory used by the chart history.

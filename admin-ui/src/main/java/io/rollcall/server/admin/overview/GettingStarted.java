@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.overview;
 
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
-import io.rollcall.server.admin.ConsoleEnrollment;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.util.List;
 
@@ -28,7 +28,7 @@ public record GettingStarted(Step step, String address) {
     }
 
     private static Step nextStep(Viewer viewer, List<NamespaceSummary> namespaces) {
-        ConsoleEnrollment enrollment = viewer.backend().enrollment();
+        EnrollmentFacade enrollment = viewer.facade().enrollment();
         if (namespaces.stream().anyMatch(namespace -> namespace.nodes() > 0)) {
             return Step.NONE;
         }

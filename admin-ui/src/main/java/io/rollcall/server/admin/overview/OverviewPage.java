@@ -1,17 +1,17 @@
 package io.rollcall.server.admin.overview;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ConsoleBackend.GatewayView;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
-import io.rollcall.server.admin.OverviewBackend;
 import io.rollcall.server.admin.fleet.FleetMap;
 import io.rollcall.server.admin.namespaces.NamespaceOrder;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Part;
 import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.NamespaceHistory;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.viewer.OverviewFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.time.Clock;
 import java.time.Instant;
@@ -38,11 +38,11 @@ public final class OverviewPage {
     }
 
     private View view(Viewer viewer) {
-        ConsoleBackend backend = viewer.backend();
+        AdminFacade facade = viewer.facade();
         Instant now = clock.instant();
-        GatewayView gateway = backend.gateway();
-        List<NamespaceSummary> namespaces = backend.namespaces();
-        OverviewBackend overview = backend.overview();
+        GatewayView gateway = facade.gateway();
+        List<NamespaceSummary> namespaces = facade.namespaces();
+        OverviewFacade overview = facade.overview();
         Map<String, NamespaceHistory> histories = histories(namespaces, overview);
         boolean isEmpty = namespaces.stream().allMatch(namespace -> namespace.nodes() == 0);
         Totals totals = Totals.of(
@@ -50,7 +50,7 @@ public final class OverviewPage {
                 histories.values(),
                 overview.gatewayHistory(),
                 viewer.access().canViewAll(),
-                overview.certificateExpiry(),
+                facade.certificateExpiry(),
                 now);
         return new View(
                 "Overview",
@@ -81,8 +81,7 @@ public final class OverviewPage {
         return namespaces.stream().sorted(NamespaceOrder.SEVERITY.comparator()).toList();
     }
 
-    private static Map<String, NamespaceHistory> histories(
-            List<NamespaceSummary> namespaces, OverviewBackend overview) {
+    private static Map<String, NamespaceHistory> histories(List<NamespaceSummary> namespaces, OverviewFacade overview) {
         Map<String, NamespaceHistory> histories = new TreeMap<>();
         for (NamespaceSummary namespace : namespaces) {
             overview.history(namespace.name()).ifPresent(found -> histories.put(namespace.name(), found));

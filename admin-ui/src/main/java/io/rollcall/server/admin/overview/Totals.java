@@ -1,12 +1,12 @@
 package io.rollcall.server.admin.overview;
 
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
-import io.rollcall.server.admin.ConsoleBackend.Severity;
 import io.rollcall.server.admin.chart.Sparkline;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.view.GatewayHistory;
 import io.rollcall.server.admin.view.NamespaceHistory;
+import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.Samples;
+import io.rollcall.server.admin.view.Severity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;

@@ -8,10 +8,10 @@ import io.javalin.http.Context;
 import io.javalin.http.ForbiddenResponse;
 import io.javalin.http.ServiceUnavailableResponse;
 import io.javalin.http.TooManyRequestsResponse;
-import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.store.records.WriteConflictException;
@@ -67,7 +67,7 @@ public final class AuditedActions {
             if (!viewer.isValid().getAsBoolean()) {
                 throw new WriteConflictException();
             }
-            return operation.effect().apply(viewer.backend(), Viewer.actor(ctx), reason);
+            return operation.effect().apply(viewer.facade(), Viewer.actor(ctx), reason);
         });
     }
 
@@ -77,7 +77,7 @@ public final class AuditedActions {
      */
     private static UserAction recorded(Viewer viewer, Operation<?> operation, String reason) {
         UserAction action = operation.action();
-        String namespace = viewer.backend().summary(action.namespace()).isPresent() ? action.namespace() : "";
+        String namespace = viewer.facade().summary(action.namespace()).isPresent() ? action.namespace() : "";
         return new UserAction(
                 action.name(), namespace, action.node(), action.details() + (reason.isEmpty() ? "" : ": " + reason));
     }

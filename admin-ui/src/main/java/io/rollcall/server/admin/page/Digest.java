@@ -1,7 +1,7 @@
 package io.rollcall.server.admin.page;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import java.util.HexFormat;
 
 /** Computes a short content hash: the first 12 hex digits of the SHA-256. */
@@ -11,12 +11,8 @@ final class Digest {
     private Digest() {}
 
     static String of(Iterable<byte[]> contents) {
-        try {
-            MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-            contents.forEach(sha256::update);
-            return HexFormat.of().formatHex(sha256.digest(), 0, BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
-        }
+        Hasher sha256 = Hashing.sha256().newHasher();
+        contents.forEach(sha256::putBytes);
+        return HexFormat.of().formatHex(sha256.hash().asBytes(), 0, BYTES);
     }
 }

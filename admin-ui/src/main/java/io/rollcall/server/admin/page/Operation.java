@@ -1,10 +1,11 @@
 package io.rollcall.server.admin.page;
 
-import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
-import io.rollcall.server.admin.ConsoleActions.Actor;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
-import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.admin.viewer.Actor;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.base.identity.NamespaceName;
 import java.io.IOException;
 
 /**
@@ -12,21 +13,21 @@ import java.io.IOException;
  * {@link AuditedActions#perform}, so they require the same role and write the same audit record.
  *
  * @param action the content of the audit record
- * @param scope the namespace in which the user needs the role, or {@link ConsoleBackend#GATEWAY} for all namespaces
+ * @param scope the namespace in which the user needs the role, or {@link NamespaceName#GATEWAY} for all namespaces
  * @param <T> the type of the result
  */
 public record Operation<T>(UserAction action, Role role, String scope, Effect<T> effect) {
 
-    /** Applies the change. The backend argument enforces the user's permissions. */
+    /** Applies the change. The facade argument enforces the user's permissions. */
     @FunctionalInterface
     public interface Effect<T> {
-        T apply(ConsoleBackend gateway, Actor actor, String reason) throws IOException, ActionRefusedException;
+        T apply(AdminFacade gateway, Actor actor, String reason) throws IOException, ActionRefusedException;
     }
 
     /** An {@link Effect} that has no result. */
     @FunctionalInterface
     public interface VoidEffect {
-        void apply(ConsoleBackend gateway, Actor actor, String reason) throws IOException, ActionRefusedException;
+        void apply(AdminFacade gateway, Actor actor, String reason) throws IOException, ActionRefusedException;
     }
 
     /** The result of an operation that has nothing to return. */

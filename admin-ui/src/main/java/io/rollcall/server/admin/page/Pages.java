@@ -5,10 +5,10 @@ import gg.jte.ContentType;
 import gg.jte.TemplateEngine;
 import gg.jte.output.StringOutput;
 import io.javalin.http.Context;
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.StateFreshness;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.registry.Freshness;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ public final class Pages {
     private final TemplateEngine templates = TemplateEngine.createPrecompiled(
             null, ContentType.Html, Pages.class.getClassLoader(), "io.rollcall.server.admin.jte");
     private final Assets assets;
-    private final StateFreshness gateway;
+    private final Freshness freshness;
     private final List<Navigation.Entry> navigation;
     private final RefreshHandler refreshes;
 
@@ -33,9 +33,9 @@ public final class Pages {
      * @param tick returns a number that increases whenever the pages of users with the given roles need to refresh.
      *     Each increase invalidates the cached renderings.
      */
-    public Pages(Assets assets, StateFreshness gateway, boolean isClustered, ToLongFunction<RoleBindings> tick) {
+    public Pages(Assets assets, Freshness freshness, boolean isClustered, ToLongFunction<RoleBindings> tick) {
         this.assets = assets;
-        this.gateway = gateway;
+        this.freshness = freshness;
         this.navigation = Navigation.entries(isClustered);
         this.refreshes = new RefreshHandler(tick);
     }
@@ -59,10 +59,10 @@ public final class Pages {
 
     private void renderLive(Context ctx, Supplier<View> view, Content privateSection) {
         if (RefreshHandler.isRefresh(ctx)) {
-            refreshes.respond(ctx, () -> render(Viewer.of(ctx).backend(), view.get()));
+            refreshes.respond(ctx, () -> render(Viewer.of(ctx).facade(), view.get()));
         } else {
             View page = view.get();
-            RenderedView rendered = render(Viewer.of(ctx).backend(), page);
+            RenderedView rendered = render(Viewer.of(ctx).facade(), page);
             Map<String, Object> parameters = new HashMap<>();
             parameters.put("layout", layout(ctx, page.title(), page.active(), page.events()));
             parameters.put("navigation", rendered.navigation().content());
@@ -85,7 +85,7 @@ public final class Pages {
      */
     public void renderStatic(Context ctx, String title, ApiEquivalent api, String template, Object model) {
         Map<String, Object> parameters = staticPage(ctx, title, "account", template, model);
-        parameters.put("api", api(Viewer.of(ctx).backend(), api).content());
+        parameters.put("api", api(Viewer.of(ctx).facade(), api).content());
         ctx.html(render("layout.jte", parameters));
     }
 
@@ -120,29 +120,28 @@ public final class Pages {
     private Map<String, Object> staticPage(Context ctx, String title, String active, String template, Object model) {
         Map<String, Object> parameters = new HashMap<>();
         parameters.put("layout", layout(ctx, title, active, ""));
-        parameters.put(
-                "navigation", navigation(Viewer.of(ctx).backend(), active).content());
+        parameters.put("navigation", navigation(Viewer.of(ctx).facade(), active).content());
         parameters.put("banner", banner().content());
         parameters.put("content", (Content) output -> templates.render(template, model, output));
         return parameters;
     }
 
-    private RenderedView render(ConsoleBackend backend, View view) {
+    private RenderedView render(AdminFacade facade, View view) {
         return new RenderedView(
-                navigation(backend, view.active()),
+                navigation(facade, view.active()),
                 banner(),
                 render(new Part("live-revision", "part/revision.jte", view.revision())),
-                api(backend, view.api()),
+                api(facade, view.api()),
                 view.parts().stream().map(this::render).toList());
     }
 
-    private RenderedPart navigation(ConsoleBackend backend, String active) {
-        return render(new Part("nav", "part/nav.jte", NavigationModel.of(navigation, active, backend.namespaces())));
+    private RenderedPart navigation(AdminFacade facade, String active) {
+        return render(new Part("nav", "part/nav.jte", NavigationModel.of(navigation, active, facade.namespaces())));
     }
 
     /** A gateway that is behind shows only an error page, which needs no banner. */
     private RenderedPart banner() {
-        return render(new Part("stale", "part/stale.jte", gateway.isBehind() ? Duration.ZERO : gateway.stateAge()));
+        return render(new Part("stale", "part/stale.jte", freshness.isBehind() ? Duration.ZERO : freshness.age()));
     }
 
     private RenderedPart render(Part part) {
@@ -151,8 +150,8 @@ public final class Pages {
         return RenderedPart.of(part.id(), output.toString().strip());
     }
 
-    private RenderedPart api(ConsoleBackend backend, ApiEquivalent api) {
-        String html = render("part/api.jte", Map.of("api", api, "gateway", backend.gateway()));
+    private RenderedPart api(AdminFacade facade, ApiEquivalent api) {
+        String html = render("part/api.jte", Map.of("api", api, "gateway", facade.gateway()));
         return RenderedPart.of("api-commands", html.strip());
     }
 
@@ -171,6 +170,6 @@ public final class Pages {
                 user.displayName(),
                 user.csrf(),
                 events,
-                Viewer.of(ctx).backend().gateway().version());
+                Viewer.of(ctx).facade().gateway().version());
     }
 }

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.page;
 
-import io.rollcall.server.admin.ConsoleBackend.GatewayView;
+import io.rollcall.server.admin.view.GatewayView;
 
 /**
  * Formats the shell commands that the "API" menu shows as alternatives to a page. The commands use the relative

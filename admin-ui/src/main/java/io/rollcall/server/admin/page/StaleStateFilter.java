@@ -7,7 +7,7 @@ import io.javalin.http.Header;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.access.https.MonitoringEndpoint;
 import io.rollcall.server.access.https.Problem;
-import io.rollcall.server.admin.StateFreshness;
+import io.rollcall.server.registry.Freshness;
 import java.time.Duration;
 import java.util.List;
 
@@ -24,12 +24,12 @@ public final class StaleStateFilter {
             "This gateway has lost contact with etcd, and another gateway has newer data. Use the console of another"
                     + " gateway, or restore this gateway's connection to etcd.";
 
-    private final StateFreshness gateway;
+    private final Freshness freshness;
     private final Pages pages;
     private final List<MonitoringEndpoint> monitoring;
 
-    public StaleStateFilter(StateFreshness gateway, Pages pages, List<MonitoringEndpoint> monitoring) {
-        this.gateway = gateway;
+    public StaleStateFilter(Freshness freshness, Pages pages, List<MonitoringEndpoint> monitoring) {
+        this.freshness = freshness;
         this.pages = pages;
         this.monitoring = monitoring;
     }
@@ -39,11 +39,11 @@ public final class StaleStateFilter {
     }
 
     private void check(Context ctx) {
-        Duration age = gateway.stateAge();
+        Duration age = freshness.age();
         if (!age.isZero() && Problem.isJson(ctx)) {
             ctx.header(Header.AGE, Long.toString(age.toSeconds()));
         }
-        if (gateway.isBehind() && !ctx.path().startsWith("/assets/") && !isAcceptedByMonitoring(ctx)) {
+        if (freshness.isBehind() && !ctx.path().startsWith("/assets/") && !isAcceptedByMonitoring(ctx)) {
             refuse(ctx);
         }
     }

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.page;
 
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
+import io.rollcall.server.admin.view.NamespaceSummary;
 import java.util.Collection;
 import java.util.List;
 

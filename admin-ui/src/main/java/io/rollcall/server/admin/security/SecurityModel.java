@@ -1,9 +1,9 @@
 package io.rollcall.server.admin.security;
 
-import io.rollcall.server.admin.ConsoleReports.CertificateValidity;
-import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
-import io.rollcall.server.admin.ConsoleReports.RefusalCount;
 import io.rollcall.server.admin.events.EventsModel;
+import io.rollcall.server.admin.view.CertificateValidity;
+import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.admin.view.RefusalCount;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.tenant.state.CertificateBlock;

@@ -1,13 +1,13 @@
 package io.rollcall.server.admin.security;
 
 import io.javalin.config.RoutesConfig;
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ConsoleReports.EventKind;
-import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.time.Clock;
 import java.util.List;
@@ -32,26 +32,26 @@ public final class SecurityPage {
     }
 
     private View view(Viewer viewer) {
-        ConsoleBackend backend = viewer.backend();
+        AdminFacade facade = viewer.facade();
         SecurityModel model = SecurityModel.of(
-                backend.reports().credentials(),
-                backend.admission().blocks(),
+                facade.reports().credentials(),
+                facade.admission().blocks(),
                 viewer.access(),
-                latest(backend, EventKind.CONFIGURATION, MAX_RELOADS),
-                backend.reports().refusals(),
-                latest(backend, EventKind.REFUSAL, MAX_REFUSALS),
+                latest(facade, EventKind.CONFIGURATION, MAX_RELOADS),
+                facade.reports().refusals(),
+                latest(facade, EventKind.REFUSAL, MAX_REFUSALS),
                 clock.instant());
         return new View(
                 "Security",
                 "security",
                 "/api/v1/events",
-                View.revision(backend.namespaces()),
+                View.revision(facade.namespaces()),
                 new ApiEquivalent("/api/v1/security"),
                 "security.jte",
                 model);
     }
 
-    private static List<GatewayEvent> latest(ConsoleBackend backend, EventKind kind, int limit) {
-        return backend.reports().events(EventQuery.newest(limit).ofKind(kind)).events();
+    private static List<GatewayEvent> latest(AdminFacade facade, EventKind kind, int limit) {
+        return facade.reports().events(EventQuery.newest(limit).ofKind(kind)).events();
     }
 }

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.security;
 
-import io.rollcall.server.admin.ConsoleReports.CertificateValidity;
+import io.rollcall.server.admin.view.CertificateValidity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -8,10 +8,11 @@ import io.rollcall.server.access.https.ClientNetwork;
 import io.rollcall.server.access.https.Problem;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
-import io.rollcall.server.admin.ConsoleBackend;
 import io.rollcall.server.admin.accounts.ApiToken;
 import io.rollcall.server.admin.accounts.ApiTokens;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.registry.Freshness;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -22,13 +23,16 @@ import java.util.Optional;
 public final class ApiTokenAuthenticator {
 
     private final ApiTokens tokens;
-    private final ConsoleBackend gateway;
+    private final AdminFacade.Factory facades;
+    private final Freshness freshness;
     private final ConsoleAudit audit;
     private final FailureCounter failures;
 
-    public ApiTokenAuthenticator(ApiTokens tokens, ConsoleBackend gateway, ConsoleAudit audit, Ticker ticker) {
+    public ApiTokenAuthenticator(
+            ApiTokens tokens, AdminFacade.Factory facades, Freshness freshness, ConsoleAudit audit, Ticker ticker) {
         this.tokens = tokens;
-        this.gateway = gateway;
+        this.facades = facades;
+        this.freshness = freshness;
         this.audit = audit;
         this.failures = new FailureCounter(ticker, SignInLimiter.FREE_ATTEMPTS_PER_NETWORK);
     }
@@ -41,10 +45,10 @@ public final class ApiTokenAuthenticator {
         Optional<ApiToken> found = tokens.find(secret);
         if (found.isPresent()) {
             ApiToken token = found.get();
-            Viewer.of(
+            new Viewer(
                             token.userName(),
                             token.access(),
-                            gateway,
+                            facades.forRoles(token.access()),
                             // A token loses a role when a namespace is deleted, which must close its event streams.
                             () -> tokens.find(secret).equals(found),
                             tokens.conditions(secret))
@@ -61,7 +65,7 @@ public final class ApiTokenAuthenticator {
      * the gateway is behind, because the token may have been removed at another gateway (I2).
      */
     public boolean isValidForAllNamespaces(String secret) {
-        return !gateway.isBehind()
+        return !freshness.isBehind()
                 && tokens.find(secret)
                         .filter(token -> token.access().canViewAll())
                         .isPresent();

@@ -12,8 +12,8 @@ import io.rollcall.server.access.https.Problem;
 import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
-import io.rollcall.server.admin.ConsoleBackend;
 import io.rollcall.server.admin.page.PageUser;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -48,7 +48,7 @@ public final class AuthFilter {
 
     private final Sessions sessions;
     private final ApiTokenAuthenticator tokens;
-    private final ConsoleBackend gateway;
+    private final AdminFacade.Factory facades;
     private final ConsoleAudit audit;
     private final ConsoleOrigin origin;
     private final Set<String> exemptPaths;
@@ -57,13 +57,13 @@ public final class AuthFilter {
     public AuthFilter(
             Sessions sessions,
             ApiTokenAuthenticator tokens,
-            ConsoleBackend gateway,
+            AdminFacade.Factory facades,
             ConsoleAudit audit,
             ConsoleOrigin origin,
             Set<String> exemptPaths) {
         this.sessions = sessions;
         this.tokens = tokens;
-        this.gateway = gateway;
+        this.facades = facades;
         this.audit = audit;
         this.origin = origin;
         this.exemptPaths = Set.copyOf(exemptPaths);
@@ -117,10 +117,10 @@ public final class AuthFilter {
         session.attachTo(ctx);
         if (!session.isPasswordDue()) {
             new PageUser(session.user(), session.displayName(), session.csrf()).attachTo(ctx);
-            Viewer.of(
+            new Viewer(
                             session.user(),
                             session.access(),
-                            gateway,
+                            facades.forRoles(session.access()),
                             () -> sessions.isValid(session),
                             sessions.conditions(session))
                     .attachTo(ctx);

@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.signin;
 
-import io.rollcall.server.admin.StateFreshness;
+import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.records.RecordStore;
 import java.io.IOException;
 import java.util.List;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A store whose writes fail immediately while the gateway has lost contact with etcd. Signing in and viewing pages
  * write to the user's session, and would otherwise wait for etcd to time out (R2).
  */
-public record FailFastStore(RecordStore store, StateFreshness gateway) implements RecordStore {
+public record FailFastStore(RecordStore store, Freshness freshness) implements RecordStore {
     @Override
     public Map<String, String> all(Kind kind, Listener listener) throws IOException {
         return store.all(kind, listener);
@@ -24,7 +24,7 @@ public record FailFastStore(RecordStore store, StateFreshness gateway) implement
 
     @Override
     public boolean commit(List<Change> changes) throws IOException {
-        if (!gateway.stateAge().isZero()) {
+        if (!freshness.age().isZero()) {
             throw new IOException("the gateway has lost contact with etcd");
         }
         return store.commit(changes);

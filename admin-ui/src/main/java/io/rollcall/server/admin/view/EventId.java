@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * <p>An ID depends only on the events of its own namespace (I1). The audit log's record numbers cannot serve as IDs,
  * because some of a tenant's events are numbered together with those of other tenants.
  *
- * @param namespace the event's namespace, or {@code ConsoleBackend#GATEWAY} if the event has none
+ * @param namespace the event's namespace, or {@code NamespaceName#GATEWAY} if the event has none
  * @param number the event's time in microseconds since the Unix epoch, raised if necessary so that the numbers of a
  *     namespace strictly increase
  */

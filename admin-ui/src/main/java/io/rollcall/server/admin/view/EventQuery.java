@@ -1,7 +1,5 @@
 package io.rollcall.server.admin.view;
 
-import io.rollcall.server.admin.ConsoleReports.EventKind;
-import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -12,7 +10,7 @@ import java.util.Set;
  *
  * @param visible the namespaces whose events the user may see. If absent, the user may see all events, including those
  *     that have no namespace, such as refusals of unauthenticated clients.
- * @param namespace the namespace to match, {@code ConsoleBackend#GATEWAY} for events without a namespace, or empty to
+ * @param namespace the namespace to match, {@code NamespaceName#GATEWAY} for events without a namespace, or empty to
  *     match all
  * @param kind the kind to match, or empty to match all
  * @param node the node id to match, or empty to match all

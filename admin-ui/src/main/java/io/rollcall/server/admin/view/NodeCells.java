@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.view;
 
-import io.rollcall.server.admin.ConsoleBackend.NodeState;
+import io.rollcall.server.registry.NodeStatus;
 import java.util.Arrays;
 import java.util.BitSet;
 
@@ -17,10 +17,10 @@ import java.util.BitSet;
 public final class NodeCells {
     private final int nodesPerCell;
     private final int[] firstIds;
-    private final NodeState[] states;
+    private final NodeStatus[] states;
     private final BitSet leaders;
 
-    private NodeCells(int nodesPerCell, int[] firstIds, NodeState[] states, BitSet leaders) {
+    private NodeCells(int nodesPerCell, int[] firstIds, NodeStatus[] states, BitSet leaders) {
         this.nodesPerCell = nodesPerCell;
         this.firstIds = firstIds;
         this.states = states;
@@ -34,7 +34,7 @@ public final class NodeCells {
     public static final class Builder {
         private final int nodesPerCell;
         private final int[] firstIds;
-        private final NodeState[] states;
+        private final NodeStatus[] states;
         private final BitSet leaders = new BitSet();
         private int nodes;
 
@@ -48,10 +48,10 @@ public final class NodeCells {
             }
             this.nodesPerCell = nodesPerCell;
             this.firstIds = new int[cellCount(maxNodes)];
-            this.states = new NodeState[firstIds.length];
+            this.states = new NodeStatus[firstIds.length];
         }
 
-        public Builder add(int id, NodeState state, boolean isLeader) {
+        public Builder add(int id, NodeStatus state, boolean isLeader) {
             int cell = nodes / nodesPerCell;
             boolean isFirst = nodes % nodesPerCell == 0;
             if (isFirst) {
@@ -95,7 +95,7 @@ public final class NodeCells {
      * Returns the worst state among the nodes in the given cell. Failed is worse than suspected, which is worse than
      * active.
      */
-    public NodeState state(int cell) {
+    public NodeStatus state(int cell) {
         return states[cell];
     }
 

@@ -1,14 +1,15 @@
 package io.rollcall.server.admin.viewer;
 
 import io.rollcall.server.access.https.limits.Requester;
-import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.base.identity.NamespaceName;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record RoleBindings(@Nullable Role everywhere, SortedMap<String, Role> namespaces) {
 
-    private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
     private static final int MAX_NAMESPACES = 1_000;
 
     public RoleBindings {
@@ -43,11 +43,11 @@ public record RoleBindings(@Nullable Role everywhere, SortedMap<String, Role> na
 
     /** @throws IllegalArgumentException if no namespace can have this name; the message is meant for the user */
     public static String requireValidName(String name) {
-        if (name.equals(ConsoleBackend.GATEWAY)) {
+        if (name.equals(NamespaceName.GATEWAY)) {
             throw new IllegalArgumentException(
                     "the name '" + name + "' is reserved for the gateway itself; enter another namespace");
         }
-        if (!NAME.matcher(name).matches()) {
+        if (NamespaceName.parse(name).isEmpty()) {
             throw new IllegalArgumentException(
                     "invalid namespace name '" + name + "' (expected: 1 to 63 lower-case letters, digits and hyphens)");
         }
@@ -94,7 +94,7 @@ public record RoleBindings(@Nullable Role everywhere, SortedMap<String, Role> na
 
     /**
      * Returns whether these roles allow viewing the namespace. To check access to gateway-wide data, which belongs to
-     * no namespace, pass {@code ConsoleBackend.GATEWAY}.
+     * no namespace, pass {@code NamespaceName.GATEWAY}.
      */
     public boolean canView(String namespace) {
         return allows(Role.VIEWER, namespace);
@@ -102,7 +102,7 @@ public record RoleBindings(@Nullable Role everywhere, SortedMap<String, Role> na
 
     /** Returns whether these roles allow viewing all namespaces and the gateway-wide data. */
     public boolean canViewAll() {
-        return canView(ConsoleBackend.GATEWAY);
+        return canView(NamespaceName.GATEWAY);
     }
 
     /** Returns whether the user has the {@code required} role, or a higher role, in the given namespace. */
@@ -110,9 +110,21 @@ public record RoleBindings(@Nullable Role everywhere, SortedMap<String, Role> na
         return includes(everywhere, required) || includes(namespaces.get(namespace), required);
     }
 
+    /** Refuses an action unless {@link #allows} permits it. */
+    void require(Role required, String namespace) throws ActionRefusedException {
+        if (!allows(required, namespace)) {
+            throw new ActionRefusedException(missingRoleMessage(required, namespace));
+        }
+    }
+
+    /** Parses the name of a namespace. Returns empty if the name is invalid or the user may not view the namespace. */
+    Optional<NamespaceName> visible(String namespace) {
+        return canView(namespace) ? NamespaceName.parse(namespace) : Optional.empty();
+    }
+
     /** Returns the message for a user whom {@link #allows} refuses. */
     public static String missingRoleMessage(Role required, String namespace) {
-        String where = namespace.equals(ConsoleBackend.GATEWAY) ? "all namespaces" : namespace;
+        String where = namespace.equals(NamespaceName.GATEWAY) ? "all namespaces" : namespace;
         return "Nothing was changed: this action requires the " + required.label() + " role in " + where + ".";
     }
 
@@ -130,7 +142,7 @@ public record RoleBindings(@Nullable Role everywhere, SortedMap<String, Role> na
      * divide the gateway's capacity among tenants.
      */
     public boolean canChangeQuotas() {
-        return allows(Role.ADMINISTRATOR, ConsoleBackend.GATEWAY);
+        return allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
     }
 
     /** Returns whether accounts and API tokens may be managed. */

@@ -3,10 +3,8 @@ package io.rollcall.server.admin.viewer;
 import io.javalin.http.ConflictResponse;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
-import io.rollcall.server.admin.ConsoleActions.Actor;
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceDetail;
-import io.rollcall.server.admin.ConsoleBackend.NamespaceSummary;
+import io.rollcall.server.admin.view.NamespaceDetail;
+import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import java.util.List;
@@ -14,35 +12,22 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The authenticated caller: a signed-in user, or a program with an API token. Page handlers read the gateway's state
- * through {@link #backend}, which exposes only the data that this viewer may see.
+ * through {@link #facade}, which exposes only the data that this viewer may see.
  *
  * <pre>
- *   routes.get("/namespaces/{name}", ctx -&gt; show(Viewer.of(ctx).backend().namespace(ctx.pathParam("name"))));
+ *   routes.get("/namespaces/{name}", ctx -&gt; show(Viewer.of(ctx).facade().namespace(ctx.pathParam("name"))));
  * </pre>
  *
  * @param name the name recorded in the audit log
- * @param backend the view of the gateway that is restricted to this viewer's access
+ * @param facade the view of the gateway that is restricted to this viewer's access
  * @param isValid returns whether the session or API token is still valid; the viewer's event streams are closed once
  *     this supplier returns false
  * @param conditions see {@link Actor#conditions}
  */
 public record Viewer(
-        String name, RoleBindings access, ConsoleBackend backend, BooleanSupplier isValid, List<Change> conditions) {
+        String name, RoleBindings access, AdminFacade facade, BooleanSupplier isValid, List<Change> conditions) {
 
     private static final String ATTRIBUTE = "rollcall.viewer";
-
-    /**
-     * Creates a viewer for the named user or API client. The viewer's backend wraps {@code gateway} and exposes only
-     * the data and actions that {@code access} permits.
-     */
-    public static Viewer of(
-            String name,
-            RoleBindings access,
-            ConsoleBackend gateway,
-            BooleanSupplier isValid,
-            List<Change> conditions) {
-        return new Viewer(name, access, new PermittedBackend(gateway, access), isValid, conditions);
-    }
 
     /**
      * Returns the authenticated user or API client that sent this request.
@@ -65,17 +50,17 @@ public record Viewer(
 
     /** Returns a namespace and its nodes. Responds with 404 if it does not exist or this viewer may not see it. */
     public NamespaceDetail namespace(String namespace) {
-        return backend.namespace(namespace).orElseThrow(Viewer::noSuchNamespace);
+        return facade.namespace(namespace).orElseThrow(Viewer::noSuchNamespace);
     }
 
     /** Like {@link #namespace}, but omits the nodes. */
     public NamespaceSummary summary(String namespace) {
-        return backend.summary(namespace).orElseThrow(Viewer::noSuchNamespace);
+        return facade.summary(namespace).orElseThrow(Viewer::noSuchNamespace);
     }
 
     /** Like {@link #namespace}, but responds with 409 if the configuration file defines the namespace. */
     public ManagedNamespace managedNamespace(String namespace) {
-        return backend.enrollment()
+        return facade.enrollment()
                 .namespace(namespace)
                 .orElseThrow(() -> new ConflictResponse(summary(namespace).name()
                         + " is not a managed namespace. The gateway's configuration file defines it,"

@@ -1,4 +1,4 @@
-/** Authorization for the console: roles, and views of the gateway that are restricted to what a user may access. */
+/** Authorization for the console: roles, and the facade that restricts the gateway to what a user may access. */
 @NullMarked
 package io.rollcall.server.admin.viewer;
 

@@ -1138,7 +1138,7 @@ components:
         bootstrap_node: {type: boolean}
         heartbeat_age: {type: number}
         revision: {type: integer, format: int64}
-        leader_claim: {oneOf: [{$ref: "#/components/schemas/LeaderClaim"}, {type: "null"}]}
+        leader_claim: {oneOf: [{$ref: "#/components/schemas/ClaimView"}, {type: "null"}]}
         likely_cause:
           type: [string, "null"]
           description: An error reason such as TOKEN_EXPIRED, if it explains why the node is not active.
@@ -1156,7 +1156,7 @@ components:
           enum: [creating_cluster, bootstrap_pending, joining, members_suspected, no_ready_member, earlier_epoch]
         summary: {type: string}
         advice: {type: string}
-    LeaderClaim:
+    ClaimView:
       description: A node's last report of the leader.
       type: object
       required: [leader_id, term, at, matches_registry, refusal, superseded]

@@ -2,9 +2,9 @@ package io.rollcall.server.admin.backend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.admin.ConsoleBackend.Issue;
-import io.rollcall.server.admin.ConsoleBackend.Severity;
 import io.rollcall.server.admin.backend.AttentionRules.Refused;
+import io.rollcall.server.admin.view.Issue;
+import io.rollcall.server.admin.view.Severity;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.NodeRole;

@@ -2,9 +2,16 @@ package io.rollcall.server.admin.namespaces;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.admin.ConsoleBackend.NodeState;
-import io.rollcall.server.admin.ConsoleBackend.NodeView;
 import io.rollcall.server.admin.view.NodeReadiness;
+import io.rollcall.server.admin.view.NodeView;
+import io.rollcall.server.base.config.TestSettings;
+import io.rollcall.server.base.identity.Incarnation;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeRole;
+import io.rollcall.server.registry.NodeStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -52,24 +59,28 @@ class RingPositionsTest {
 
     private static List<NodeView> nodes(int... ids) {
         return Arrays.stream(ids)
-                .mapToObj(id -> node(id, NodeState.ACTIVE, false))
+                .mapToObj(id -> node(id, NodeStatus.ACTIVE, false))
                 .toList();
     }
 
-    private static NodeView node(int id, NodeState state, boolean leader) {
-        return new NodeView(
-                id,
-                "10.0.0.1",
-                5_000,
+    private static NodeView node(int id, NodeStatus state, boolean leader) {
+        NodeDetails details = new NodeDetails("10.0.0.1", 5_000, List.of(), Map.of());
+        Node node = new Node(
+                new Session(NodeId.of(id), new Incarnation(1, false)),
+                details,
                 state,
+                Instant.EPOCH,
+                1,
+                Instant.EPOCH,
+                id,
+                NodeRole.MEMBER,
+                TestSettings.TIMING);
+        return new NodeView(
+                node,
                 leader,
                 false,
-                List.of(),
-                Map.of(),
-                Instant.EPOCH,
                 Instant.EPOCH,
                 Duration.ZERO,
-                id,
                 Optional.empty(),
                 Optional.empty(),
                 NodeReadiness.READY_MEMBER);

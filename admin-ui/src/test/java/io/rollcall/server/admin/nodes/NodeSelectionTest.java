@@ -3,9 +3,16 @@ package io.rollcall.server.admin.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rollcall.server.admin.ConsoleBackend.NodeState;
-import io.rollcall.server.admin.ConsoleBackend.NodeView;
 import io.rollcall.server.admin.view.NodeReadiness;
+import io.rollcall.server.admin.view.NodeView;
+import io.rollcall.server.base.config.TestSettings;
+import io.rollcall.server.base.identity.Incarnation;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.base.identity.Session;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeRole;
+import io.rollcall.server.registry.NodeStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,19 +29,19 @@ class NodeSelectionTest {
             new NodeTableQuery(NodeFilter.ALL, NodeOrder.NODE, false, 1, NodeTableQuery.DEFAULT_PAGE_SIZE);
     private static final Instant NOW = Instant.parse("2026-01-31T12:00:00Z");
     private static final List<NodeView> NODES = List.of(
-            node(3, "10.0.0.9", NodeState.ACTIVE, 4, List.of("voter"), Map.of("zone", "North")),
-            node(7, "10.0.0.8", NodeState.FAILED, 90, List.of("voter", "gpu"), Map.of("zone", "south")),
-            node(30, "10.0.0.7", NodeState.SUSPECTED, 12, List.of("gpu"), Map.of()));
+            node(3, "10.0.0.9", NodeStatus.ACTIVE, 4, List.of("voter"), Map.of("zone", "North")),
+            node(7, "10.0.0.8", NodeStatus.FAILED, 90, List.of("voter", "gpu"), Map.of("zone", "south")),
+            node(30, "10.0.0.7", NodeStatus.SUSPECTED, 12, List.of("gpu"), Map.of()));
 
     @Test
     void filter_combinesStateCapabilityAndText() {
-        assertThat(ids(filter(NodeState.FAILED, "", ""))).containsExactly(7);
+        assertThat(ids(filter(NodeStatus.FAILED, "", ""))).containsExactly(7);
         assertThat(ids(filter(null, "gpu", ""))).containsExactly(7, 30);
         assertThat(ids(filter(null, "gp", ""))).isEmpty();
         assertThat(ids(filter(null, "", "ZONE=north"))).containsExactly(3);
         assertThat(ids(filter(null, "", "10.0.0.8"))).containsExactly(7);
         assertThat(ids(filter(null, "", "3"))).containsExactly(3, 30);
-        assertThat(ids(filter(NodeState.FAILED, "gpu", "north"))).isEmpty();
+        assertThat(ids(filter(NodeStatus.FAILED, "gpu", "north"))).isEmpty();
     }
 
     @Test
@@ -50,7 +57,7 @@ class NodeSelectionTest {
     @Test
     void pageBeyondTheEnd_isClampedToTheLastPage() {
         List<NodeView> many = IntStream.rangeClosed(1, 250)
-                .mapToObj(id -> node(id, "10.0.0.1", NodeState.ACTIVE, 1, List.of(), Map.of()))
+                .mapToObj(id -> node(id, "10.0.0.1", NodeStatus.ACTIVE, 1, List.of(), Map.of()))
                 .toList();
         NodeSelection last = NodeSelection.of(many, DEFAULT_QUERY.onPage(9));
         assertThat(last.query().page()).isEqualTo(3);
@@ -62,7 +69,7 @@ class NodeSelectionTest {
     @Test
     void queryString_containsOnlyNonDefaultValues() {
         assertThat(DEFAULT_QUERY.queryString()).isEmpty();
-        assertThat(filter(NodeState.FAILED, "a b", "zone=x").onPage(2).queryString())
+        assertThat(filter(NodeStatus.FAILED, "a b", "zone=x").onPage(2).queryString())
                 .isEqualTo("?state=failed&capability=a+b&text=zone%3Dx&page=2");
         assertThat(DEFAULT_QUERY
                         .sortedBy(NodeOrder.HEARTBEAT)
@@ -76,7 +83,7 @@ class NodeSelectionTest {
         String csv = NodeCsv.lines(List.of(node(
                         1,
                         "=HYPERLINK(\"x\")",
-                        NodeState.ACTIVE,
+                        NodeStatus.ACTIVE,
                         1,
                         List.of("a,b"),
                         Map.of("note", "=1+1\n\"quoted\""))))
@@ -91,7 +98,7 @@ class NodeSelectionTest {
     @Test
     void csv_hasNoFormula_atAnySeparator_andTheJsonKeepsItsValue() throws IOException {
         List<String> values = List.of(";=1+1;", "a, @b", "\t+1", "-1", ";;-2", ";\uFF1D1", "\u2028=1");
-        String csv = NodeCsv.lines(List.of(node(1, "10.0.0.1", NodeState.ACTIVE, 1, values, Map.of("k;=1", ",=2"))))
+        String csv = NodeCsv.lines(List.of(node(1, "10.0.0.1", NodeStatus.ACTIVE, 1, values, Map.of("k;=1", ",=2"))))
                 .collect(Collectors.joining());
 
         assertThat(csv.split("[,;\t\u2028]")).noneMatch(cell -> cell.matches("(?s)[ \"]*[-=+@\uFF1D].*"));
@@ -108,7 +115,7 @@ class NodeSelectionTest {
         return new NodeTableQuery(NodeFilter.ALL, order, descending, 1, NodeTableQuery.DEFAULT_PAGE_SIZE);
     }
 
-    private static NodeTableQuery filter(@Nullable NodeState state, String capability, String text) {
+    private static NodeTableQuery filter(@Nullable NodeStatus state, String capability, String text) {
         return new NodeTableQuery(
                 new NodeFilter(Optional.ofNullable(state), capability, text),
                 NodeOrder.NODE,
@@ -120,23 +127,27 @@ class NodeSelectionTest {
     private static NodeView node(
             int id,
             String host,
-            NodeState state,
+            NodeStatus state,
             int heartbeatAgeSeconds,
             List<String> capabilities,
             Map<String, String> metadata) {
-        return new NodeView(
-                id,
-                host,
-                5_000,
+        NodeDetails details = new NodeDetails(host, 5_000, capabilities, metadata);
+        Node node = new Node(
+                new Session(NodeId.of(id), new Incarnation(1, false)),
+                details,
                 state,
-                false,
-                false,
-                capabilities,
-                metadata,
                 NOW,
+                1,
+                NOW,
+                id,
+                NodeRole.MEMBER,
+                TestSettings.TIMING);
+        return new NodeView(
+                node,
+                false,
+                false,
                 NOW,
                 Duration.ofSeconds(heartbeatAgeSeconds),
-                id,
                 Optional.empty(),
                 Optional.empty(),
                 NodeReadiness.READY_MEMBER);

@@ -6,6 +6,7 @@ import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nam
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,11 +23,21 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.Slice;
 import io.grpc.ServerInterceptors;
-import io.rollcall.server.admin.ConsoleBackend;
+import io.rollcall.server.admin.AdminConsole;
+import io.rollcall.server.admin.AdminPart;
+import io.rollcall.server.admin.backend.Backend;
+import io.rollcall.server.admin.backend.Diagnoses;
+import io.rollcall.server.admin.backend.NodeViews;
+import io.rollcall.server.admin.backend.QuotaUsage;
+import io.rollcall.server.admin.signin.ApiTokenAuthenticator;
+import io.rollcall.server.admin.signin.AuthFilter;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.identity.CallIdentity;
 import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.RegistryPart;
+import io.rollcall.server.tenant.state.EnrollmentState;
 import io.rollcall.server.testing.Checkout;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -65,7 +76,9 @@ class ArchitectureTest {
             .that(DescribedPredicate.describe(
                     "belong to the core", (Slice slice) -> !slice.getNamePart(1).startsWith("admin")))
             .should()
-            .beFreeOfCycles();
+            .beFreeOfCycles()
+            // The registry's wiring shares a package with the classes that its subpackages use.
+            .ignoreDependency(type(RegistryPart.class), DescribedPredicate.alwaysTrue());
 
     @ArchTest
     static final ArchRule consolePackages_haveNoCycles =
@@ -206,24 +219,37 @@ class ArchitectureTest {
             .orShould()
             .callMethod(Instant.class, "now");
 
-    /**
-     * A page that kept the unrestricted {@link ConsoleBackend} in a field could show one tenant's data to another.
-     * Pages must instead use {@code Viewer.backend()}, which is restricted to the user who sent the request.
-     */
+    /** Pages and API routes may use the core's values, but none of the objects behind the facade (I1). */
     @ArchTest
-    static final ArchRule pages_readTheGatewayPerViewer = noClasses()
+    static final ArchRule pages_reachTheCoreOnlyThroughTheFacade = noClasses()
             .that()
-            .resideOutsideOfPackages(
-                    "..admin.backend..", "io.rollcall.server.admin", "..viewer..", "..signin..", "..live..")
-            .should(new ArchCondition<JavaClass>("keep a ConsoleBackend") {
-                @Override
-                public void check(JavaClass type, ConditionEvents events) {
-                    type.getFields().stream()
-                            .filter(field -> field.getRawType().isAssignableTo(ConsoleBackend.class))
-                            .forEach(
-                                    field -> events.add(SimpleConditionEvent.satisfied(field, field.getDescription())));
-                }
-            });
+            .resideInAPackage("..server.admin.*..")
+            .and()
+            .resideOutsideOfPackages("..admin.backend..", "..admin.viewer")
+            .should()
+            .dependOnClassesThat(are("behind the facade", ArchitectureTest::isBehindTheFacade));
+
+    @ArchTest
+    static final ArchRule onlyAuthentication_choosesTheRolesOfAFacade = noClasses()
+            .that()
+            .doNotBelongToAnyOf(
+                    AdminPart.class,
+                    AdminConsole.class,
+                    AdminFacade.class,
+                    AuthFilter.class,
+                    ApiTokenAuthenticator.class)
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(AdminFacade.Factory.class);
+
+    /** A page that kept one user's facade could show that user's data to another. Streams are grouped by roles. */
+    @ArchTest
+    static final ArchRule pages_keepNoFacade = noFields()
+            .that()
+            .areDeclaredInClassesThat()
+            .resideOutsideOfPackages("..admin.viewer", "..admin.live")
+            .should()
+            .haveRawType(JavaClass.Predicates.simpleNameEndingWith("Facade"));
 
     @ArchTest
     static void architecturePage_listsExactlyThePartsThatExist(JavaClasses classes) throws IOException {
@@ -263,6 +289,15 @@ class ArchitectureTest {
         return !(outer.getSimpleName().matches(".*(Service|Interceptor|Messages)")
                 || DESCRIPTOR_READERS.contains(outer.getSimpleName())
                 || name.equals("GatewayService"));
+    }
+
+    private static boolean isBehindTheFacade(JavaClass type) {
+        return type.getPackageName().startsWith(Backend.class.getPackageName())
+                || type.getName().matches("io.rollcall.server.[a-z]+.[A-Za-z]+Part")
+                || Stream.of(Backend.class, NodeViews.class, Diagnoses.class, QuotaUsage.class, EnrollmentState.class)
+                        .flatMap(holder -> Stream.of(holder.getDeclaredFields()))
+                        .anyMatch(field -> type.isEquivalentTo(field.getType())
+                                && type.getName().startsWith("io.rollcall."));
     }
 
     private static DescribedPredicate<JavaClass> are(String description, Predicate<JavaClass> test) {

@@ -123,8 +123,7 @@ class GatewayStartTest {
      * injected error. For example, an error while a namespace's files are read only disables that namespace.
      */
     private boolean startFails(FailingClock clock) throws IOException {
-        try (Gateway gateway =
-                Gateway.start(config(), Gateway.Dependencies.defaults().withClocks(clock, clock::nanos))) {
+        try (Gateway gateway = Gateway.start(config(), Dependencies.defaults().withClocks(clock, clock::nanos))) {
             clock.disarm();
             assertThat(gateway.consoleUrl()).startsWith("https://");
             return false;

@@ -15,19 +15,17 @@ import io.rollcall.server.api.registry.EncodedReplies;
 import io.rollcall.server.api.registry.LeaderService;
 import io.rollcall.server.api.registry.RegistryService;
 import io.rollcall.server.api.watch.WatchService;
-import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.config.LeaseSettings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.threads.SharedExecutors;
 import io.rollcall.server.cluster.forward.Forwarding;
-import io.rollcall.server.registry.LeaderClaims;
 import io.rollcall.server.registry.LostBranchDetector;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.RegistryPart;
 import io.rollcall.server.registry.SplitDetector;
-import io.rollcall.server.registry.liveness.DuplicateNodeDetector;
 import io.rollcall.server.registry.liveness.LeaseRenewer;
 import io.rollcall.server.registry.liveness.Leases;
-import io.rollcall.server.registry.watch.Feed;
 import io.rollcall.v1.GatewayServiceGrpc;
 import java.time.Clock;
 import java.time.Duration;
@@ -61,31 +59,24 @@ public final class GatewayService implements BindableService {
 
     /** Creates the implementations of the methods, and schedules their periodic checks. */
     public static GatewayService create(
-            LeaseSettings settings,
-            Registry registry,
-            Leases leases,
-            LeaderClaims claims,
-            Feed feed,
-            DuplicateNodeDetector duplicates,
-            NamespaceQuotas quotas,
-            Forwarding forwarding,
-            Readiness readiness,
-            Alarms alarms,
-            SharedExecutors threads,
-            Clock clock,
-            Ticker ticker) {
+            BasePart base, RegistryPart nodes, NamespaceQuotas quotas, Forwarding forwarding, Readiness readiness) {
+        LeaseSettings settings = nodes.leaseSettings();
+        Registry registry = nodes.registry();
+        Leases leases = nodes.leases();
+        SharedExecutors threads = base.threads();
+        Clock clock = base.clock();
+        Ticker ticker = base.ticker();
         LeaseRenewer renewer = new LeaseRenewer(leases, forwarding.leases(readiness::isServing), threads.lists);
-        LostBranchDetector lostBranches = new LostBranchDetector(alarms, ticker);
+        LostBranchDetector lostBranches = new LostBranchDetector(base.alarms(), ticker);
         threads.repeat(lostBranches::expire, Duration.ofSeconds(5));
-        threads.repeat(duplicates::check, Duration.ofSeconds(2));
         SplitDetector splits = new SplitDetector(ticker);
         threads.repeat(new ClusterChecks(registry, quotas, splits, clock)::run, ClusterChecks.INTERVAL);
         return new GatewayService(
                 new RegistryService(
                         registry, leases, renewer, settings, quotas, lostBranches, threads.lists, clock, ticker),
-                new LeaderService(registry, leases, claims, splits, threads.lists, clock),
-                new HeartbeatService(registry, renewer, forwarding.noOwnerRetry(), duplicates, threads.lists),
-                new WatchService(registry, feed, lostBranches, leases, clock, ticker),
+                new LeaderService(registry, leases, nodes.claims(), splits, threads.lists, clock),
+                new HeartbeatService(registry, renewer, forwarding.noOwnerRetry(), nodes.duplicates(), threads.lists),
+                new WatchService(registry, nodes.feed(), lostBranches, leases, clock, ticker),
                 new HealthService(registry, readiness, clock),
                 renewer);
     }

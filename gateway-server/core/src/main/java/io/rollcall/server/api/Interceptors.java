@@ -10,10 +10,10 @@ import static io.rollcall.server.api.Interceptors.Scope.STANDARD_SERVICES;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.rollcall.server.access.AccessPart;
 import io.rollcall.server.access.admission.AdmissionInterceptor;
 import io.rollcall.server.access.admission.MethodTraffic;
 import io.rollcall.server.access.admission.StandardServicesInterceptor;
-import io.rollcall.server.access.auth.Auth;
 import io.rollcall.server.access.grpc.ConnectionIdentifier;
 import io.rollcall.server.access.grpc.IdentityInterceptor;
 import io.rollcall.server.access.permissions.AccessInterceptor;
@@ -60,7 +60,7 @@ public final class Interceptors {
     /** @param refusals converts, throttles and audits the refusals on the node port */
     Interceptors(
             RefusalInterceptor refusals,
-            Auth auth,
+            AccessPart access,
             ConnectionIdentifier connections,
             MethodPermissions permissions,
             AdmissionInterceptor admission,
@@ -72,9 +72,9 @@ public final class Interceptors {
                 new RefusalInterceptor(
                         new SecureRandom(), RefusalThrottle.none(), RefusalListener.NOOP, ReplyBudget.UNLIMITED),
                 PEER_PORT);
-        add(new IdentityInterceptor(auth.authenticator(), permissions::credentials), NODE_PORT);
+        add(new IdentityInterceptor(access.authenticator(), permissions::credentials), NODE_PORT);
         forwarding.authenticatePeers().ifPresent(step -> add(step, PEER_PORT));
-        add(new ForwardedCallerInterceptor(auth.policies()::isBlocked), FORWARDED_WRITES);
+        add(new ForwardedCallerInterceptor(access.policies()::isBlocked), FORWARDED_WRITES);
         add(new ServedNamespaceInterceptor(registry), FORWARDED_WRITES);
         add(new AccessInterceptor(permissions), NODE_PORT, FORWARDED_WRITES);
         add(admission, NODE_PORT, FORWARDED_WRITES);

@@ -5,10 +5,10 @@ import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.rollcall.server.access.AccessPart;
 import io.rollcall.server.access.admission.AdmissionInterceptor;
 import io.rollcall.server.access.admission.InboundBuffering;
 import io.rollcall.server.access.admission.MethodTraffic;
-import io.rollcall.server.access.auth.Auth;
 import io.rollcall.server.access.auth.Connections;
 import io.rollcall.server.access.grpc.ConnectionIdentifier;
 import io.rollcall.server.access.limits.NamespaceQuotas;
@@ -22,19 +22,17 @@ import io.rollcall.server.api.health.DirectMemoryAlarm;
 import io.rollcall.server.api.health.ServingState;
 import io.rollcall.server.api.metrics.GatewayMetrics;
 import io.rollcall.server.api.xds.XdsApi;
-import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusalInterceptor;
 import io.rollcall.server.base.error.RefusalThrottle;
 import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.base.threads.SharedExecutors;
 import io.rollcall.server.cluster.forward.Forwarding;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.audit.Audit;
 import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,35 +53,33 @@ public final class NodePort implements AutoCloseable {
      * @throws IllegalArgumentException if the server certificate or key cannot be used; the message names the file
      */
     public NodePort(
-            GatewayConfig config,
+            BasePart base,
             GatewayService gateway,
             XdsApi xds,
-            Auth auth,
+            AccessPart access,
             NamespaceQuotas quotas,
             Registry registry,
             Forwarding forwarding,
             ServingState serving,
             GatewayMetrics metrics,
-            Audit audit,
-            Alarms alarms,
-            SharedExecutors threads,
-            Clock clock,
-            Ticker ticker) {
+            Audit audit) {
+        GatewayConfig config = base.config();
+        Ticker ticker = base.ticker();
         SecureRandom random = new SecureRandom();
         MethodPermissions permissions = new MethodPermissions();
-        DirectMemoryAlarm memory = new DirectMemoryAlarm(alarms, ticker);
-        threads.repeat(memory::check, Duration.ofSeconds(5));
-        connections = auth.connections();
+        DirectMemoryAlarm memory = new DirectMemoryAlarm(base.alarms(), ticker);
+        base.threads().repeat(memory::check, Duration.ofSeconds(5));
+        connections = access.connections();
         admission = new AdmissionInterceptor(
                 new MethodTraffic(), quotas, registry::runtime, ticker, random, config.get(Setting.MAX_HEADER_SIZE));
-        RefusalThrottle refusals = new RefusalThrottle(NodePort::tenant, ticker, threads.timers);
+        RefusalThrottle refusals = new RefusalThrottle(NodePort::tenant, ticker, base.threads().timers);
         sockets = SocketTracker.forNodes(
                 config.get(Setting.MAX_CONNECTIONS), config.balancersOf("node"), audit.access(), ticker);
         try {
-            ConnectionIdentifier identifier = new ConnectionIdentifier(auth.authenticator(), sockets::gracefulClose);
+            ConnectionIdentifier identifier = new ConnectionIdentifier(access.authenticator(), sockets::gracefulClose);
             interceptors = new Interceptors(
                     new RefusalInterceptor(random, refusals, audit.refusals().and(memory), sockets.replyBudget()),
-                    auth,
+                    access,
                     identifier,
                     permissions,
                     admission,
@@ -94,13 +90,13 @@ public final class NodePort implements AutoCloseable {
             endpoint = new GrpcEndpoint(
                     TransportSettings.from(config.settings()),
                     DRAIN_TIMEOUT,
-                    auth.trustManager(),
+                    access.trustManager(),
                     sockets,
                     identifier,
                     interceptors.of(Scope.NODE_PORT),
                     services,
                     List.of(metrics.newCallMetrics(services, ticker), new InboundBuffering(), memory),
-                    clock);
+                    base.clock());
         } catch (RuntimeException e) {
             sockets.close();
             throw e;

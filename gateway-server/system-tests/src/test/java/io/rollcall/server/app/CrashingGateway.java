@@ -58,7 +58,7 @@ public final class CrashingGateway {
                 arguments,
                 config -> Gateway.start(
                         config,
-                        Gateway.Dependencies.defaults()
+                        Dependencies.defaults()
                                 .withStoreDecorator(store -> crash.new CrashingStore(store))
                                 .withExtraListener(
                                         (namespace, after, entries) -> crash.crashIfDue(Point.BEFORE_REPLY))));

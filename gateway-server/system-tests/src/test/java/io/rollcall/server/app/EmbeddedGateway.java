@@ -2,7 +2,10 @@ package io.rollcall.server.app;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.transport.DirectMemory;
-import io.rollcall.server.admin.ConsoleEnrollment;
+import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.app.command.Serve;
 import io.rollcall.server.base.config.ConfigSource;
 import io.rollcall.server.base.config.GatewayConfig;
@@ -48,7 +51,7 @@ public final class EmbeddedGateway {
         LogLevel.set(config.get(Setting.LOG_LEVEL));
         gateway = Gateway.start(
                 config,
-                Gateway.Dependencies.defaults()
+                Dependencies.defaults()
                         .withClocks(clock, ticker)
                         .withStoreDecorator(store)
                         .watchdogLimit(WATCHDOG_SECONDS));
@@ -69,7 +72,7 @@ public final class EmbeddedGateway {
 
     /** Checks all leases, and waits until the resulting changes are committed or have failed. */
     public void sweepLeases() {
-        gateway.sweepLeases().join();
+        gateway.nodes.sweeper().sweepNow().join();
     }
 
     /**
@@ -77,7 +80,7 @@ public final class EmbeddedGateway {
      * another thread holds the database's monitor.
      */
     public AutoCloseable hangAuditLog() throws ReflectiveOperationException {
-        Object database = field(field(gateway, "audit"), "ownDatabase");
+        Object database = field(gateway.gateways.cluster().audit(), "ownDatabase");
         CompletableFuture<Void> hasStarted = new CompletableFuture<>();
         CompletableFuture<Void> hasEnded = new CompletableFuture<>();
         Runnable hang = () -> {
@@ -91,12 +94,13 @@ public final class EmbeddedGateway {
         return () -> hasEnded.complete(null);
     }
 
-    /** Returns the operations behind the console's enrollment pages, without the check of the user's roles. */
-    public ConsoleEnrollment enrollment() {
+    /** Returns the operations behind the console's enrollment pages, for an administrator of all namespaces. */
+    public EnrollmentFacade enrollment() {
         try {
-            return (ConsoleEnrollment) field(gateway, "enrollmentConsole");
+            AdminFacade.Factory facades = (AdminFacade.Factory) field(gateway.admin, "facades");
+            return facades.forRoles(RoleBindings.everywhere(Role.ADMINISTRATOR)).enrollment();
         } catch (ReflectiveOperationException e) {
-            throw new LinkageError("Gateway has no field enrollmentConsole", e);
+            throw new LinkageError("Gateway has no field admin.facades", e);
         }
     }
 

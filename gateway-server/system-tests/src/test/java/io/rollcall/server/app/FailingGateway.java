@@ -84,7 +84,7 @@ public final class FailingGateway {
                 arguments,
                 config -> Gateway.start(
                         config,
-                        Gateway.Dependencies.defaults()
+                        Dependencies.defaults()
                                 .withClocks(failing.new FailingClock(), failing::nanos)
                                 .withStoreDecorator(store -> failing.new SlowStore(store))
                                 .watchdogLimit(limit)));

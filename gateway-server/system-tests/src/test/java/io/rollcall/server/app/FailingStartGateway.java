@@ -48,16 +48,14 @@ public final class FailingStartGateway {
         FailureMode mode = FailureMode.valueOf(System.getenv(MODE));
         Serve.run(
                 arguments,
-                config ->
-                        Gateway.start(config, Gateway.Dependencies.defaults().withExtraListener(new RegistryListener() {
-                            @Override
-                            public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
-                                throw mode.error();
-                            }
+                config -> Gateway.start(config, Dependencies.defaults().withExtraListener(new RegistryListener() {
+                    @Override
+                    public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
+                        throw mode.error();
+                    }
 
-                            @Override
-                            public void committed(
-                                    NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {}
-                        })));
+                    @Override
+                    public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {}
+                })));
     }
 }

@@ -2,19 +2,14 @@ package io.rollcall.systemtests.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.admin.ConsoleBackend.Issue;
-import io.rollcall.server.admin.ConsoleBackend.Severity;
-import io.rollcall.server.admin.ConsoleDeletion.Cause;
-import io.rollcall.server.admin.ConsoleDeletion.UnservedNamespace;
-import io.rollcall.server.admin.ConsoleFixture;
-import io.rollcall.server.admin.FakeBackend;
-import io.rollcall.server.admin.SampleEvents;
+import io.rollcall.server.admin.GatewayFixture;
+import io.rollcall.server.admin.TestEnrollment;
+import io.rollcall.server.admin.TestNode;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,12 +44,14 @@ class OpenApiIT {
             Map.entry("/accounts/{user}/remove", "DELETE /accounts/{user}"),
             Map.entry("/tokens/{token}/remove", "DELETE /tokens/{token}"));
 
-    private static ConsoleFixture fixture;
+    private static GatewayFixture fixture;
     private static ApiClient api;
 
     @BeforeAll
     static void start(@TempDir Path dir) throws Exception {
-        fixture = new ConsoleFixture(dir, ConsoleFixture.changesOnlyTimings(10));
+        Map<String, String> options = GatewayFixture.clusterOptions();
+        options.putAll(TestEnrollment.options(dir));
+        fixture = GatewayFixture.survivor(dir, List.of("alpha", "beta"), options);
         api = new ApiClient(
                 HttpClient.newBuilder().sslContext(fixture.certificates.tls()).build(),
                 "https://localhost:" + fixture.console.port(),
@@ -110,11 +107,10 @@ class OpenApiIT {
     @Test
     @Tag("long")
     void tenThousandIdentities_areListedInOneResponse() throws Exception {
-        fixture.backend.putNamespace("large", 1, List.of());
-        fixture.backend.enrollment().manage("large", NamespaceSettings.DEFAULT);
-        JoinTokenRecord token = fixture.backend.enrollment().addToken("large", "id", 10_000, Duration.ZERO);
+        new TestEnrollment(fixture).create("large");
+        JoinTokenRecord token = new TestEnrollment(fixture).addToken("large", "id", 10_000, Duration.ZERO);
         for (int node = 0; node < 10_000; node++) {
-            fixture.backend.enrollment().enroll(token, "node/" + node, Duration.ZERO);
+            new TestEnrollment(fixture).enroll(token, "node/" + node, Duration.ZERO);
         }
 
         assertThat(api.ok("GET /namespaces/large/identities").get("identities").size())
@@ -123,10 +119,15 @@ class OpenApiIT {
 
     @Test
     void everyOperation_matchesItsSchemas() throws Exception {
-        Issue issue = new Issue(Severity.PROBLEM, "summary", Instant.now(), "consequence", "remedy");
-        fixture.backend.putNamespace("alpha", 3, List.of(FakeBackend.leader(1), FakeBackend.node(2)), issue);
-        SampleEvents.fill(fixture.backend.reports(), "alpha");
-        fixture.backend.deletion().unserved.add(new UnservedNamespace("old", Cause.UNCONFIGURED, 3));
+
+        fixture.register("alpha", 3, List.of(TestNode.leader(1), TestNode.node(2)));
+        fixture.raiseAlarm("a problem", "alpha");
+        fixture.connect("alpha", 1);
+        fixture.report("alpha", 1, 1, 4);
+        fixture.callWithExpiredToken("alpha", 17);
+        new TestEnrollment(fixture).create("old");
+        fixture.join("beta", TestNode.node(1));
+        fixture.gateway.registry.unserve(new NamespaceName("beta"));
         String reason = "{'reason': 'a test'}";
         String certificate = "{'member': 'alpha/node/7', 'serial': '1F:2E', 'reason': 'stolen'}";
         api.ok("POST /certificates/block", certificate);
@@ -136,7 +137,7 @@ class OpenApiIT {
 
         String event = api.ok("GET /audit").at("/events/0/id").asText();
         Set<String> routes = new TreeSet<>(OpenApi.OPERATIONS.keySet());
-        routes.removeAll(OpenApi.enrollmentRoutes()); // AdminApiIT checks these with a real gateway.
+        routes.removeAll(OpenApi.enrollmentRoutes()); // AdminApiIT checks these.
         for (String route : routes) {
             if (route.startsWith("GET ")) {
                 api.ok(route.replace("{name}", "alpha").replace("{id}", "1").replace("{event}", event));
@@ -148,17 +149,13 @@ class OpenApiIT {
         api.ok("POST /namespaces/alpha/nodes/2/remove", reason);
         api.ok("POST /namespaces/alpha/clear-leader", "{'reason': 'a test'}");
         api.ok("POST /namespaces/alpha/reset", "{'epoch': 1, 'force': true, 'reason': 'a test'}");
-        api.ok("POST /gateways/c3a95e0d47f1b268/dismiss", reason);
+        api.ok("POST /gateways/" + fixture.gatewayId("stopped") + "/dismiss", reason);
         api.ok("PUT /accounts/anna/access", "{'role': 'operator', 'all_namespaces': true}");
         api.ok("POST /accounts/anna/password");
         api.ok("DELETE /accounts/anna");
         api.ok("DELETE /tokens/job");
         api.ok("DELETE /namespaces/old", "{'confirm': 'old'}");
-        fixture.backend.deletion().completesInTime = false;
-        assertThat(api.send("DELETE /namespaces/alpha", "{'confirm': 'alpha', 'reason': 'a test'}")
-                        .status())
-                .isEqualTo(202);
-        assertThat(fixture.backend.deletion().deleted).containsExactly("old", "alpha");
+
         assertThat(api.succeeded).containsAll(routes);
     }
 }

@@ -267,7 +267,8 @@ class AdsIT {
                     .contains("node 3 (registered without an IP address)")
                     .contains("node 1 rejected the endpoints")
                     .contains("a &lt;b&gt;strange&lt;/b&gt;?endpoint"));
-            assertThat(console.page("/api/v1/namespaces/alpha")).contains("registered without an IP address");
+            assertThat(console.page("/api/v1/namespaces/alpha"))
+                    .contains("registered without an IP address", "\"nacks\":1");
             assertThat(ConsoleHttp.scrape(gateway))
                     .contains("rollcall_xds_nacks_total{namespace=\"alpha\"} 1.0")
                     .contains("rollcall_xds_nodes_excluded{namespace=\"alpha\"} 1.0")

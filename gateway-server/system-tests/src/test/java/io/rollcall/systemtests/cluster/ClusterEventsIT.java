@@ -38,6 +38,7 @@ class ClusterEventsIT {
             assertThat(changes(first, console))
                     .containsOnlyOnce("Node 1 registered")
                     .doesNotContain("not recorded here");
+            assertThat(changes(other, console)).contains("not recorded here");
 
             // Gateways poll the owners, so an owner that stops within a second of its start is never named.
             await().during(ReplicatedEvents.OWNER_CHECK_INTERVAL.multipliedBy(3))

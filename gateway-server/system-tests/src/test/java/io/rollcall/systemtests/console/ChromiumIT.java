@@ -2,9 +2,11 @@ package io.rollcall.systemtests.console;
 
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
-import io.rollcall.server.admin.ConsoleFixture;
+import io.rollcall.server.admin.GatewayFixture;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -12,11 +14,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Base class for browser tests. Each test gets a Chromium tab and a new console server that is backed by a fake
- * gateway.
- */
+ * Base class for browser tests. Each test gets a Chromium tab and a new gateway. */
 @Tag("browser")
 abstract class ChromiumIT {
+    static final List<String> NAMESPACES = List.of("alpha", "orders-raft", "vision-train");
     static final boolean ALL = Boolean.getBoolean("rollcall.all");
 
     @RegisterExtension
@@ -25,11 +26,15 @@ abstract class ChromiumIT {
     @TempDir
     Path directory;
 
-    ConsoleFixture fixture;
+    GatewayFixture fixture;
 
     @BeforeEach
     void start() throws Exception {
-        fixture = new ConsoleFixture(directory, ConsoleFixture.changesOnlyTimings(200));
+        fixture = startGateway();
+    }
+
+    GatewayFixture startGateway() throws Exception {
+        return GatewayFixture.with(directory, NAMESPACES, Map.of("quota-nodes", "10"));
     }
 
     @AfterEach

@@ -278,7 +278,7 @@ class ConsoleBrowserIT {
                 .asText();
         List<String> pages =
                 new ArrayList<>(List.of("/namespaces/none", "/namespaces/one", "/namespaces/some?size=20"));
-        for (String route : ConsoleRoutes.all(gateway, dir.resolve("routes"))) {
+        for (String route : ConsoleRoutes.all(dir.resolve("routes"))) {
             if (route.matches("/(?!api/|search)[^*]*") && !ConsoleRoutes.NON_TENANT_ROUTES.contains(route)) {
                 pages.add(ConsoleRoutes.path(route, "many", 1, event));
             }

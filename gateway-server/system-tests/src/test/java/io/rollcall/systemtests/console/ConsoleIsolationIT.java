@@ -70,7 +70,7 @@ class ConsoleIsolationIT {
         ConsoleHttp anna = new ConsoleHttp(gateway);
         anna.signIn("anna", admin.addAccount("anna", "administrator", "alpha"));
 
-        for (String route : ConsoleRoutes.all(gateway, dir)) {
+        for (String route : ConsoleRoutes.all(dir)) {
             if (ConsoleRoutes.NON_TENANT_ROUTES.contains(route) || route.contains("*")) {
                 continue;
             }

@@ -1,21 +1,10 @@
 package io.rollcall.systemtests.console;
 
-import io.rollcall.server.admin.AdminConsole;
-import io.rollcall.server.admin.AdminConsole.Settings;
-import io.rollcall.server.admin.ConsoleBackend;
-import io.rollcall.server.admin.ConsoleBackend.Subscription;
-import io.rollcall.server.admin.TestConsoles;
-import io.rollcall.server.api.health.HealthProbes;
-import io.rollcall.server.api.metrics.MetricsEndpoint;
-import io.rollcall.server.api.metrics.ScrapeToken;
-import io.rollcall.server.store.sqlite.SqliteRecordStore;
-import io.rollcall.systemtests.harness.RunningGateway;
+import io.rollcall.server.admin.GatewayFixture;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.List;
+import java.security.GeneralSecurityException;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -39,27 +28,15 @@ final class ConsoleRoutes {
     private ConsoleRoutes() {}
 
     /**
-     * Returns all routes of the console. Starts a temporary console with a stub backend to list them.
+     * Returns all routes of the console. Starts a temporary gateway to list them.
      *
-     * @param scratch the data directory for the temporary console
+     * @param scratch the data directory for the temporary gateway
      */
-    static SortedSet<String> all(RunningGateway gateway, Path scratch) throws IOException {
+    static SortedSet<String> all(Path scratch) throws IOException, GeneralSecurityException {
         Files.createDirectories(scratch);
-        Path identity = gateway.certs().dir().resolve("gateway");
-        Settings settings =
-                TestConsoles.settings(0, identity.resolve("cert.pem"), identity.resolve("key.pem"), scratch);
-        try (SqliteRecordStore store = SqliteRecordStore.open(scratch);
-                AdminConsole console = TestConsoles.start(
-                        settings,
-                        store,
-                        stubBackend(),
-                        apiTokens -> List.of(
-                                new HealthProbes(() -> true, () -> true, () -> false),
-                                new MetricsEndpoint(
-                                        () -> "",
-                                        ScrapeToken.open(scratch, store, token -> false, new SecureRandom()),
-                                        apiTokens::recordFailure)))) {
-            return new TreeSet<>(console.paths());
+        try (GatewayFixture fixture = new GatewayFixture(
+                Files.createTempDirectory(scratch, "routes"), GatewayFixture.changesOnlyTimings(1))) {
+            return new TreeSet<>(fixture.console.paths());
         }
     }
 
@@ -75,17 +52,5 @@ final class ConsoleRoutes {
                 .replace("{event}", event)
                 .replace("{user}", "admin")
                 .replaceAll("\\{\\w+}", "none");
-    }
-
-    private static ConsoleBackend stubBackend() {
-        return (ConsoleBackend) Proxy.newProxyInstance(
-                ConsoleRoutes.class.getClassLoader(),
-                new Class<?>[] {ConsoleBackend.class},
-                (proxy, method, arguments) -> {
-                    if (method.getName().equals("onChange")) {
-                        return (Subscription) () -> {};
-                    }
-                    throw new UnsupportedOperationException(method.getName());
-                });
     }
 }

@@ -7,10 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
-import io.rollcall.server.admin.ConsoleBackend.NodeState;
-import io.rollcall.server.admin.ConsoleFixture;
-import io.rollcall.server.admin.FakeBackend;
 import io.rollcall.server.admin.FakeOidcProvider;
+import io.rollcall.server.admin.GatewayFixture;
+import io.rollcall.server.admin.TestNode;
 import io.rollcall.systemtests.console.PageChecks.Display;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,20 +26,21 @@ class LivePagesIT extends ChromiumIT {
 
     @Test
     void changes_appearWithoutAReload() throws IOException {
-        fixture.backend.putNamespace("alpha", 41, List.of(FakeBackend.leader(1), FakeBackend.node(2)));
+        fixture.register("alpha", 41, List.of(TestNode.leader(1), TestNode.node(2)));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha");
         assertThat(page.locator("#live-state")).hasText("Live");
         page.evaluate("window.sameDocument = true");
 
-        fixture.backend.join("alpha", FakeBackend.node(3));
+        fixture.join("alpha", TestNode.node(3));
         assertThat(page.locator("tr[data-node-id='3']")).isVisible();
-        assertThat(page.getByTestId("revision")).hasText("2");
+        assertThat(page.getByTestId("revision"))
+                .hasText(Long.toString(fixture.state("alpha").revision()));
         assertThat(page.getByTestId("nav-nodes")).hasText("3 nodes");
 
         page.locator("#pause").click();
         assertThat(page.locator("#live-state")).hasText("Paused");
-        fixture.backend.join("alpha", FakeBackend.node(4));
-        fixture.backend.join("alpha", FakeBackend.node(5));
+        fixture.join("alpha", TestNode.node(4));
+        fixture.join("alpha", TestNode.node(5));
         assertThat(page.locator("tr[data-node-id='4']")).hasCount(0);
         page.locator("#pause").click();
         assertThat(page.locator("tr[data-node-id='5']")).isVisible();
@@ -49,7 +49,7 @@ class LivePagesIT extends ChromiumIT {
         // The focused link must keep the focus when a live update replaces the table row that contains the link.
         page.navigate(url("/namespaces"));
         page.locator("#ns-alpha").focus();
-        fixture.backend.join("alpha", FakeBackend.node(6));
+        fixture.join("alpha", TestNode.node(6));
         assertThat(page.locator("#namespaces-list")).containsText("6 active");
         assertThat(page.locator("#ns-alpha")).isFocused();
         assertThat(BROWSER.errors()).isEmpty();
@@ -57,7 +57,7 @@ class LivePagesIT extends ChromiumIT {
 
     @Test
     void lostConnection_showsTheDisconnectTime_andKeepsTheLastData() throws IOException {
-        fixture.backend.putNamespace("alpha", 41, List.of(FakeBackend.leader(1)));
+        fixture.register("alpha", 41, List.of(TestNode.leader(1)));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha");
         assertThat(page.locator("#live-state")).hasText("Live");
         fixture.close();
@@ -68,7 +68,7 @@ class LivePagesIT extends ChromiumIT {
 
     @Test
     void expiredSession_redirectsToSignIn_andBack() throws IOException {
-        fixture.backend.putNamespace("alpha", 41, List.of(FakeBackend.leader(1)));
+        fixture.register("alpha", 41, List.of(TestNode.leader(1)));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha");
         assertThat(page.locator("#live-state")).hasText("Live");
         fixture.advanceTime(Duration.ofMinutes(31));
@@ -80,11 +80,10 @@ class LivePagesIT extends ChromiumIT {
     @Test
     void hostileMetadata_isShownAndNeverRuns() throws IOException {
         String hostile = "<img src=x onerror=\"window.owned=1\"><script>window.owned=1</script>" + "w".repeat(300);
-        fixture.backend.putNamespace(
-                "alpha", 1, List.of(FakeBackend.node(1, NodeState.ACTIVE, Duration.ZERO, Map.of("note", hostile))));
+        fixture.register("alpha", 1, List.of(TestNode.node(1, Map.of("note", hostile))));
         Page page = open(ColorScheme.LIGHT, 375, "/namespaces/alpha");
         assertThat(page.locator("tr[data-node-id='1']")).containsText("<script>window.owned=1</script>");
-        fixture.backend.join("alpha", FakeBackend.node(2));
+        fixture.join("alpha", TestNode.node(2));
         assertThat(page.locator("tr[data-node-id='2']")).isVisible();
         assertThat(page.evaluate("typeof window.owned")).isEqualTo("undefined");
         PageChecks.assertFits(page);
@@ -154,7 +153,10 @@ class LivePagesIT extends ChromiumIT {
         try (FakeOidcProvider issuer = new FakeOidcProvider()) {
             issuer.groups = List.of("developers");
             issuer.waitsForClick = true;
-            fixture = ConsoleFixture.withOidcProvider(directory, issuer, "developers=operator:orders-raft");
+            fixture = GatewayFixture.with(
+                    directory,
+                    NAMESPACES,
+                    GatewayFixture.oidcOptions(directory, issuer, "developers=operator:orders-raft"));
             addTwoNamespaces();
             Page page = BROWSER.tab(ColorScheme.DARK, 375);
             page.navigate(url("/namespaces/orders-raft"));
@@ -187,8 +189,8 @@ class LivePagesIT extends ChromiumIT {
     }
 
     private void addTwoNamespaces() {
-        fixture.backend.putNamespace("orders-raft", 41, SampleNodes.nodes(1, 5, 0));
-        fixture.backend.putNamespace("vision-train", 68, SampleNodes.mixed(11, 7));
+        fixture.register("orders-raft", 41, SampleNodes.nodes(1, 5, 0));
+        fixture.register("vision-train", 68, SampleNodes.mixed(11, 7));
     }
 
     private static void signIn(Page page, String user, String password) {

@@ -3,10 +3,9 @@ package io.rollcall.systemtests.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.access.https.limits.Requester;
-import io.rollcall.server.admin.AdminConsole.Monitoring;
 import io.rollcall.server.admin.Browser;
-import io.rollcall.server.admin.ConsoleTest;
 import io.rollcall.server.admin.FakeRecordStore;
+import io.rollcall.server.admin.GatewayConsoleTest;
 import io.rollcall.server.admin.RawHttpClient;
 import io.rollcall.server.admin.RawHttpClient.Response;
 import io.rollcall.server.api.metrics.MetricsEndpoint;
@@ -19,26 +18,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that {@code /metrics} requires a bearer token. The token must be either the one that the gateway writes to its
  * {@code metrics-token} file, or an API token that has access to all namespaces.
  */
-class MetricsTokenIT extends ConsoleTest {
-    private final FakeRecordStore tokenStore = new FakeRecordStore();
-    private MetricsEndpoint endpoint;
-
-    @Override
-    protected Monitoring monitoring() {
-        return apiTokens -> {
-            ScrapeToken token = ScrapeToken.open(
-                    directory.resolve("data"), tokenStore, apiTokens::isValidForAllNamespaces, new SecureRandom());
-            endpoint = new MetricsEndpoint(() -> "nodes 3\n", token, apiTokens::recordFailure);
-            return List.of(endpoint);
-        };
-    }
+class MetricsTokenIT extends GatewayConsoleTest {
 
     private String token() throws IOException {
         return Files.readString(fixture.data.resolve("metrics-token")).strip();
@@ -54,7 +39,7 @@ class MetricsTokenIT extends ConsoleTest {
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.headers().firstValue("Content-Type"))
                 .hasValueSatisfying(type -> assertThat(type).startsWith("text/plain"));
-        assertThat(response.body()).isEqualTo("nodes 3\n");
+        assertThat(response.body()).contains("# TYPE rollcall_");
     }
 
     @Test
@@ -66,7 +51,7 @@ class MetricsTokenIT extends ConsoleTest {
                 fixture.signedIn().get("/metrics"))) {
             assertThat(response.statusCode()).isEqualTo(401);
             assertThat(response.headers().firstValue("WWW-Authenticate")).hasValue("Bearer");
-            assertThat(response.body()).doesNotContain("nodes").doesNotContain(token());
+            assertThat(response.body()).doesNotContain("# TYPE").doesNotContain(token());
         }
     }
 
@@ -129,26 +114,17 @@ class MetricsTokenIT extends ConsoleTest {
         assertThat(rawClient
                         .request("GET", "/metrics", "Authorization: Bearer " + token)
                         .body())
-                .isEqualTo("nodes 3\n");
+                .contains("# TYPE rollcall_");
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "GET",
-                "HEAD",
-                "OPTIONS",
-                "TRACE",
-                "POST",
-                "PUT",
-                "PATCH",
-                "DELETE",
-                "QUERY",
-                "CONNECT",
-                "PROPFIND",
-                "X"
-            })
-    void everyMethod_requiresTheToken(String method) throws IOException {
+    @Test
+    void everyMethod_requiresTheToken() throws IOException {
+        for (String method : "GET HEAD OPTIONS TRACE POST PUT PATCH DELETE QUERY CONNECT PROPFIND X".split(" ")) {
+            assertRequiresTheToken(method);
+        }
+    }
+
+    private void assertRequiresTheToken(String method) throws IOException {
         Response response = new RawHttpClient(fixture.certificates, fixture.console.port())
                 .request(method, "/metrics", "Content-Length: 0");
         // Jetty rejects CONNECT with a path before the token is checked.
@@ -161,6 +137,10 @@ class MetricsTokenIT extends ConsoleTest {
 
     @Test
     void i4_onlyARequestWithTheToken_usesReservedCapacity() throws IOException {
+        ScrapeToken stored = ScrapeToken.open(fixture.data, new FakeRecordStore(), token -> false, new SecureRandom());
+        MetricsEndpoint endpoint = new MetricsEndpoint(() -> "", stored, request -> {
+            throw new AssertionError("no request is sent");
+        });
         assertThat(endpoint.caller("Bearer " + token())).hasValue(Requester.METRICS);
         assertThat(endpoint.caller("Bearer guess")).isEmpty();
         assertThat(endpoint.caller(null)).isEmpty();

@@ -8,14 +8,8 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions;
 import com.microsoft.playwright.options.ColorScheme;
-import io.rollcall.server.admin.ConsoleBackend.Issue;
-import io.rollcall.server.admin.ConsoleBackend.NodeState;
-import io.rollcall.server.admin.ConsoleBackend.Severity;
-import io.rollcall.server.admin.FakeBackend;
-import io.rollcall.server.admin.SampleEvents;
+import io.rollcall.server.admin.TestNode;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -26,27 +20,27 @@ import org.junit.jupiter.api.Test;
 class NodePagesIT extends ChromiumIT {
     @Test
     void aFilter_isAppliedWhileTyping_andSurvivesLiveUpdates() throws IOException {
-        fixture.backend.putNamespace("vision-train", 68, SampleNodes.mixed(1, 300));
+        fixture.register("vision-train", 68, SampleNodes.mixed(1, 300));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/vision-train");
-        page.locator("#filter-text").pressSequentially("10.0.0.28");
-        assertThat(page.getByTestId("found")).hasText("11 of 300");
-        assertThat(page).hasURL(Pattern.compile("\\?text=10.0.0.28$"));
+        page.locator("#filter-text").pressSequentially("10.0.0.23");
+        assertThat(page.getByTestId("found")).hasText("12 of 300");
+        assertThat(page).hasURL(Pattern.compile("\\?text=10.0.0.23$"));
 
-        fixture.backend.join("vision-train", FakeBackend.node(2_899));
-        assertThat(page.getByTestId("found")).hasText("12 of 301");
-        assertThat(page.locator("#filter-text")).hasValue("10.0.0.28");
+        fixture.join("vision-train", TestNode.node(486));
+        assertThat(page.getByTestId("found")).hasText("13 of 301");
+        assertThat(page.locator("#filter-text")).hasValue("10.0.0.23");
         assertThat(page.locator("#filter-text")).isFocused();
 
         page.locator("#filter-state").selectOption("failed");
         assertThat(page.locator("tr[data-node-id]")).hasCount(1);
-        assertThat(page).hasURL(Pattern.compile("\\?text=10.0.0.28&state=failed$"));
+        assertThat(page).hasURL(Pattern.compile("\\?text=10.0.0.23&state=failed$"));
         assertThat(BROWSER.errors()).isEmpty();
     }
 
     @Test
     @Tag("long")
     void theApiMenu_opensWithTheKeyboard_followsTheFilter_andCopiesCommands() throws IOException {
-        fixture.backend.putNamespace("vision-train", 68, SampleNodes.mixed(11, 6));
+        fixture.register("vision-train", 68, SampleNodes.mixed(11, 6));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/vision-train");
         page.context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
         page.locator("#filter-state").selectOption("active");
@@ -55,11 +49,12 @@ class NodePagesIT extends ChromiumIT {
         assertThat(link).isHidden();
 
         page.locator("#api summary").press("Enter");
-        fixture.backend.join("vision-train", FakeBackend.node(18));
+        fixture.join("vision-train", TestNode.node(18));
         assertThat(page.locator("#node-18")).isVisible();
         assertThat(link).isVisible();
         page.locator("#api [data-copy^=rollcall]").click();
-        String command = "rollcall nodes --target localhost:8090 --credentials vision-train/operator-admin";
+        String command =
+                "rollcall nodes --target " + fixture.gateway.address() + " --credentials vision-train/operator-admin";
         await().pollInSameThread().until(() -> command.equals(page.evaluate("navigator.clipboard.readText()")));
         PageChecks.check(page, "api-menu");
 
@@ -88,12 +83,11 @@ class NodePagesIT extends ChromiumIT {
     @Test
     @Tag("long")
     void theLeader_theCounts_andSeveralNodes_areOnTheFirstScreen() throws IOException {
-        Issue issue = new Issue(Severity.WARNING, "Node 17 failed", Instant.now(), "It is not listed", "Restart it");
-        SampleEvents.fill(fixture.backend.reports(), "vision-train");
+        fixture.raiseAlarm("The trust bundle is invalid", "vision-train");
         Page page = signedIn(ColorScheme.LIGHT, 1440);
         // The page draws 20 nodes as a circle, and 2,000 nodes as a grid with one cell per node.
         for (int count : List.of(20, 2_000)) {
-            fixture.backend.putNamespace("vision-train", 68, SampleNodes.mixed(1, count), issue, issue);
+            fixture.register("vision-train", 68, SampleNodes.mixed(1, count));
             page.navigate(url("/namespaces/vision-train"));
             for (String selector : List.of("[data-testid=leader]", "[data-testid=members]", "tr[data-node-id='4']")) {
                 assertThat(page.locator(selector)).isInViewport(new IsInViewportOptions().setRatio(0.99));
@@ -104,23 +98,23 @@ class NodePagesIT extends ChromiumIT {
     @Test
     @Tag("long")
     void quotas_areCollapsedUnlessNearlyFull_andKeepTheUsersChoiceAcrossUpdates() throws IOException {
-        // The fake backend has a quota of 10 nodes. The page treats that quota as nearly full at 8 nodes.
-        fixture.backend.putNamespace("alpha", 1, SampleNodes.nodes(1, 6, 0));
+        // The namespace has a quota of 10 nodes. The page treats that quota as nearly full at 8 nodes.
+        fixture.register("alpha", 1, SampleNodes.nodes(1, 6, 0));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha");
         Locator quotas = page.locator("#quotas dl");
         assertThat(quotas).isHidden();
         page.locator("#quotas summary").press("Enter");
-        fixture.backend.join("alpha", FakeBackend.node(7));
+        fixture.join("alpha", TestNode.node(7));
         assertThat(quotas).containsText("7 of 10");
         assertThat(quotas).isVisible();
         assertThat(page.locator("#quotas summary")).isFocused();
 
         page.reload();
         assertThat(quotas).isHidden();
-        fixture.backend.join("alpha", FakeBackend.node(8));
+        fixture.join("alpha", TestNode.node(8));
         assertThat(quotas).isVisible();
         page.locator("#quotas summary").click();
-        fixture.backend.join("alpha", FakeBackend.node(9));
+        fixture.join("alpha", TestNode.node(9));
         assertThat(quotas).containsText("9 of 10");
         assertThat(quotas).isHidden();
     }
@@ -128,7 +122,7 @@ class NodePagesIT extends ChromiumIT {
     @Test
     @Tag("long")
     void clickingACellOfALargeNamespace_opensItsNodePage() throws IOException {
-        fixture.backend.putNamespace("vision-train", 68, SampleNodes.mixed(1, 10_000));
+        fixture.register("vision-train", 68, SampleNodes.mixed(1, 10_000));
         Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/vision-train");
         // The nodes are drawn as a grid on a canvas. Click well away from the canvas's edges, because the page layout
         // may still shift by a few pixels.
@@ -139,17 +133,16 @@ class NodePagesIT extends ChromiumIT {
     @Test
     void scriptsInNodeData_areNeverExecuted() throws IOException {
         String hostile = "\"><img src=x onerror=\"window.owned=1\"><script>window.owned=1</script>" + "w".repeat(300);
-        fixture.backend.putNamespace(
-                "vision-train",
-                1,
-                List.of(FakeBackend.node(17, NodeState.ACTIVE, Duration.ZERO, Map.of(hostile, hostile))));
-        fixture.backend
-                .reports()
-                .recordedEvents
-                .add(SampleEvents.refusal(5, "vision-train", 60, "node/17", "BAD_FIELD", hostile));
+        fixture.register("vision-train", 1, List.of(TestNode.node(17, Map.of(hostile, hostile))));
+        fixture.submit(
+                "/certificates/block",
+                Map.of("member", "vision-train/node/17", "serial", "1f", "reason", hostile.substring(0, 190)));
         Page page = signedIn(ColorScheme.LIGHT, 320);
         for (String path : List.of(
-                "/events", "/events/vision-train-5", "/namespaces/vision-train", "/namespaces/vision-train/nodes/17")) {
+                "/events",
+                "/events/" + fixture.eventId("namespace=vision-train"),
+                "/namespaces/vision-train",
+                "/namespaces/vision-train/nodes/17")) {
             page.navigate(url(path));
             assertThat(page.locator("main")).containsText("<script>window.owned=1</script>");
             assertThat(page.evaluate("typeof window.owned")).isEqualTo("undefined");

@@ -7,7 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
+import io.rollcall.server.admin.GatewayFixture;
+import io.rollcall.server.admin.TestNode;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,16 +22,21 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("long")
 class OverviewIT extends ChromiumIT {
+    @Override
+    GatewayFixture startGateway() throws Exception {
+        return GatewayFixture.with(directory, List.of("alpha", "beta"), Map.of());
+    }
+
     @Test
     void theMap_updatesWithTenThousandNodes_andOpensTheClickedCell() throws IOException {
-        fixture.backend.putNamespace("alpha", 3, nodes(1, 9_990, 0));
-        fixture.backend.putNamespace("beta", 3, nodes(11, 10, 0));
+        fixture.register("alpha", 3, nodes(1, 9_990, 0));
+        fixture.register("beta", 3, nodes(11, 10, 0));
         Page page = open(ColorScheme.LIGHT, 1440, "/");
         Locator beta = page.locator("#fleet li[data-namespace=beta]");
         assertThat(beta).containsText("10 active; has a leader");
         page.evaluate("document.querySelector('#fleet li[data-namespace=alpha]').sameElement = true");
 
-        fixture.backend.change("beta", nodes -> nodes(11, 10, 1));
+        fixture.join("beta", TestNode.failed(20));
         assertThat(beta).containsText("9 active, 1 failed");
         assertThat(page.evaluate("document.querySelector('#fleet li[data-namespace=alpha]').sameElement"))
                 .isEqualTo(true);
@@ -42,8 +51,8 @@ class OverviewIT extends ChromiumIT {
 
     @Test
     void keyboardShortcuts_navigateTheConsole() throws IOException {
-        fixture.backend.putNamespace("alpha", 3, nodes(1, 3, 0));
-        fixture.backend.putNamespace("beta", 3, nodes(1, 3, 0));
+        fixture.register("alpha", 3, nodes(1, 3, 0));
+        fixture.register("beta", 3, nodes(1, 3, 0));
         Page page = open(ColorScheme.DARK, 1440, "/");
         assertThat(page.locator("#live-state")).hasText("Live");
         page.keyboard().press("?");
@@ -80,11 +89,12 @@ class OverviewIT extends ChromiumIT {
     void theEmptyState_isReplacedByTheFirstNamespace_withoutAReload() throws IOException {
         Page page = open(ColorScheme.LIGHT, 1440, "/");
         assertThat(page.getByTestId("empty")).containsText("Connect your first node");
-        fixture.backend.putNamespace("alpha", 3, nodes(1, 3, 0));
+        fixture.register("alpha", 3, nodes(1, 3, 0));
         assertThat(page.locator("#fleet li[data-namespace=alpha] canvas")).isVisible();
         assertThat(page.getByTestId("empty")).hasCount(0);
 
-        fixture.backend.putNamespace("<img src=x onerror=window.owned=1>", 3, nodes(1, 3, 0));
+        fixture.join("beta", TestNode.leader(1));
+        fixture.raiseAlarm("<img src=x onerror=window.owned=1>", "beta");
         assertThat(page.locator("#fleet li")).hasCount(2);
         assertThat(page.evaluate("typeof window.owned")).isEqualTo("undefined");
         assertThat(BROWSER.errors()).isEmpty();

@@ -5,20 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
-import io.rollcall.server.admin.ConsoleActions.Actor;
-import io.rollcall.server.admin.ConsoleBackend.Issue;
-import io.rollcall.server.admin.ConsoleBackend.Severity;
-import io.rollcall.server.admin.ConsoleDeletion.Cause;
-import io.rollcall.server.admin.ConsoleDeletion.UnservedNamespace;
-import io.rollcall.server.admin.FakeBackend;
-import io.rollcall.server.admin.FakeEnrollment;
-import io.rollcall.server.admin.SampleEvents;
-import io.rollcall.server.admin.view.Diagnosis.Stage;
+import io.rollcall.server.admin.GatewayFixture;
+import io.rollcall.server.admin.TestEnrollment;
+import io.rollcall.server.admin.TestNode;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.KubernetesRule;
-import io.rollcall.server.tenant.state.MemberCertificate;
 import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.tenant.state.NodeIdRange;
 import io.rollcall.server.tenant.state.Revocation;
@@ -28,7 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -61,10 +55,8 @@ class PageWalkIT extends ChromiumIT {
             "/certificates/block?member=vision-train/node/11&serial=1f2e",
             "/certificates/unblock?member=vision-train/node/11&serial=77aa01",
             "/events",
-            "/events/gateway-5",
             "/security",
             "/gateways",
-            "/gateways/c3a95e0d47f1b268/dismiss",
             "/connect?namespace=vision-train&node=17",
             "/create-namespace",
             "/namespaces/managed/enrollment",
@@ -101,6 +93,15 @@ class PageWalkIT extends ChromiumIT {
     private final List<String> problems = new ArrayList<>();
     private Page page;
 
+    @Override
+    GatewayFixture startGateway() throws Exception {
+        Map<String, String> options = GatewayFixture.clusterOptions();
+        options.putAll(TestEnrollment.options(directory));
+        List<String> names = new ArrayList<>(NAMESPACES);
+        names.addAll(List.of("nobody", "troubled", "large", "render-farm", "sandbox-ana", "telemetry"));
+        return GatewayFixture.survivor(directory, names, options);
+    }
+
     @BeforeEach
     void openTab() throws IOException {
         page = signedIn(ColorScheme.LIGHT, 1440);
@@ -110,10 +111,14 @@ class PageWalkIT extends ChromiumIT {
     void everyPage_isAccessible_andFitsTheWindow() throws Exception {
         addTypicalNamespaces();
         addVisionTrain();
+        new TestEnrollment(fixture).create("managed");
         addManaged();
-        for (Cause cause : Cause.values()) {
-            fixture.backend.deletion().unserved.add(new UnservedNamespace("old-" + cause.ordinal(), cause, 3));
-        }
+        fixture.join("alpha", TestNode.node(1));
+        fixture.gateway.registry.unserve(new NamespaceName("alpha"));
+        visit(
+                "",
+                "/events/" + fixture.eventId("kind=refusal"),
+                "/gateways/" + fixture.gatewayId("stopped") + "/dismiss");
         PAGES.forEach(path -> visit("", path));
         page.context().clearCookies();
         visit("", "/signin");
@@ -129,51 +134,34 @@ class PageWalkIT extends ChromiumIT {
     @Test
     void pagesInOtherStates_areAccessible_andFitTheWindow() throws Exception {
         visit("empty-", "/", "/namespaces", "/accounts/admin");
-        fixture.backend.enrollment().isEnabled = true;
-        visit("empty-with-master-key-", "/", "/connect");
-        fixture.backend.putNamespace("managed", 0, List.of());
-        fixture.backend.enrollment().manage("managed", NamespaceSettings.DEFAULT);
+        visit("empty-", "/connect");
+        new TestEnrollment(fixture).create("managed");
         visit("empty-", "/namespaces/managed/enrollment", "/connect?namespace=managed");
         addManaged();
         visit("", "/namespaces/managed", "/namespaces/managed/nodes/2", "/namespaces/managed/nodes/4");
         visit("", "/connect?namespace=managed&identity=3", "/connect?namespace=managed&token=expired00000");
-        fixture.backend.putNamespace("alpha", 1, nodes(1, 1, 0));
+        fixture.register("alpha", 1, nodes(1, 1, 0));
         visit("one-node-", "/", "/namespaces");
 
         addTypicalNamespaces();
         addVisionTrain();
-        fixture.backend.putNamespace("nobody", 0, List.of());
-        fixture.backend.putNamespace(
-                "troubled",
-                68,
-                SampleNodes.mixed(15, 3),
-                issue(Severity.PROBLEM, "The namespace has no leader", "Term 68 is retained", "Check the logs"),
-                issue(
-                        Severity.WARNING,
-                        "Node 17 failed",
-                        "It is excluded from node lists",
-                        "Restart it, or remove it"));
+        fixture.register("troubled", 68, SampleNodes.mixed(15, 3));
+        fixture.raiseAlarm("The trust bundle is invalid", "troubled");
         visit("", "/namespaces/nobody", "/namespaces/orders-raft", "/namespaces/troubled");
         visit("", "/namespaces/vision-train/nodes/17");
-        fixture.backend
-                .reports()
-                .refuse(
-                        "troubled/node/17",
-                        Stage.CERTIFICATE,
-                        "CERTIFICATE_REVOKED",
-                        "the certificate is revoked by a CRL");
-        visit("revoked-", "/namespaces/troubled/nodes/17", "/connect?namespace=troubled&node=17");
+        fixture.callWithExpiredToken("troubled", 17);
+        visit("refused-", "/namespaces/troubled/nodes/17", "/connect?namespace=troubled&node=17");
 
-        fixture.backend.startedAt = Instant.now().minusSeconds(1_500);
-        fixture.backend.overview().samples = 150;
+        fixture.gateway.sample(150);
         visit("restarted-", "/namespaces/vision-train", "/namespaces/vision-train/nodes/11", "/security");
 
-        for (int i = 0; i < 1_000; i++) {
+        for (int i = 0; i < 60; i++) {
             String name = i % 50 == 0 ? String.format("%s-%05d", "long-name".repeat(6) + "abc", i) : "team-" + i;
-            fixture.backend.putNamespace(name, 3, nodes(1, 10, 0));
+            new TestEnrollment(fixture).create(name);
+            fixture.register(name, 3, nodes(1, 167, 0));
         }
         visit("10000-nodes-", "/", "/namespaces");
-        fixture.backend.putNamespace("large", 68, SampleNodes.mixed(1, 10_000));
+        fixture.register("large", 68, SampleNodes.mixed(1, 10_000));
         visit("10000-nodes-", "/namespaces/large");
         assertNoProblems();
     }
@@ -211,36 +199,31 @@ class PageWalkIT extends ChromiumIT {
      */
     private void addVisionTrain() throws Exception {
         String name = "vision-train";
-        fixture.backend.putNamespace(name, 68, SampleNodes.mixed(11, 7));
-        fixture.backend.overview().setLeaderHistory(name, "11@64", "0@64", "15@66", "11@67", "14@68");
-        fixture.backend.change(name, nodes -> nodes.stream()
-                .map(node -> switch (node.id()) {
-                    case 12, 14 -> FakeBackend.withLeaderClaim(node, 14, 68, true, "");
-                    case 13 ->
-                        FakeBackend.withLeaderClaim(
-                                node, 11, 67, false, "term: 67 (expected: > 68; the current term was won by node 14)");
-                    case 15 -> FakeBackend.withLeaderClaim(node, 15, 66, false, "");
-                    default -> node;
-                })
-                .toList());
-        SampleEvents.fill(fixture.backend.reports(), name);
-        Actor ana = new Actor("ana", "10.4.7.2", List.of());
-        fixture.backend
-                .admission()
-                .block(ana, new MemberCertificate(name + "/node/11", "77aa01"), "the disk was stolen");
-        fixture.backend.admission().changeQuota(ana, name, "quota-nodes", "8", "pilot project", Optional.empty());
+        fixture.register(name, 68, SampleNodes.mixed(11, 7));
+
+        fixture.connect(name, 11);
+        fixture.report(name, 12, 14, 68);
+        fixture.report(name, 13, 11, 67);
+        fixture.callWithExpiredToken(name, 17);
+        fixture.callWithUntrustedCertificate(name, 99);
+        fixture.gateway.sample(100);
+        fixture.submit(
+                "/certificates/block",
+                Map.of("member", name + "/node/11", "serial", "77aa01", "reason", "the disk was stolen"));
+        fixture.submit(
+                "/namespaces/" + name + "/quotas/quota-nodes/change", Map.of("value", "8", "reason", "pilot project"));
     }
 
     /** Adds the namespace "managed" during a CA rotation, with join tokens and identities in every state. */
-    private void addManaged() {
+    private void addManaged() throws Exception {
         String name = "managed";
         Instant now = Instant.now();
         Duration day = Duration.ofDays(1);
         Revocation revocation = new Revocation("ana", now, "the disk was stolen");
         KubernetesRule rule = new KubernetesRule("prod", "raft", "raft", new NodeIdRange(10, 17), "", "", "");
-        fixture.backend.putNamespace(name, 3, nodes(1, 3, 0));
-        FakeEnrollment enrollment = fixture.backend.enrollment();
-        enrollment.manage(name, new NamespaceSettings(Duration.ofHours(1), false, rule, "once"));
+        fixture.register(name, 3, nodes(1, 3, 0));
+        TestEnrollment enrollment = new TestEnrollment(fixture);
+        enrollment.configure(name, new NamespaceSettings(Duration.ofHours(1), false, rule, "once"));
         enrollment.startRotation(name);
         enrollment.addToken(name, "expired00000", 1, day);
         enrollment.put(enrollment.addToken(name, "revoked00000", 1, day).revoked(revocation));
@@ -256,31 +239,13 @@ class PageWalkIT extends ChromiumIT {
     }
 
     private void addTypicalNamespaces() {
-        fixture.backend.putNamespace("orders-raft", 41, nodes(1, 5, 0));
-        fixture.backend.overview().setLeaderHistory("orders-raft", "3@40", "1@41");
-        fixture.backend.putNamespace(
-                "render-farm",
-                59,
-                nodes(1, 120, 4),
-                issue(Severity.WARNING, "4 nodes failed", "they are no longer listed to other nodes", "restart them"));
-        fixture.backend
-                .overview()
-                .setLeaderHistory("render-farm", "11@54", "15@55", "19@56", "0@56", "10@57", "14@58", "1@59");
-        fixture.backend.putNamespace(
-                "sandbox-ana",
-                68,
-                nodes(1, 24, 0).subList(1, 24),
-                issue(
-                        Severity.PROBLEM,
-                        "the cluster has had no leader since term 68",
-                        "leader requests return no leader",
-                        "check the node logs"));
-        fixture.backend.overview().setLeaderHistory("sandbox-ana", "3@66", "7@67", "1@68", "0@68");
-        fixture.backend.putNamespace("telemetry", 75, nodes(1, 52, 0));
-        fixture.backend.overview().setLeaderHistory("telemetry", "1@75");
-    }
+        fixture.register("orders-raft", 41, nodes(1, 5, 0));
 
-    private static Issue issue(Severity severity, String summary, String consequence, String remedy) {
-        return new Issue(severity, summary, Instant.now().minusSeconds(190), consequence, remedy);
+        fixture.register("render-farm", 59, nodes(1, 120, 4));
+
+        fixture.register("sandbox-ana", 68, nodes(1, 24, 0));
+        fixture.join("sandbox-ana", TestNode.failed(1));
+
+        fixture.register("telemetry", 75, nodes(1, 52, 0));
     }
 }

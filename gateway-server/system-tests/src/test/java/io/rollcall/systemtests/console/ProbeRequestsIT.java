@@ -2,14 +2,18 @@ package io.rollcall.systemtests.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.javalin.Javalin;
 import io.rollcall.server.access.https.limits.Requester;
-import io.rollcall.server.admin.AdminConsole.Monitoring;
 import io.rollcall.server.admin.Browser;
-import io.rollcall.server.admin.ConsoleTest;
+import io.rollcall.server.admin.GatewayConsoleTest;
 import io.rollcall.server.admin.RawHttpClient;
 import io.rollcall.server.admin.RawHttpClient.Response;
 import io.rollcall.server.api.health.HealthProbes;
+import java.io.Closeable;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
@@ -19,17 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code /livez} and {@code /readyz} with the requests that load balancers and orchestrators send. */
-class ProbeRequestsIT extends ConsoleTest {
-    private volatile boolean isLive = true;
-    private volatile boolean isReady = true;
-    private volatile boolean servesStaleReads;
-    private final HealthProbes probes = new HealthProbes(() -> isLive, () -> isReady, () -> servesStaleReads);
-    private RawHttpClient prober;
+class ProbeRequestsIT extends GatewayConsoleTest {
 
-    @Override
-    protected Monitoring monitoring() {
-        return apiTokens -> List.of(probes);
-    }
+    private RawHttpClient prober;
 
     @BeforeEach
     void createProber() {
@@ -68,7 +64,7 @@ class ProbeRequestsIT extends ConsoleTest {
 
     @Test
     void aGatewayThatIsNotReady_isLive() throws IOException {
-        isReady = false;
+        fixture.gateway.freshness.isBehind = true;
         assertResponse("/livez", 200, "ok\n");
         assertResponse("/readyz", 503, "not ready\n");
     }
@@ -76,17 +72,33 @@ class ProbeRequestsIT extends ConsoleTest {
     @Test
     void allowStale_alsoPassesAtAGatewayThatServesStaleReads() throws IOException {
         assertResponse("/readyz?allow-stale", 200, "ok\n");
-        isReady = false;
+        fixture.gateway.freshness.isBehind = true;
         assertResponse("/readyz?allow-stale", 503, "not ready\n");
-        servesStaleReads = true;
-        assertResponse("/readyz?allow-stale", 200, "ok\n");
-        assertResponse("/readyz", 503, "not ready\n");
+        fixture.gateway.freshness.isBehind = false;
+        fixture.gateway.freshness.age = Duration.ofSeconds(5);
+        Closeable failure = fixture.failAuditLog();
+        try (failure) {
+            assertResponse("/readyz?allow-stale", 200, "ok\n");
+            assertResponse("/readyz", 503, "not ready\n");
+        }
     }
 
     @Test
-    void gatewayThatIsNotLive_returns503() throws IOException {
-        isLive = false;
-        assertResponse("/livez", 503, "not live\n");
+    void gatewayThatIsNotLive_returns503() throws Exception {
+        HealthProbes probes = new HealthProbes(() -> false, () -> false, () -> false);
+        Javalin server =
+                Javalin.create(config -> probes.register(config.routes)).start("localhost", 0);
+        try {
+            HttpResponse<String> response = HttpClient.newHttpClient()
+                    .send(
+                            HttpRequest.newBuilder(URI.create("http://localhost:" + server.port() + "/livez"))
+                                    .build(),
+                            HttpResponse.BodyHandlers.ofString());
+            assertThat(response.statusCode()).isEqualTo(503);
+            assertThat(response.body()).isEqualTo("not live\n");
+        } finally {
+            server.stop();
+        }
     }
 
     @Test
@@ -130,9 +142,14 @@ class ProbeRequestsIT extends ConsoleTest {
                 .isEqualTo(303);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"OPTIONS", "TRACE", "POST", "PUT", "PATCH", "DELETE", "QUERY", "CONNECT", "PROPFIND", "X"})
-    void otherMethods_areRefused(String method) throws IOException {
+    @Test
+    void otherMethods_areRefused() throws IOException {
+        for (String method : "OPTIONS TRACE POST PUT PATCH DELETE QUERY CONNECT PROPFIND X".split(" ")) {
+            assertRefused(method);
+        }
+    }
+
+    private void assertRefused(String method) throws IOException {
         for (String path : List.of("/livez", "/readyz")) {
             Response response = prober.request(method, path, "Content-Length: 0");
             assertThat(response.status()).as("%s %s", method, path).isBetween(400, 499);
@@ -145,6 +162,7 @@ class ProbeRequestsIT extends ConsoleTest {
 
     @Test
     void i4_probes_useReservedCapacity_butStayUnauthenticated() {
+        HealthProbes probes = new HealthProbes(() -> true, () -> true, () -> false);
         assertThat(probes.caller("Bearer anything")).hasValue(Requester.PROBE);
         assertThat(Requester.PROBE.isAuthenticated()).isFalse();
     }

@@ -12,7 +12,7 @@ import io.rollcall.join.KeyFingerprint;
 import io.rollcall.net.HostPort;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
-import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
+import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.NamespaceSettings;

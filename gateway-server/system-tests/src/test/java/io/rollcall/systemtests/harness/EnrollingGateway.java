@@ -1,12 +1,12 @@
 package io.rollcall.systemtests.harness;
 
 import io.rollcall.join.JoinToken;
-import io.rollcall.server.admin.ConsoleActions.ActionRefusedException;
-import io.rollcall.server.admin.ConsoleActions.Actor;
-import io.rollcall.server.admin.ConsoleEnrollment;
-import io.rollcall.server.tenant.keys.MasterKey;
+import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.admin.viewer.Actor;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
+import io.rollcall.server.tenant.state.MasterKey;
 import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.tenant.state.NodeIdRange;
 import java.io.IOException;
@@ -47,7 +47,7 @@ public record EnrollingGateway(InProcessGateway gateway) implements AutoCloseabl
     }
 
     /** Returns all operations. Pass {@link #ADMIN} as the actor. */
-    public ConsoleEnrollment admin() {
+    public EnrollmentFacade admin() {
         return gateway.enrollment();
     }
 

@@ -1,7 +1,7 @@
 package io.rollcall.systemtests.harness;
 
 import io.rollcall.devcerts.DevCerts;
-import io.rollcall.server.admin.ConsoleEnrollment;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.app.EmbeddedGateway;
 import io.rollcall.server.registry.RegistryStore;
 import java.io.IOException;
@@ -77,7 +77,7 @@ public final class InProcessGateway extends RunningGateway {
         return gateway.hangAuditLog();
     }
 
-    ConsoleEnrollment enrollment() {
+    EnrollmentFacade enrollment() {
         return gateway.enrollment();
     }
 

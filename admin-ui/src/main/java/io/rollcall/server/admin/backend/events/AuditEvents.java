@@ -1,11 +1,11 @@
 package io.rollcall.server.admin.backend.events;
 
 import io.rollcall.server.access.cert.HandshakeFailure;
-import io.rollcall.server.admin.ConsoleReports.EventPage;
-import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
-import io.rollcall.server.admin.ConsoleReports.RefusalCount;
 import io.rollcall.server.admin.view.EventId;
+import io.rollcall.server.admin.view.EventPage;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.admin.view.RefusalCount;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.audit.Audit;

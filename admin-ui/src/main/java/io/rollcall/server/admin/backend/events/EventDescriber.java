@@ -2,10 +2,10 @@ package io.rollcall.server.admin.backend.events;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.rollcall.server.admin.ConsoleReports.EventKind;
-import io.rollcall.server.admin.ConsoleReports.EventOrigin;
-import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
 import io.rollcall.server.admin.view.EventId;
+import io.rollcall.server.admin.view.EventKind;
+import io.rollcall.server.admin.view.EventOrigin;
+import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.store.audit.AuditEvent;
 import io.rollcall.server.store.audit.AuditEvent.Category;
 import io.rollcall.server.store.audit.AuditEvent.Kind;

@@ -1,9 +1,9 @@
 package io.rollcall.server.admin.backend.events;
 
-import io.rollcall.server.admin.ConsoleReports.EventKind;
-import io.rollcall.server.admin.ConsoleReports.EventOrigin;
-import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
 import io.rollcall.server.admin.view.EventId;
+import io.rollcall.server.admin.view.EventKind;
+import io.rollcall.server.admin.view.EventOrigin;
+import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.store.audit.ChangeFields;
 import java.time.Instant;

@@ -2,10 +2,10 @@ package io.rollcall.server.admin.backend.events;
 
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Streams;
-import io.rollcall.server.admin.ConsoleReports.EventKind;
-import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
 import io.rollcall.server.admin.view.EventId;
+import io.rollcall.server.admin.view.EventKind;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.cluster.ClusterStatus;
 import io.rollcall.server.cluster.membership.Member;

@@ -6,11 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.server.access.cert.HandshakeFailure;
 import io.rollcall.server.access.cert.PresentedCertificate;
 import io.rollcall.server.admin.AccountChange;
-import io.rollcall.server.admin.ConsoleReports.EventKind;
-import io.rollcall.server.admin.ConsoleReports.EventOrigin;
-import io.rollcall.server.admin.ConsoleReports.EventPage;
-import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
+import io.rollcall.server.admin.ConsoleAudit;
+import io.rollcall.server.admin.view.EventKind;
+import io.rollcall.server.admin.view.EventOrigin;
+import io.rollcall.server.admin.view.EventPage;
 import io.rollcall.server.admin.view.EventQuery;
+import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
@@ -201,7 +202,7 @@ class AuditEventsTest extends AuditTrailFixture {
 
     @Test
     void aSearch_isBounded_butAFloodHidesNoOtherNamespaceOrAccountChange() throws Exception {
-        new ConsoleActionAudit(log.audit, clock).recordAction("admin", "", AccountChange.ADD_ACCOUNT.action("needle"));
+        new ConsoleAudit(log.audit, clock).recordAction("admin", "", AccountChange.ADD_ACCOUNT.action("needle"));
         trail.record(refusal("beta", 1).with("message", "needle"));
         clock.advance(Duration.ofSeconds(1));
         for (int i = 0; i <= AuditEvents.MAX_SEARCHED; i++) {

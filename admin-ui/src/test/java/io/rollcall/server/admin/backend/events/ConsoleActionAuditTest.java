@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.server.admin.AccountChange;
+import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.store.audit.AuditTrailFixture;
@@ -18,11 +19,11 @@ import org.junit.jupiter.api.Test;
 class ConsoleActionAuditTest extends AuditTrailFixture {
     private static final String ADDRESS = "192.0.2.7";
 
-    private ConsoleActionAudit audit;
+    private ConsoleAudit audit;
 
     @BeforeEach
     void setUp() throws Exception {
-        audit = new ConsoleActionAudit(log.audit, clock);
+        audit = new ConsoleAudit(log.audit, clock);
     }
 
     private static String describe(JsonNode line) {

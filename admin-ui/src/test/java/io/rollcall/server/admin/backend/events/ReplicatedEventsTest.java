@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.common.collect.Lists;
 import io.rollcall.net.HostPort;
-import io.rollcall.server.admin.ConsoleReports.EventKind;
-import io.rollcall.server.admin.ConsoleReports.EventOrigin;
-import io.rollcall.server.admin.ConsoleReports.EventPage;
-import io.rollcall.server.admin.ConsoleReports.GatewayEvent;
+import io.rollcall.server.admin.view.EventKind;
+import io.rollcall.server.admin.view.EventOrigin;
+import io.rollcall.server.admin.view.EventPage;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.base.config.LeaseTiming;
+import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.cluster.ClusterStatus;

@@ -10,7 +10,7 @@ import io.rollcall.server.access.transport.TlsLibrary;
 import io.rollcall.server.access.transport.TransportSettings;
 import io.rollcall.server.access.trust.ClientTrustManager;
 import io.rollcall.server.access.trust.TrustPolicies;
-import io.rollcall.server.admin.backend.ConsoleServer;
+import io.rollcall.server.admin.AdminPart;
 import io.rollcall.server.api.health.ServingState;
 import io.rollcall.server.api.health.StartupChecks;
 import io.rollcall.server.api.xds.XdsApi;
@@ -82,7 +82,7 @@ public final class ConfigCheck {
             TrustPolicies policies = new TrustPolicies((namespace, certificate) -> false);
             checkServerCertificate(policies);
             Enrollment.checkCredentials(config, problems);
-            ConsoleServer.checkCredentials(config, problems);
+            AdminPart.checkCredentials(config, problems);
             checkCluster();
             boolean hasXds = checkXds();
             SortedMap<NamespaceName, List<String>> namespaces = new NamespaceCheck(policies, alarms, idle, clock)

@@ -9,7 +9,7 @@ import io.rollcall.server.admin.accounts.AdminToken;
 import io.rollcall.server.app.init.ConfigDirectory.NewFile;
 import io.rollcall.server.app.init.ConfigDirectory.Readers;
 import io.rollcall.server.base.config.Setting;
-import io.rollcall.server.tenant.keys.MasterKey;
+import io.rollcall.server.tenant.state.MasterKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -11,11 +11,11 @@ import io.rollcall.server.access.https.PemIdentity;
 import io.rollcall.server.access.https.limits.Requester;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.threads.OutOfMemory;
 import io.rollcall.server.tenant.enroll.Enrollment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.slf4j.Logger;
@@ -24,42 +24,40 @@ import org.slf4j.LoggerFactory;
 /**
  * Opens {@code enroll-port} if the gateway has a master key. All clients of this port are unauthenticated, so they have
  * the same connection limits as visitors of the console's sign-in page. The port serves only HTTP/1.1, so that a
- * connection has one request at a time. The constructor opens the port.
+ * connection has one request at a time.
  */
 public final class EnrollPort implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EnrollPort.class);
     private static final int MAX_REQUEST_BYTES = 16 * 1024;
 
     private final String host;
+    private final int configuredPort;
     private final Optional<Listening> listening;
 
     private record Listening(Javalin server, SslContextFactory.Server tls) {}
 
-    /**
-     * @param onError receives each {@link Error} that a request fails with, and may exit the process
-     * @throws IOException if the address cannot be bound, or the server certificate cannot be used
-     */
-    public EnrollPort(GatewayConfig config, Enrollment enrollment, Consumer<Error> onError) throws IOException {
+    /** @throws IOException if the server certificate cannot be used */
+    public EnrollPort(GatewayConfig config, Enrollment enrollment) throws IOException {
         host = config.get(Setting.HOST);
+        configuredPort = config.get(Setting.ENROLL_PORT);
         if (enrollment.issuing().isEmpty()) {
             listening = Optional.empty();
             return;
         }
-        int port = config.get(Setting.ENROLL_PORT);
         SslContextFactory.Server tls =
                 HttpsConnector.tls(PemIdentity.read(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY)));
         Javalin server = Javalin.create(javalin -> {
             javalin.startup.showJavalinBanner = false;
             javalin.startup.showOldJavalinVersionWarning = false;
             javalin.router.javaLangErrorHandler((response, error) -> {
-                onError.accept(error);
+                OutOfMemory.exitOrRefuse(error);
                 log.error("An enrollment request failed with an internal error", error);
                 response.setStatus(HttpStatus.INTERNAL_SERVER_ERROR.getCode());
             });
             HttpsServer.configure(
                     javalin,
                     host,
-                    port,
+                    configuredPort,
                     config.balancersOf("enroll"),
                     tls,
                     MAX_REQUEST_BYTES,
@@ -70,11 +68,14 @@ public final class EnrollPort implements AutoCloseable {
             new EnrollmentRoutes(enrollment.issuing().orElseThrow()).register(javalin.routes);
         });
         listening = Optional.of(new Listening(server, tls));
+    }
+
+    /** @throws IOException if the address cannot be bound */
+    public void start() throws IOException {
         try {
-            server.start();
+            listening.ifPresent(open -> open.server().start());
         } catch (RuntimeException e) {
-            server.stop();
-            throw HttpsServer.cannotListen("the enrollment port", host, port, "--enroll-port", e);
+            throw HttpsServer.cannotListen("the enrollment port", host, configuredPort, "--enroll-port", e);
         }
     }
 

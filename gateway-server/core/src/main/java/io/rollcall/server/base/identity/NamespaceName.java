@@ -6,7 +6,9 @@ import java.util.regex.Pattern;
 /** The name of a namespace (tenant), which is a lowercase DNS label. The name {@code gateway} is reserved. */
 public record NamespaceName(String value) implements Comparable<NamespaceName> {
     private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
-    private static final String RESERVED = "gateway";
+
+    /** The reserved name that refers to the gateway itself where the name of a namespace is expected. */
+    public static final String GATEWAY = "gateway";
 
     /** @throws IllegalArgumentException if the value is not a valid name; the message describes the expected format */
     public NamespaceName {
@@ -14,14 +16,14 @@ public record NamespaceName(String value) implements Comparable<NamespaceName> {
             throw new IllegalArgumentException(
                     "expected 1 to 63 characters from a-z, 0-9 and '-', not starting or ending with '-'");
         }
-        if (value.equals(RESERVED)) {
-            throw new IllegalArgumentException("'" + RESERVED + "' is reserved for the gateway itself");
+        if (value.equals(GATEWAY)) {
+            throw new IllegalArgumentException("'" + GATEWAY + "' is reserved for the gateway itself");
         }
     }
 
     /** Parses a namespace name. Returns empty if the value is not a valid name. */
     public static Optional<NamespaceName> parse(String value) {
-        return LABEL.matcher(value).matches() && !value.equals(RESERVED)
+        return LABEL.matcher(value).matches() && !value.equals(GATEWAY)
                 ? Optional.of(new NamespaceName(value))
                 : Optional.empty();
     }

@@ -1,6 +1,6 @@
 package io.rollcall.server.tenant.deletion;
 
-import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.reload.Reloadable;
@@ -12,12 +12,10 @@ import io.rollcall.server.tenant.enroll.Enrollment;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
 import io.rollcall.server.tenant.state.QuotaOverrides;
 import java.io.IOException;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Creates and connects the parts that delete namespaces and that report damaged namespaces. Thread-safe. */
@@ -35,30 +33,26 @@ public final class DeletionService implements Reloadable, AutoCloseable {
      * Stops serving the namespaces that are being deleted or have a damaged record. All other records of namespaces
      * must already have been loaded, so that their damage is known.
      *
-     * @param onChange called when a deletion begins or ends at this gateway, and must not block
      * @throws IOException if the store is unreadable or corrupt
      */
     public DeletionService(
-            GatewayConfig config,
+            BasePart base,
             DamagedRecords records,
             Registry registry,
             Cluster cluster,
             Enrollment enrollment,
             CertificateBlocklist blocklist,
-            QuotaOverrides quotaOverrides,
-            Alarms alarms,
-            Consumer<Optional<NamespaceName>> onChange,
-            Clock clock)
+            QuotaOverrides quotaOverrides)
             throws IOException {
-        deletions = new Deletions(records, registry, cluster.audit(), alarms, onChange, clock);
+        deletions = new Deletions(records, registry, cluster.audit(), base.alarms(), base.onChange(), base.clock());
         nameUses = new NameUses(
-                config,
+                base.config(),
                 registry,
                 cluster::status,
                 () -> Stream.concat(blocklist.namespaces(), quotaOverrides.namespaces()));
-        deleter = new NamespaceDeleter(deletions, enrollment.state().namespaces(), nameUses, records, clock);
-        worker = new DeletionWorker(deletions, registry, enrollment, cluster::status, clock);
-        damage = new DamageAlarms(registry, alarms);
+        deleter = new NamespaceDeleter(deletions, enrollment.state().namespaces(), nameUses, records, base.clock());
+        worker = new DeletionWorker(deletions, registry, enrollment, cluster::status, base.clock());
+        damage = new DamageAlarms(registry, base.alarms());
         kinds = List.of(
                 blocklist::removeAll,
                 quotaOverrides::removeAll,

@@ -1,9 +1,9 @@
 package io.rollcall.server.tenant.enroll;
 
-import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.token.RemoteJwks.RefreshPolicy;
 import io.rollcall.server.access.trust.TrustPolicies;
+import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.IdentityConfig;
 import io.rollcall.server.base.config.PublicAddress;
@@ -18,10 +18,9 @@ import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.audit.Audit;
-import io.rollcall.server.tenant.keys.Authorities;
-import io.rollcall.server.tenant.keys.MasterKey;
 import io.rollcall.server.tenant.kubernetes.KubernetesKeys;
 import io.rollcall.server.tenant.kubernetes.LocalCluster;
+import io.rollcall.server.tenant.state.Authorities;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.EnrollmentState;
 import io.rollcall.server.tenant.state.Identities;
@@ -29,6 +28,7 @@ import io.rollcall.server.tenant.state.JoinTokens;
 import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.ManagedNamespaces;
+import io.rollcall.server.tenant.state.MasterKey;
 import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.tenant.state.RenewalLog;
 import java.io.IOException;
@@ -72,31 +72,27 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     /**
      * Loads the stored records, and activates the trust policies of the managed namespaces.
      *
-     * @param onChange receives the namespace of each changed record, and must not block
      * @throws IOException if the store or the master key cannot be read
      */
     public Enrollment(
-            GatewayConfig initial,
+            BasePart base,
             DamagedRecords store,
             Freshness freshness,
             TrustPolicies policies,
             NamespaceQuotas quotas,
             Audit audit,
-            ReloadReports reports,
-            Consumer<NamespaceName> onChange,
-            SharedExecutors threads,
-            Clock clock,
-            Ticker ticker)
+            ReloadReports reports)
             throws IOException {
-        config = initial;
+        config = base.config();
+        Clock clock = base.clock();
         SecureRandom random = new SecureRandom();
         Supplier<IdentityConfig> identity = () -> config.identity();
-        Optional<Path> keyFile = initial.get(Setting.MASTER_KEY);
+        Optional<Path> keyFile = config.get(Setting.MASTER_KEY);
         Optional<Authorities> authorities = keyFile.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Authorities(MasterKey.load(keyFile.get()), clock));
 
-        Consumer<String> changed = name -> onChange.accept(new NamespaceName(name));
+        Consumer<String> changed = name -> base.changed(new NamespaceName(name));
         ManagedNamespaces namespaces = new ManagedNamespaces(
                 store,
                 authorities,
@@ -112,13 +108,17 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         managedPolicies.update();
 
         kubernetesKeys = new KubernetesKeys(
-                LocalCluster.ofThisProcess(), reports.alarms(), threads.timers, threads.fetchers, ticker);
+                LocalCluster.ofThisProcess(),
+                reports.alarms(),
+                base.threads().timers,
+                base.threads().fetchers,
+                base.ticker());
         issuing = authorities.map(keys -> new Issuing(
                 new Enroller(
                         state,
                         kubernetesKeys,
                         new CredentialIssuer(keys, state.renewals(), identity, random, clock),
-                        new EnrollmentLimits(quotas::of, ticker),
+                        new EnrollmentLimits(quotas::of, base.ticker()),
                         new EnrollmentAudit(audit, identity, counts, clock),
                         managedPolicies::isServed,
                         freshness,

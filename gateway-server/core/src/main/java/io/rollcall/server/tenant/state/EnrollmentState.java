@@ -1,6 +1,7 @@
 package io.rollcall.server.tenant.state;
 
 import io.rollcall.server.store.DamagedRecords;
+import java.util.Optional;
 
 /** The stored records of enrollment, which every gateway has in memory. */
 public record EnrollmentState(
@@ -15,5 +16,13 @@ public record EnrollmentState(
         if (damaged.isEmpty()) {
             new RecordPruner(namespaces, tokens, identities, renewals).prune();
         }
+    }
+
+    /** Returns an identity of a managed namespace, with the time of its last renewal. Never blocks. */
+    public Optional<EnrolledIdentity> identity(String namespace, IdentityName name) {
+        return namespaces
+                .find(namespace)
+                .flatMap(managed -> identities.find(managed.ref(), name))
+                .map(renewals::withLastRenewal);
     }
 }

@@ -5,7 +5,6 @@ import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.StoredRecords;
-import io.rollcall.server.tenant.keys.Authorities;
 import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
 import java.io.IOException;
 import java.security.SecureRandom;

@@ -1,4 +1,4 @@
-/** The stored state of enrollment, and the changes that administrators make to it. */
+/** The stored records of tenants, their private keys, and the changes that administrators make to them. */
 @NullMarked
 package io.rollcall.server.tenant.state;
 

@@ -120,7 +120,7 @@ class AuditRetentionTest {
         log.audit
                 .trail()
                 .record(AuditEvent.of(clock.instant(), Kind.CONSOLE_ACTION)
-                        .with("target", "mallory")
+                        .with("details", "mallory")
                         .inAccounts());
         ChainHead head = log.checkpoint();
         for (int i = 0; i < 1_500; i++) {

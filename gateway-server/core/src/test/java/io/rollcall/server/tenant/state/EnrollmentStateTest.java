@@ -8,8 +8,6 @@ import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.sqlite.SqliteLibrary;
 import io.rollcall.server.store.sqlite.SqliteRecordStore;
-import io.rollcall.server.tenant.keys.Authorities;
-import io.rollcall.server.tenant.keys.MasterKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,0 +1,226 @@
+package io.rollcall.server.admin;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.rollcall.server.access.AccessPart;
+import io.rollcall.server.admin.accounts.InitialPassword;
+import io.rollcall.server.admin.backend.Backend;
+import io.rollcall.server.admin.backend.ConsoleChanges;
+import io.rollcall.server.admin.backend.Diagnoses;
+import io.rollcall.server.admin.backend.HeartbeatRecorder;
+import io.rollcall.server.admin.backend.NamespaceAttention;
+import io.rollcall.server.admin.backend.NodeViews;
+import io.rollcall.server.admin.backend.QuotaUsage;
+import io.rollcall.server.admin.backend.RegistryActions;
+import io.rollcall.server.admin.backend.events.AuditEvents;
+import io.rollcall.server.admin.backend.events.ReplicatedEvents;
+import io.rollcall.server.admin.backend.history.LastHour;
+import io.rollcall.server.admin.oidc.OidcConfigReader;
+import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.api.ApiPart;
+import io.rollcall.server.api.health.HealthProbes;
+import io.rollcall.server.api.metrics.ConfiguredScrapeToken;
+import io.rollcall.server.api.metrics.MetricsEndpoint;
+import io.rollcall.server.api.metrics.ScrapeToken;
+import io.rollcall.server.base.BasePart;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.reload.Reloadable;
+import io.rollcall.server.base.reload.WatchedFiles;
+import io.rollcall.server.base.system.Problems;
+import io.rollcall.server.cluster.Cluster;
+import io.rollcall.server.cluster.ClusterPart;
+import io.rollcall.server.cluster.forward.ActionHandler;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.RegistryListener;
+import io.rollcall.server.registry.RegistryPart;
+import io.rollcall.server.store.audit.Audit;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.tenant.TenantPart;
+import io.rollcall.server.tenant.deletion.DeletionService;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Creates the console and the administration API, and serves them with the probes and metrics on the console port. */
+public final class AdminPart implements Reloadable, AutoCloseable {
+    private final GatewayConfig config;
+    private final Optional<ConfiguredScrapeToken> metricsToken;
+    private final RegistryActions actions;
+    private final AdminFacade.Factory facades;
+    private final AdminConsole console;
+
+    /** The listeners that must exist before the registry opens, and therefore before the rest of this part. */
+    public record Listeners(ConsoleChanges changes, LastHour lastHour, ReplicatedEvents events) {
+        public Listeners(ConsoleChanges changes, Cluster cluster, Clock clock) {
+            this(
+                    changes,
+                    new LastHour(clock),
+                    new ReplicatedEvents(cluster.audit(), cluster::status, changes::reported, clock));
+        }
+
+        /** Open pages are notified last, so that they find the change in the history and the events. */
+        public List<RegistryListener> all() {
+            return List.of(lastHour, events, changes);
+        }
+    }
+
+    /**
+     * Opens the console port.
+     *
+     * @throws IOException if the address cannot be bound, or a file or the store cannot be used
+     */
+    public AdminPart(
+            BasePart base,
+            RegistryPart nodes,
+            AccessPart access,
+            ClusterPart gateways,
+            TenantPart tenants,
+            DeletionService deletion,
+            ApiPart api,
+            Listeners listeners,
+            AdminConsole.Timing timing)
+            throws IOException {
+        config = base.config();
+        Registry registry = nodes.registry();
+        Clock clock = base.clock();
+        Audit audit = gateways.cluster().audit();
+        Optional<Path> tokenFile = config.get(Setting.METRICS_TOKEN);
+        metricsToken = tokenFile.isPresent()
+                ? Optional.of(new ConfiguredScrapeToken(tokenFile.get(), gateways.reports()))
+                : Optional.empty();
+
+        HeartbeatRecorder heartbeats = new HeartbeatRecorder(
+                nodes.leases(),
+                registry::runtime,
+                (namespace, node) -> registry.find(namespace)
+                        .flatMap(found -> found.state().node(node))
+                        .map(Node::session)
+                        .orElse(null),
+                base.ticker(),
+                clock);
+        listeners.events().checkOwners();
+        base.threads().repeat(listeners.events()::checkOwners, ReplicatedEvents.OWNER_CHECK_INTERVAL);
+        base.threads().repeat(heartbeats::poll, HeartbeatRecorder.PERIOD);
+        base.threads()
+                .repeat(
+                        () -> listeners
+                                .lastHour()
+                                .sample(
+                                        api.service::takeHeartbeatCount,
+                                        nodes.leases()::heartbeatAgeP99Millis,
+                                        api.metrics.handlingTimes()::p99Micros),
+                        LastHour.INTERVAL);
+
+        NodeViews views = new NodeViews(
+                nodes.leases(),
+                nodes.leaseSettings(),
+                nodes.claims(),
+                heartbeats,
+                access.connections(),
+                access.nodeCredentials(),
+                tenants.quotas()::bootstrapPolicy,
+                clock);
+        Diagnoses diagnoses =
+                new Diagnoses(views, audit.lastRefusals(), tenants.enrollment().state(), tenants.blocklist());
+        actions = new RegistryActions(
+                registry,
+                gateways.forwarding(),
+                gateways.forwarding().noOwnerRetry(),
+                access.policies()::lacksEnrollment,
+                clock);
+        facades = new AdminFacade.Factory(new Backend(
+                registry,
+                api.readiness,
+                gateways.cluster(),
+                tenants.enrollment(),
+                deletion.deleter(),
+                tenants.blocklist(),
+                access.policies(),
+                api.nodePort.endpoint(),
+                api.xds,
+                audit,
+                base.alarms(),
+                actions,
+                views,
+                diagnoses,
+                new NamespaceAttention(
+                        nodes.sweeper()::massFailure, registry.storeHealth(), base.alarms(), diagnoses, views, clock),
+                new QuotaUsage(
+                        tenants.quotas(),
+                        tenants.quotaOverrides(),
+                        access.connections()::count,
+                        nodes.feed()::watchers,
+                        api.nodePort.admission()::usage),
+                new AuditEvents(audit, listeners.events(), deletion::deletedUntil),
+                listeners.lastHour(),
+                Caffeine.newBuilder().weakKeys().build(),
+                new Object(),
+                () -> console()
+                        .externalAddress(tenants.enrollment().publicAddress().host()),
+                clock.instant(),
+                clock));
+
+        console = new AdminConsole(
+                config,
+                gateways.records(),
+                gateways.cluster().status().isPresent(),
+                registry.freshness(),
+                facades,
+                new ConsoleAudit(audit, clock),
+                apiTokens -> List.of(
+                        new HealthProbes(
+                                api.readiness::isLive, api.readiness::isReady, api.readiness::servesStaleReads),
+                        new MetricsEndpoint(
+                                api.metrics::scrape,
+                                scrapeToken(gateways.records(), apiTokens::isValidForAllNamespaces),
+                                apiTokens::recordFailure)),
+                timing);
+        listeners.changes().onChange(console.broadcaster()::changed);
+        console.start();
+        base.watchdog().watch(console.broadcaster().threadHeartbeat());
+    }
+
+    private ScrapeToken scrapeToken(RecordStore store, Predicate<String> isApiToken) throws IOException {
+        return metricsToken.isPresent()
+                ? metricsToken.get().scrapeToken(isApiToken)
+                : ScrapeToken.open(config.get(Setting.DATA_DIR), store, isApiToken, new SecureRandom());
+    }
+
+    /** Loads the credentials that a start with this configuration would use. Opens no connection. */
+    public static void checkCredentials(GatewayConfig config, Problems problems) {
+        OidcConfigReader.check(config, problems);
+        problems.check(() -> InitialPassword.of(config));
+        config.get(Setting.METRICS_TOKEN)
+                .ifPresentOrElse(
+                        file -> problems.check(() -> ConfiguredScrapeToken.read(file)),
+                        () -> problems.check(() -> ScrapeToken.check(config.get(Setting.DATA_DIR))));
+    }
+
+    public AdminConsole console() {
+        return console;
+    }
+
+    /** Returns the handler of the actions that other gateways forward from their consoles. */
+    public ActionHandler forwardedActions() {
+        return actions.forwarded(console::mayOperate);
+    }
+
+    /** Does nothing, because the console's settings need a restart. */
+    @Override
+    public void configure(GatewayConfig changed) {}
+
+    @Override
+    public List<WatchedFiles> files() {
+        return metricsToken.stream().map(ConfiguredScrapeToken::files).toList();
+    }
+
+    @Override
+    public void close() {
+        console.close();
+    }
+}

@@ -1,0 +1,53 @@
+package io.rollcall.server.admin.backend;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import io.rollcall.server.access.transport.GrpcEndpoint;
+import io.rollcall.server.access.trust.TrustPolicies;
+import io.rollcall.server.admin.backend.events.AuditEvents;
+import io.rollcall.server.admin.backend.history.LastHour;
+import io.rollcall.server.admin.view.NodeCells;
+import io.rollcall.server.api.health.Readiness;
+import io.rollcall.server.api.xds.XdsApi;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.cluster.Cluster;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.store.audit.Audit;
+import io.rollcall.server.tenant.deletion.NamespaceDeleter;
+import io.rollcall.server.tenant.enroll.Enrollment;
+import io.rollcall.server.tenant.state.CertificateBlocklist;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.function.Supplier;
+
+/**
+ * The objects that all facades share. They check no permissions, so pages and API routes must not use them.
+ *
+ * @param consoleAddress supplies the {@code host:port} to which browsers connect, once the console's port is open
+ * @param cells the fleet map of each snapshot that has been viewed; the keys must be weak
+ * @param blockLock makes the check of the number of blocked certificates atomic with the addition of a block
+ */
+public record Backend(
+        Registry registry,
+        Readiness readiness,
+        Cluster cluster,
+        Enrollment enrollment,
+        NamespaceDeleter deleter,
+        CertificateBlocklist blocklist,
+        TrustPolicies policies,
+        GrpcEndpoint nodePort,
+        XdsApi xds,
+        Audit audit,
+        Alarms alarms,
+        RegistryActions actions,
+        NodeViews views,
+        Diagnoses diagnoses,
+        NamespaceAttention attention,
+        QuotaUsage quotaUsage,
+        AuditEvents events,
+        LastHour lastHour,
+        Cache<NamespaceState, NodeCells> cells,
+        Object blockLock,
+        Supplier<String> consoleAddress,
+        Instant startedAt,
+        Clock clock) {}

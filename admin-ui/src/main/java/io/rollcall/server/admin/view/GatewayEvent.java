@@ -1,0 +1,92 @@
+package io.rollcall.server.admin.view;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/**
+ * An event from the audit log, or from the replicated state of a gateway cluster.
+ *
+ * @param line the number of the event's record in its audit chain, or empty if there is no record or the user
+ *     may not see that number
+ * @param namespace the namespace, or empty if the event has none or the caller is not authenticated
+ * @param summary a summary of the whole event, in one sentence without a final period
+ * @param descriptions one sentence for each registry change in the event, or a single sentence for other kinds of
+ *     events
+ * @param caller a SPIFFE ID, a console user such as {@code console/admin}, or {@code gateway}; for a rejected
+ *     certificate, the identity that the certificate claims; empty if unknown
+ * @param address the caller's address, or empty if the gateway itself caused the event
+ * @param certificate the serial number of the caller's certificate in hex, or empty if there is none
+ * @param method the name of the call or action, or empty if there is none
+ * @param reason the machine-readable error reason of a refusal, or empty if nothing was refused
+ * @param cause the specific cause of a refusal if its reason has several causes, such as {@code
+ *     CERTIFICATE_BLOCKED} for {@code CREDENTIAL_REVOKED}; otherwise equal to {@code reason}
+ * @param message human-readable details
+ * @param remedy how to fix the cause of a refusal, or empty if there is no advice
+ * @param node the id of the node that the event concerns, if any
+ */
+public record GatewayEvent(
+        EventId id,
+        OptionalLong line,
+        Instant time,
+        EventKind kind,
+        String namespace,
+        String summary,
+        List<String> descriptions,
+        String caller,
+        String address,
+        String certificate,
+        String method,
+        String reason,
+        String cause,
+        String message,
+        String remedy,
+        OptionalInt node,
+        EventOrigin origin) {
+
+    public GatewayEvent {
+        descriptions = List.copyOf(descriptions);
+    }
+
+    /**
+     * Returns a copy without the fields that require access to all namespaces: the record number, which may count
+     * the events of all tenants, and the IP address of a console user.
+     */
+    public GatewayEvent redacted() {
+        boolean isFromConsole = kind == EventKind.CONSOLE || caller.startsWith("console/");
+        return new GatewayEvent(
+                id,
+                OptionalLong.empty(),
+                time,
+                kind,
+                namespace,
+                summary,
+                descriptions,
+                caller,
+                isFromConsole ? "" : address,
+                certificate,
+                method,
+                reason,
+                cause,
+                message,
+                remedy,
+                node,
+                origin);
+    }
+
+    /** Returns the path of the event's page. */
+    public String path() {
+        return "/events/" + id;
+    }
+
+    /**
+     * Returns whether the caller's name comes from a certificate that the gateway rejected. Such a name may be
+     * forged.
+     */
+    public boolean isCallerUnverified() {
+        boolean isFailedHandshake = (reason.startsWith("CERTIFICATE_") && !reason.equals("CERTIFICATE_REQUIRED"))
+                || reason.equals("KEY_NOT_ENROLLED");
+        return kind == EventKind.REFUSAL && (namespace.isEmpty() || isFailedHandshake) && !caller.isEmpty();
+    }
+}

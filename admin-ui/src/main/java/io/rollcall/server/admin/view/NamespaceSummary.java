@@ -1,0 +1,44 @@
+package io.rollcall.server.admin.view;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state of a namespace, without its nodes.
+ *
+ * @param revision the namespace's revision, which counts its changes
+ * @param epoch the current epoch, which increases each time the bootstrap starts over
+ * @param bootstrapPolicy {@code once} or {@code when-empty}
+ * @param term the recorded Raft term, or 0 if there is none
+ * @param active the number of nodes with a recent heartbeat
+ * @param suspected the number of nodes that have missed heartbeats but still hold a lease
+ * @param failed the number of nodes whose lease has expired but which are still listed
+ * @param issues the issues that need an administrator's attention, most severe first
+ */
+public record NamespaceSummary(
+        String name,
+        long revision,
+        long epoch,
+        BootstrapPhase bootstrap,
+        String bootstrapPolicy,
+        Optional<LeaderView> leader,
+        long term,
+        int active,
+        int suspected,
+        int failed,
+        List<Issue> issues) {
+    public NamespaceSummary {
+        issues = List.copyOf(issues);
+    }
+
+    /** Returns the total number of nodes, regardless of their state. */
+    public int nodes() {
+        return active + suspected + failed;
+    }
+
+    /** Returns the highest severity of any issue, or empty if there are no issues. */
+    public Optional<Severity> worstSeverity() {
+        return issues.stream().map(Issue::severity).min(Comparator.naturalOrder());
+    }
+}

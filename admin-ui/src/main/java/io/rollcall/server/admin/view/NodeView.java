@@ -1,0 +1,52 @@
+package io.rollcall.server.admin.view;
+
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.registry.NodeStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A node's entry in the registry, with what the gateway knows about the node from other sources.
+ *
+ * @param leader whether the node is the recorded leader
+ * @param bootstrapNode whether the node was chosen to create the cluster in the current epoch
+ * @param heartbeatAge the time since the node's last heartbeat
+ * @param claim the node's last report of which node is the leader, or empty if the node has sent no report since
+ *     the gateway started
+ * @param likelyCause the problem with the node's credentials that explains why the node is not active, if any
+ */
+public record NodeView(
+        Node entry,
+        boolean leader,
+        boolean bootstrapNode,
+
+        Instant lastSeen,
+        Duration heartbeatAge,
+
+        Optional<ClaimView> claim,
+        Optional<CauseView> likelyCause,
+        NodeReadiness readiness) {
+    public int id() {
+        return entry.id().value();
+    }
+
+    public NodeStatus state() {
+        return entry.status();
+    }
+
+    public NodeDetails details() {
+        return entry.details();
+    }
+
+    /**
+     * Returns whether the node has sent a heartbeat since the gateway started. Heartbeat times are not kept across
+     * a gateway restart.
+     *
+     * @param start the time at which the gateway started
+     */
+    public boolean hasHeartbeatSince(Instant start) {
+        return lastSeen.isAfter(start);
+    }
+}

@@ -1,0 +1,7 @@
+package io.rollcall.server.admin.view;
+
+/** The severity of an issue, most severe first. */
+public enum Severity {
+    PROBLEM,
+    WARNING
+}

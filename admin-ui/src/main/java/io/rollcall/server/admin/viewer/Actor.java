@@ -1,0 +1,20 @@
+package io.rollcall.server.admin.viewer;
+
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.tenant.state.Administrator;
+import java.util.List;
+
+/**
+ * The console user or API client that requests a change.
+ *
+ * @param user the user's name
+ * @param address the IP address of the user's browser or program
+ * @param conditions the conditions for every write to the {@link RecordStore} on this user's behalf. They fail if
+ *     the user's account or API token is changed or removed while the request is in progress.
+ */
+public record Actor(String user, String address, List<Change> conditions) {
+    Administrator administrator() {
+        return new Administrator(user, conditions);
+    }
+}

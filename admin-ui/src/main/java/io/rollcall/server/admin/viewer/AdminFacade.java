@@ -1,0 +1,196 @@
+package io.rollcall.server.admin.viewer;
+
+import io.rollcall.server.admin.backend.AttentionRules;
+import io.rollcall.server.admin.backend.Backend;
+import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.admin.view.BootstrapPhase;
+import io.rollcall.server.admin.view.GatewayView;
+import io.rollcall.server.admin.view.Issue;
+import io.rollcall.server.admin.view.LeaderView;
+import io.rollcall.server.admin.view.NamespaceDetail;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.system.Version;
+import io.rollcall.server.registry.Bootstrap;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The gateway as one user may see and change it. Pages and API routes reach the core only through this class
+ * and the facades that it returns (I1). Every query treats the namespaces that the user may not view as nonexistent,
+ * and every change first checks the user's role.
+ *
+ * <p>All facades are thread-safe. Queries never wait for a write in progress, and each result is a consistent snapshot.
+ * For example, the nodes, counts and leader in a {@link NamespaceDetail} all come from the same revision.
+ */
+public final class AdminFacade {
+    private final Backend backend;
+    private final RoleBindings access;
+
+    private AdminFacade(Backend backend, RoleBindings access) {
+        this.backend = backend;
+        this.access = access;
+    }
+
+    /** Creates a facade for any roles, so only the code that authenticates a request may use it. */
+    public static final class Factory {
+        private final Backend backend;
+
+        public Factory(Backend backend) {
+            this.backend = backend;
+        }
+
+        public AdminFacade forRoles(RoleBindings access) {
+            return new AdminFacade(backend, access);
+        }
+    }
+
+    public OverviewFacade overview() {
+        return new OverviewFacade(backend.registry(), backend.lastHour(), backend.cells(), access);
+    }
+
+    public ReportsFacade reports() {
+        return new ReportsFacade(backend, access);
+    }
+
+    public RegistryFacade actions() {
+        return new RegistryFacade(backend.actions(), access);
+    }
+
+    public AdmissionFacade admission() {
+        return new AdmissionFacade(
+                backend.blocklist(),
+                backend.blockLock(),
+                backend.quotaUsage().overrides(),
+                backend.quotaUsage().quotas(),
+                backend.clock(),
+                access);
+    }
+
+    public EnrollmentFacade enrollment() {
+        return new EnrollmentFacade(backend.enrollment(), backend.deleter(), actions(), access);
+    }
+
+    /**
+     * Returns the state of the gateway itself, as opposed to that of a namespace. Gateway-wide issues may mention any
+     * namespace, so they are omitted unless the user has access to all namespaces.
+     */
+    public GatewayView gateway() {
+        return new GatewayView(
+                Version.current(),
+                backend.enrollment().publicAddress().text(backend.nodePort().port()),
+                backend.consoleAddress().get(),
+                backend.startedAt(),
+                Duration.between(backend.startedAt(), backend.clock().instant()),
+                access.canViewAll() ? gatewayIssues() : List.of());
+    }
+
+    private List<Issue> gatewayIssues() {
+        Set<NamespaceName> served =
+                backend.registry().all().stream().map(NamespaceRegistry::name).collect(Collectors.toSet());
+        return backend.alarms().all().stream()
+                .filter(alarm ->
+                        alarm.subject().namespace().filter(served::contains).isEmpty())
+                .map(alarm -> AttentionRules.of(
+                        alarm,
+                        alarm.subject().namespace().map(name -> name + ": ").orElse("gateway: ")))
+                .toList();
+    }
+
+    /** Returns the expiry time of the certificate that the gateway presents to nodes and browsers. */
+    public Instant certificateExpiry() {
+        return backend.nodePort().certificateExpiry();
+    }
+
+    /**
+     * Removes a lost or stopped gateway from the list of gateways, and from the alarm about missing gateways.
+     *
+     * @throws IOException if the store did not confirm the change
+     * @throws ActionRefusedException if the gateway is running or is not listed
+     */
+    public void dismissGateway(String id) throws IOException, ActionRefusedException {
+        access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
+        if (!backend.cluster().dismiss(id)) {
+            throw ActionRefusedException.unchanged("the gateway has returned or was already dismissed");
+        }
+    }
+
+    /** Returns the user's namespaces, ordered by name. */
+    public List<NamespaceSummary> namespaces() {
+        return backend.registry().all().stream()
+                .filter(namespace -> access.canView(namespace.name().value()))
+                .map(namespace -> summary(namespace.name(), namespace.state()))
+                .toList();
+    }
+
+    /** Returns a namespace's summary, which omits the node list, or empty if the namespace does not exist. */
+    public Optional<NamespaceSummary> summary(String name) {
+        return find(name).map(found -> summary(found.name(), found.state()));
+    }
+
+    /** Returns a namespace and its nodes, which are ordered by id. Returns empty if the namespace does not exist. */
+    public Optional<NamespaceDetail> namespace(String name) {
+        return find(name).map(this::detail);
+    }
+
+    /**
+     * Returns whether {@link #namespace} lists all running nodes, and includes every write that this gateway has
+     * answered (R1). Returns false if the namespace does not exist.
+     */
+    public boolean hasCompleteNodeList(String name) {
+        return find(name)
+                .filter(found -> backend.readiness().hasCompleteNodeList(found.name())
+                        && found.barrier().hasAnsweredWrites())
+                .isPresent();
+    }
+
+    private Optional<NamespaceRegistry> find(String name) {
+        return access.visible(name).flatMap(backend.registry()::find);
+    }
+
+    private NamespaceDetail detail(NamespaceRegistry namespace) {
+        NamespaceState state = namespace.state();
+        return new NamespaceDetail(
+                summary(namespace.name(), state),
+                state.nodes().values().stream()
+                        .map(backend.views().in(namespace.name(), state))
+                        .toList(),
+                backend.views().settings().timing(namespace.name()).heartbeatInterval(),
+                backend.views().settings().timing(namespace.name()).nodeTimeout());
+    }
+
+    private NamespaceSummary summary(NamespaceName name, NamespaceState state) {
+        return new NamespaceSummary(
+                name.value(),
+                state.revision(),
+                state.bootstrap().epoch(),
+                phase(state.bootstrap()),
+                backend.views().policies().apply(name).wireName(),
+                state.leaderNode().map(node -> leader(state, node)),
+                state.leader().term(),
+                state.liveCount() - state.suspected(),
+                state.suspected(),
+                state.failed(),
+                backend.attention().of(name, state));
+    }
+
+    private static LeaderView leader(NamespaceState state, Node node) {
+        return new LeaderView(
+                node.id().value(), node.details().address(), state.leader().since());
+    }
+
+    private static BootstrapPhase phase(Bootstrap bootstrap) {
+        if (bootstrap.confirmed()) {
+            return BootstrapPhase.CONFIRMED;
+        }
+        return bootstrap.isOpen() ? BootstrapPhase.OPEN : BootstrapPhase.GRANTED;
+    }
+}

@@ -1,0 +1,289 @@
+package io.rollcall.server.admin.viewer;
+
+import io.rollcall.join.JoinToken;
+import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.deletion.NamespaceDeleter;
+import io.rollcall.server.tenant.enroll.Enrollment;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.JoinTokenOptions;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.state.JoinTokens;
+import io.rollcall.server.tenant.state.KubernetesRule;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.NamespaceSettings;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The part of {@link AdminFacade} for managed namespaces, their join tokens and their enrolled identities. When a
+ * method returns, its change is durable and in effect on this gateway. The queries never block.
+ *
+ * <p>A change throws {@link ActionRefusedException} if the namespace is not managed, or for the reasons that the method
+ * lists. It throws {@link IOException} if the store did not confirm the change. That exception is a
+ * {@link WriteConflictException} if another request changed the namespace or the actor's account first.
+ */
+public final class EnrollmentFacade {
+    private static final Logger log = LoggerFactory.getLogger(EnrollmentFacade.class);
+
+    private final Enrollment enrollment;
+    private final NamespaceDeleter deleter;
+    private final RegistryFacade actions;
+    private final RoleBindings access;
+
+    EnrollmentFacade(Enrollment enrollment, NamespaceDeleter deleter, RegistryFacade actions, RoleBindings access) {
+        this.enrollment = enrollment;
+        this.deleter = deleter;
+        this.actions = actions;
+        this.access = access;
+    }
+
+    /** Returns whether this gateway has a master key, without which it can issue nothing. */
+    public boolean isEnabled() {
+        return enrollment.issuing().isPresent();
+    }
+
+    /** Returns the settings that a new namespace gets unless its creator chooses others. */
+    public NamespaceSettings initialSettings() {
+        return enrollment.initialSettings();
+    }
+
+    /** Returns a managed namespace, or empty if the namespace does not exist or is defined by files. */
+    public Optional<ManagedNamespace> namespace(String name) {
+        return access.canView(name) ? enrollment.state().namespaces().find(name) : Optional.empty();
+    }
+
+    /**
+     * Creates a managed namespace with a new CA. Requires an administrator of all namespaces.
+     *
+     * @throws ActionRefusedException if the name is invalid or in use, or the master key is missing or wrong
+     */
+    public void createNamespace(Actor actor, String name, NamespaceSettings settings)
+            throws IOException, ActionRefusedException {
+        access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
+        requireUsableRule(NamespaceSettings.DEFAULT, settings);
+        try {
+            enrollment
+                    .state()
+                    .namespaces()
+                    .create(actor.administrator(), parse(name), settings, deleter::requireUnused);
+        } catch (ChangeRefusedException e) {
+            throw ActionRefusedException.unchanged(e.getMessage());
+        }
+        enrollment.applyChanges();
+    }
+
+    /**
+     * Returns the namespaces that have data but are not served, ordered by name. Never blocks. A user who has a role
+     * under one of these names may be the name's next user, so only the global role counts.
+     */
+    public List<NamespaceDeleter.Unserved> unserved() {
+        return access.canViewAll() ? deleter.unserved() : List.of();
+    }
+
+    /**
+     * Deletes a managed namespace, or the data of a namespace that no gateway's configuration file defines. Requires an
+     * administrator of all namespaces. Blocks for up to ten seconds.
+     *
+     * @return false if the deletion has started, and continues in the background
+     * @throws ActionRefusedException if a configuration file defines the namespace, or there is nothing to delete
+     */
+    public boolean deleteNamespace(Actor actor, String namespace) throws IOException, ActionRefusedException {
+        access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
+        try {
+            return deleter.delete(actor.administrator(), parse(namespace));
+        } catch (ChangeRefusedException e) {
+            throw ActionRefusedException.unchanged(e.getMessage());
+        }
+    }
+
+    private static NamespaceName parse(String name) throws ChangeRefusedException {
+        try {
+            return new NamespaceName(name);
+        } catch (IllegalArgumentException e) {
+            throw new ChangeRefusedException("the name is invalid (" + e.getMessage() + ")");
+        }
+    }
+
+    /**
+     * Replaces a namespace's settings. Requires an administrator of all namespaces, because the gateway fetches the URL
+     * in a Kubernetes rule.
+     *
+     * @param previous the namespace as the user saw it
+     */
+    public void configureNamespace(Actor actor, ManagedNamespace previous, NamespaceSettings settings)
+            throws IOException, ActionRefusedException {
+        access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
+        requireUsableRule(previous.settings(), settings);
+        enrollment.state().namespaces().configure(actor.administrator(), previous, settings);
+        enrollment.applyChanges();
+    }
+
+    private void requireUsableRule(NamespaceSettings previous, NamespaceSettings settings)
+            throws ActionRefusedException {
+        KubernetesRule rule = settings.kubernetes();
+        try {
+            if (rule != null && !rule.equals(previous.kubernetes())) {
+                enrollment.requireUsable(rule);
+            }
+        } catch (ChangeRefusedException e) {
+            throw ActionRefusedException.unchanged(e.getMessage());
+        }
+    }
+
+    /**
+     * Starts a CA rotation, which completes automatically. Requires an administrator of the namespace.
+     *
+     * @param immediately whether the new CA signs without waiting until all nodes trust it. This also recovers a
+     *     namespace whose master key was lost or replaced, so it requires an administrator of all namespaces.
+     * @return the namespace with the schedule of the rotation
+     * @throws ActionRefusedException if a rotation is in progress, or the master key is missing or wrong
+     */
+    public ManagedNamespace rotateCa(Actor actor, String namespace, boolean immediately)
+            throws IOException, ActionRefusedException {
+        access.require(Role.ADMINISTRATOR, immediately ? NamespaceName.GATEWAY : namespace);
+        ManagedNamespace rotated = change(
+                namespace,
+                managed -> enrollment.state().namespaces().rotateCa(actor.administrator(), managed, immediately));
+        enrollment.applyChanges();
+        return rotated;
+    }
+
+    /** Returns the join token for pods, which has no secret, or empty if the namespace has no Kubernetes rule. */
+    public Optional<JoinToken> kubernetesJoinToken(String namespace) {
+        return namespace(namespace)
+                .filter(managed -> managed.settings().kubernetes() != null)
+                .flatMap(managed -> enrollment.issuing())
+                .map(issuing -> issuing.endpoint().joinToken(namespace, Optional.empty()));
+    }
+
+    /** Returns a namespace's join tokens, newest first. A token stays listed for a week after it expires. */
+    public List<JoinTokenRecord> joinTokens(String namespace) {
+        return namespace(namespace)
+                .map(managed -> enrollment.state().tokens().all(managed.ref()))
+                .orElse(List.of());
+    }
+
+    /**
+     * Creates a join token. Requires an administrator of the namespace.
+     *
+     * @throws ActionRefusedException if the token could enroll nobody, or the namespace has too many usable tokens
+     */
+    public CreatedToken createJoinToken(Actor actor, String namespace, JoinTokenOptions options)
+            throws IOException, ActionRefusedException {
+        access.require(Role.ADMINISTRATOR, namespace);
+        JoinTokens.Created created = change(namespace, managed -> {
+            enrollment.state().namespaces().requireCanIssue(managed);
+            enrollment.state().identities().requireCanEnroll(managed, options);
+            return enrollment.state().tokens().create(actor.administrator(), managed.ref(), options);
+        });
+        return new CreatedToken(
+                enrollment.issuing().orElseThrow().endpoint().joinToken(namespace, Optional.of(created.secret())),
+                created.stored());
+    }
+
+    /** @param token the token with its secret, which cannot be retrieved again */
+    public record CreatedToken(JoinToken token, JoinTokenRecord stored) {}
+
+    /**
+     * Revokes a join token, which does not affect the identities that it has enrolled. Requires an administrator of the
+     * namespace.
+     *
+     * @throws ActionRefusedException if the token does not exist or is already revoked
+     */
+    public void revokeJoinToken(Actor actor, String namespace, String id, String reason)
+            throws IOException, ActionRefusedException {
+        access.require(Role.ADMINISTRATOR, namespace);
+        change(namespace, managed -> {
+            enrollment.state().tokens().revoke(actor.administrator(), managed.ref(), id, reason);
+            return id;
+        });
+    }
+
+    /** Returns a namespace's enrolled and revoked identities, ordered by name. */
+    public List<EnrolledIdentity> identities(String namespace) {
+        return namespace(namespace).stream()
+                .flatMap(managed -> enrollment.state().identities().all(managed.ref()).stream())
+                .map(enrollment.state().renewals()::withLastRenewal)
+                .sorted(Comparator.comparing(EnrolledIdentity::name))
+                .toList();
+    }
+
+    public Optional<EnrolledIdentity> identity(String namespace, IdentityName name) {
+        return access.canView(namespace) ? enrollment.state().identity(namespace, name) : Optional.empty();
+    }
+
+    /**
+     * Revokes an identity (E4): closes its connections within five seconds, removes it from the node list, and blocks
+     * its name until it is {@linkplain #forget forgotten}. Requires an administrator of the namespace.
+     *
+     * @return the id of the identity's join token, if that token was still usable. It is revoked too, because the
+     *     revoked node could use it to enroll under another id.
+     * @throws ActionRefusedException if the identity is not enrolled or is already revoked
+     */
+    public Optional<String> revoke(Actor actor, String namespace, IdentityName name, String reason)
+            throws IOException, ActionRefusedException {
+        access.require(Role.ADMINISTRATOR, namespace);
+        Optional<String> token = change(
+                namespace,
+                managed -> enrollment.state().identities().revoke(actor.administrator(), managed.ref(), name, reason));
+        name.nodeId().ifPresent(node -> removeIfListed(actor, namespace, node));
+        return token;
+    }
+
+    /**
+     * Peers would otherwise keep discovering the node until its lease expires. Only the owner's writer can decide
+     * whether the node is listed, because a registration may still be in progress.
+     */
+    private void removeIfListed(Actor actor, String namespace, int node) {
+        try {
+            actions.removeRevokedNode(actor, namespace, node);
+        } catch (ActionRefusedException e) {
+            log.atWarn()
+                    .addKeyValue("namespace", namespace)
+                    .addKeyValue("node", node)
+                    .log(
+                            "The node has lost its access, but may stay listed until its lease expires: {}",
+                            e.getMessage());
+        }
+    }
+
+    /**
+     * Deletes an enrolled or revoked identity, so that its name can be enrolled again with a new key. Its credentials
+     * stop working. Requires an administrator of the namespace.
+     *
+     * @throws ActionRefusedException if the identity is not enrolled
+     */
+    public void forget(Actor actor, String namespace, IdentityName name) throws IOException, ActionRefusedException {
+        access.require(Role.ADMINISTRATOR, namespace);
+        change(namespace, managed -> {
+            enrollment.state().identities().forget(actor.administrator(), managed.ref(), name);
+            return name;
+        });
+        name.nodeId().ifPresent(node -> removeIfListed(actor, namespace, node));
+    }
+
+    private interface NamespaceChange<T> {
+        T apply(ManagedNamespace namespace) throws IOException, ChangeRefusedException;
+    }
+
+    private <T> T change(String namespace, NamespaceChange<T> change) throws IOException, ActionRefusedException {
+        try {
+            return change.apply(enrollment
+                    .state()
+                    .namespaces()
+                    .findLatest(namespace)
+                    .orElseThrow(() -> new ChangeRefusedException(namespace + " is not a managed namespace; if it is"
+                            + " defined in the configuration file, its own CA issues and revokes its credentials")));
+        } catch (ChangeRefusedException e) {
+            throw ActionRefusedException.unchanged(e.getMessage());
+        }
+    }
+}

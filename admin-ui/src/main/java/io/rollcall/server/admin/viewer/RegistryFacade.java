@@ -1,0 +1,75 @@
+package io.rollcall.server.admin.viewer;
+
+import io.rollcall.peer.AdministratorAction;
+import io.rollcall.peer.BootstrapReset;
+import io.rollcall.peer.LeaderClearing;
+import io.rollcall.peer.NodeRemoval;
+import io.rollcall.server.admin.backend.RegistryActions;
+import io.rollcall.server.admin.view.ActionRefusedException;
+
+/**
+ * The part of {@link AdminFacade} that changes a namespace's registry of nodes, which requires the operator role. A
+ * method may block for a few seconds, and its change is durable when it returns.
+ */
+public final class RegistryFacade {
+    private final RegistryActions actions;
+    private final RoleBindings access;
+
+    RegistryFacade(RegistryActions actions, RoleBindings access) {
+        this.actions = actions;
+        this.access = access;
+    }
+
+    /**
+     * Removes a node, whatever its state.
+     *
+     * @throws ActionRefusedException if the node does not exist or the change cannot be made
+     */
+    public void removeNode(Actor actor, String namespace, int node) throws ActionRefusedException {
+        actions.submit(permittedAction(actor, namespace)
+                .setRemoveNode(NodeRemoval.newBuilder().setNodeId(node)));
+    }
+
+    /** Removes a node that has just been revoked or forgotten. Also succeeds if the node is not listed. */
+    void removeRevokedNode(Actor actor, String namespace, int node) throws ActionRefusedException {
+        actions.submit(permittedAction(actor, namespace)
+                .setRemoveRevokedNode(NodeRemoval.newBuilder().setNodeId(node)));
+    }
+
+    /**
+     * Clears the recorded leader and term within the current epoch, so that a report of any term is accepted again.
+     *
+     * @param reason the user's reason, which is written to the audit log
+     * @throws ActionRefusedException if the change cannot be made
+     */
+    public void clearLeader(Actor actor, String namespace, String reason) throws ActionRefusedException {
+        actions.submit(permittedAction(actor, namespace)
+                .setClearLeader(LeaderClearing.newBuilder().setReason(reason)));
+    }
+
+    /**
+     * Resets the namespace's bootstrap state. This starts a new epoch, in which the next node that registers creates a
+     * new cluster.
+     *
+     * @param epoch the epoch to end; the reset is refused if this is no longer the current epoch
+     * @param force whether to reset even though nodes are running
+     * @param reason the user's reason for the reset, which is written to the audit log
+     * @throws ActionRefusedException if the reset is refused or cannot be made
+     */
+    public void resetBootstrap(Actor actor, String namespace, long epoch, boolean force, String reason)
+            throws ActionRefusedException {
+        actions.submit(permittedAction(actor, namespace)
+                .setResetBootstrap(BootstrapReset.newBuilder()
+                        .setEpoch(epoch)
+                        .setForce(force)
+                        .setReason(reason)));
+    }
+
+    private AdministratorAction.Builder permittedAction(Actor actor, String namespace) throws ActionRefusedException {
+        access.require(Role.OPERATOR, namespace);
+        return AdministratorAction.newBuilder()
+                .setNamespace(namespace)
+                .setUser(actor.user())
+                .setAddress(actor.address());
+    }
+}

@@ -1,0 +1,56 @@
+package io.rollcall.server.admin.viewer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.rollcall.server.admin.backend.history.LastHour;
+import io.rollcall.server.admin.view.NodeCells;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.Registrations;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.store.memory.InMemoryStore;
+import io.rollcall.server.testing.DiscardingAuditSink;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class OverviewFacadeTest {
+    private static final NamespaceName ALPHA = new NamespaceName("alpha");
+
+    @Test
+    void cells_areCachedPerState_andRebuiltAfterAChange() throws Exception {
+        LastHour lastHour = new LastHour(Clock.systemUTC());
+        try (Registry registry = Registry.open(
+                new InMemoryStore(new SecureRandom()),
+                new DiscardingAuditSink(),
+                List.of(ALPHA),
+                List.of(lastHour),
+                Clock.systemUTC(),
+                System::nanoTime)) {
+            OverviewFacade console = new OverviewFacade(
+                    registry, lastHour, Caffeine.newBuilder().weakKeys().build(), RoleBindings.everywhere(Role.VIEWER));
+            Registrations.register(registry.of(ALPHA), 1, 11);
+            Registrations.register(registry.of(ALPHA), 5, 55);
+
+            NodeCells cells = console.cells("alpha", 1).orElseThrow();
+            assertThat(cells.size()).isEqualTo(2);
+            assertThat(cells.firstId(1)).isEqualTo(5);
+            assertThat(cells.state(1)).isEqualTo(NodeStatus.ACTIVE);
+            assertThat(cells.hasLeader(0))
+                    .as("the bootstrap node is the leader until the first leader report")
+                    .isTrue();
+            assertThat(console.cells("alpha", 1)).containsSame(cells);
+            assertThat(console.cells("alpha", 2).orElseThrow().size()).isOne();
+
+            Registrations.register(registry.of(ALPHA), 9, 99);
+            assertThat(console.cells("alpha", 1).orElseThrow().size()).isEqualTo(3);
+            assertThat(console.history("alpha").orElseThrow().leaders()).hasSize(2);
+            for (String unknown : List.of("beta", "gateway", "No name", "")) {
+                assertThat(console.cells(unknown, 1)).as(unknown).isEmpty();
+                assertThat(console.history(unknown)).as(unknown).isEmpty();
+            }
+        }
+    }
+}

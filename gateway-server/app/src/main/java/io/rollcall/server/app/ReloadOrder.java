@@ -1,0 +1,83 @@
+package io.rollcall.server.app;
+
+import io.rollcall.server.access.AccessPart;
+import io.rollcall.server.access.transport.CertificateReloader;
+import io.rollcall.server.admin.AdminPart;
+import io.rollcall.server.api.ApiPart;
+import io.rollcall.server.base.BasePart;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.logging.LogLevel;
+import io.rollcall.server.base.reload.FileWatch;
+import io.rollcall.server.base.reload.ReloadReports;
+import io.rollcall.server.base.reload.Reloadable;
+import io.rollcall.server.base.reload.Reloader;
+import io.rollcall.server.base.reload.RestartCheck;
+import io.rollcall.server.base.system.Problems;
+import io.rollcall.server.cluster.Cluster;
+import io.rollcall.server.cluster.ClusterPart;
+import io.rollcall.server.cluster.pki.CertificateRenewal;
+import io.rollcall.server.cluster.pki.OwnCertificates;
+import io.rollcall.server.tenant.TenantPart;
+import io.rollcall.server.tenant.deletion.DeletionService;
+import io.rollcall.server.tenant.enroll.Enrollment;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lists the features that apply a changed configuration or credential file, in the order in which they do so. */
+final class ReloadOrder {
+    private final BasePart base;
+    private final OwnCertificates ownCertificates;
+    private final FileWatch certificateFiles;
+
+    /** Must be created before any port reads the server certificate, so that no change to its files is missed. */
+    ReloadOrder(BasePart base, OwnCertificates ownCertificates) {
+        this.base = base;
+        this.ownCertificates = ownCertificates;
+        this.certificateFiles = FileWatch.loaded(CertificateReloader.files(base.config()));
+    }
+
+    Reloader reloader(
+            AccessPart access,
+            ClusterPart gateways,
+            TenantPart tenants,
+            DeletionService deletion,
+            ApiPart api,
+            AdminPart admin) {
+        ReloadReports reports = gateways.reports();
+        List<Reloadable> features = new ArrayList<>(List.of(
+                // This check comes first, so that a refusal changes nothing.
+                new RestartCheck(
+                        base.config(), (changed, problems) -> checkStart(changed, gateways.cluster(), problems)),
+                changed -> LogLevel.set(changed.get(Setting.LOG_LEVEL)),
+                tenants,
+                new CertificateRenewal(ownCertificates, reports),
+                new CertificateReloader(base.config(), certificateFiles, installer(api, admin), reports),
+                tenants.enrollment(),
+                deletion,
+                access.reloader(),
+                admin,
+                api.fileExpiry,
+                gateways.cluster()));
+        features.addAll(gateways.forwarding().reloadables());
+        return new Reloader(base.config(), reports, features);
+    }
+
+    private void checkStart(GatewayConfig changed, Cluster cluster, Problems problems) {
+        OwnCertificates.check(changed, base.clock(), problems);
+        Enrollment.checkCredentials(changed, problems);
+        AdminPart.checkCredentials(changed, problems);
+        Cluster.checkCredentials(changed, base.clock(), problems);
+        problems.check(() -> cluster.checkAddress(changed));
+    }
+
+    /** The node port has the strictest checks, so it validates the files before any port switches to them. */
+    private static CertificateReloader.CertificateInstaller installer(ApiPart api, AdminPart admin) {
+        return (certificate, key) -> {
+            Runnable applyToNodePort = api.nodePort.endpoint().prepareCertificate(certificate, key);
+            admin.console().reloadCertificate(certificate, key);
+            api.enrollPort.reloadCertificate(certificate, key);
+            applyToNodePort.run();
+        };
+    }
+}

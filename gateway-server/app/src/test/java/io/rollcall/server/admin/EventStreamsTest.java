@@ -1,0 +1,271 @@
+package io.rollcall.server.admin;
+
+import static io.rollcall.server.admin.Waiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rollcall.server.admin.live.LiveTimings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests the server-sent events that make open console pages refresh. Checks which event streams receive each event, and
+ * when.
+ */
+class EventStreamsTest {
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void change_isSentOnlyToStreamsThatFollowItsNamespace() throws Exception {
+        try (GatewayFixture fixture = console(GatewayFixture.changesOnlyTimings(200))) {
+            addNode(fixture, "alpha", 1);
+            addNode(fixture, "beta", 6);
+            Browser browser = fixture.signedIn();
+            try (Browser.Stream all = browser.events("/api/v1/events");
+                    Browser.Stream alpha = browser.events("/api/v1/namespaces/alpha/events");
+                    Browser.Stream beta = browser.events("/api/v1/namespaces/beta/events")) {
+                assertThat(all.header("Content-Type")).startsWith("text/event-stream");
+                await().until(() -> receivedHello(all) && receivedHello(alpha) && receivedHello(beta));
+                // receivedHello() waits only for the "event:" line, so also wait for the "data:" line that follows.
+                await().untilAsserted(() -> assertThat(alpha.lines()).contains("data: {\"revision\":1}"));
+                await().untilAsserted(() -> assertThat(all.lines()).contains("data: {\"revision\":2}"));
+
+                fixture.join("alpha", TestNode.node(2));
+                await().until(() -> receivedChange(alpha, "alpha", 2) && receivedChange(all, "alpha", 3));
+                fixture.join("beta", TestNode.node(7));
+                await().until(() -> receivedChange(beta, "beta", 2) && receivedChange(all, "beta", 4));
+                assertThat(alpha.lines()).noneMatch(line -> line.contains("beta"));
+                assertThat(beta.lines()).noneMatch(line -> line.contains("alpha"));
+            }
+        }
+    }
+
+    /**
+     * Verifies that the cost of reporting a change to one namespace does not depend on how many other namespaces exist.
+     * Event streams that subscribe to the same namespaces form a group, and each group reads only the summary of the
+     * changed namespace.
+     */
+    @Test
+    void change_isReadOncePerStreamGroup() throws Exception {
+        try (GatewayFixture fixture = console(GatewayFixture.changesOnlyTimings(200))) {
+            addNode(fixture, "beta", 1);
+            addNode(fixture, "alpha", 1);
+            Browser browser = fixture.signedIn();
+            try (Browser.Stream all = browser.events("/api/v1/events");
+                    Browser.Stream secondAll = browser.events("/api/v1/events");
+                    Browser.Stream alpha = browser.events("/api/v1/namespaces/alpha/events");
+                    Browser.Stream secondAlpha = browser.events("/api/v1/namespaces/alpha/events");
+                    Browser.Stream unrelated = browser.events("/api/v1/namespaces/beta/events")) {
+                await().until(() -> List.of(all, secondAll, alpha, secondAlpha, unrelated).stream()
+                        .allMatch(EventStreamsTest::receivedHello));
+                AtomicInteger summaries = new AtomicInteger();
+                fixture.gateway.onSummary(summaries::incrementAndGet);
+                fixture.join("alpha", TestNode.node(2));
+                await().until(() -> receivedChange(all, "alpha", 3) && receivedChange(secondAll, "alpha", 3));
+                await().until(() -> receivedChange(alpha, "alpha", 2) && receivedChange(secondAlpha, "alpha", 2));
+                assertThat(summaries).hasValue(2);
+            }
+        }
+    }
+
+    /**
+     * Verifies that after sending a change event to a stream, the console waits a minimum interval before it sends the
+     * next one.
+     */
+    @Test
+    void constantChanges_produceOneEventPerInterval() throws Exception {
+        try (GatewayFixture fixture = console(withMinInterval(Duration.ofHours(1)))) {
+            addNode(fixture, "alpha", 1);
+            addNode(fixture, "beta", 6);
+            Browser browser = fixture.signedIn();
+            fixture.awaitAnnounced(browser, "gamma");
+            try (Browser.Stream alpha = browser.events("/api/v1/namespaces/alpha/events");
+                    Browser.Stream beta = browser.events("/api/v1/namespaces/beta/events")) {
+                await().until(() -> receivedHello(alpha) && receivedHello(beta));
+                fixture.join("alpha", TestNode.node(2));
+                await().until(() -> receivedChange(alpha, "alpha", 2));
+                fixture.join("alpha", TestNode.node(3));
+                fixture.join("beta", TestNode.node(7));
+                await().until(() -> receivedChange(beta, "beta", 2));
+                assertThat(alpha.lines()).filteredOn("event: changed"::equals).hasSize(1);
+            }
+        }
+    }
+
+    /**
+     * The console sends change events no more often than a minimum interval. Verifies that a change that occurs during
+     * this interval is reported when the interval ends.
+     */
+    @Test
+    void lastOfManyChanges_isSentAfterTheInterval() throws Exception {
+        try (GatewayFixture fixture = console(withMinInterval(Duration.ofSeconds(1)))) {
+            addNode(fixture, "alpha", 1);
+            try (Browser.Stream alpha = fixture.signedIn().events("/api/v1/namespaces/alpha/events")) {
+                await().until(() -> receivedHello(alpha));
+                fixture.join("alpha", TestNode.node(2));
+                await().until(() -> receivedChange(alpha, "alpha", 2));
+                for (int id = 3; id <= 10; id++) {
+                    fixture.join("alpha", TestNode.node(id));
+                }
+                await().until(() -> receivedChange(alpha, "alpha", 10));
+            }
+        }
+    }
+
+    private static LiveTimings withMinInterval(Duration interval) {
+        return new LiveTimings(200, Duration.ofMillis(20), interval, Duration.ofHours(1), Duration.ofHours(1));
+    }
+
+    /**
+     * Verifies that a change event is not lost if the backend fails to return the namespace's summary. The console must
+     * retry and then send the event.
+     */
+    @Test
+    void changeThatCannotBeRead_isSentOnALaterTick() throws Exception {
+        try (GatewayFixture fixture = console(GatewayFixture.changesOnlyTimings(200))) {
+            addNode(fixture, "alpha", 1);
+            try (Browser.Stream alpha = fixture.signedIn().events("/api/v1/namespaces/alpha/events")) {
+                await().until(() -> receivedHello(alpha));
+                fixture.gateway.failSummaries(2);
+                fixture.join("alpha", TestNode.node(2));
+                await().until(() -> receivedChange(alpha, "alpha", 2));
+            }
+        }
+    }
+
+    @Test
+    void fragmentFetchedAfterAnEvent_containsTheChange() throws Exception {
+        try (GatewayFixture fixture = console(GatewayFixture.changesOnlyTimings(200))) {
+            addNode(fixture, "alpha", 1);
+            Browser browser = fixture.signedIn();
+            try (Browser.Stream stream = browser.events("/api/v1/namespaces/alpha/events")) {
+                await().until(() -> receivedHello(stream));
+                for (int id = 2; id <= 20; id++) {
+                    int revision = id;
+                    browser.get("/namespaces/alpha", "HX-Request", "true");
+                    fixture.join("alpha", TestNode.node(id));
+                    await().until(() -> receivedChange(stream, "alpha", revision));
+                    assertThat(browser.get("/namespaces/alpha", "HX-Request", "true")
+                                    .body())
+                            .contains("data-node-id=\"" + id + "\"", "data-revision=\"" + revision + "\"");
+                }
+            }
+        }
+    }
+
+    @Test
+    void ageEvents_requireNodes_butPingsAreAlwaysSent() throws Exception {
+        try (GatewayFixture fixture = console(GatewayFixture.fastTimings())) {
+            Browser browser = fixture.signedIn();
+            try (Browser.Stream stream = browser.events("/api/v1/events")) {
+                await().until(() -> stream.lines().contains(":"));
+                assertThat(stream.lines()).doesNotContain("event: age");
+                fixture.register("alpha", 1, List.of(TestNode.leader(1)));
+                await().until(() -> stream.lines().contains("event: age"));
+            }
+        }
+    }
+
+    @Test
+    void streamsOverTheLimit_get503_untilOneCloses() throws Exception {
+        try (GatewayFixture fixture = console(
+                new LiveTimings(3, Duration.ofMillis(20), Duration.ZERO, Duration.ofHours(1), Duration.ofMillis(50)))) {
+            Browser browser = fixture.signedIn();
+            List<Browser.Stream> streams = new ArrayList<>();
+            for (int stream = 0; stream < 3; stream++) {
+                streams.add(browser.events("/api/v1/events"));
+            }
+            try (Browser.Stream refused = browser.events("/api/v1/events")) {
+                assertThat(refused.status()).isEqualTo(503);
+                assertThat(refused.header("Retry-After")).isEqualTo("10");
+            }
+            streams.get(0).close();
+            await().untilAsserted(() -> {
+                Browser.Stream again = browser.events("/api/v1/events");
+                streams.add(again);
+                assertThat(again.status()).isEqualTo(200);
+            });
+            for (Browser.Stream stream : streams) {
+                stream.close();
+            }
+        }
+    }
+
+    @Test
+    void expiredSession_closesItsStreams() throws Exception {
+        try (GatewayFixture fixture = console(GatewayFixture.changesOnlyTimings(200))) {
+            Browser browser = fixture.signedIn();
+            try (Browser.Stream stream = browser.events("/api/v1/events")) {
+                await().until(() -> receivedHello(stream));
+                fixture.advanceTime(Duration.ofMinutes(31));
+                await().until(stream::isClosed);
+            }
+            assertThat(browser.events("/api/v1/events").status()).isEqualTo(401);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void browsersThatDoNotRead_neverBlockTheWriter() throws Exception {
+        try (GatewayFixture fixture = console(GatewayFixture.changesOnlyTimings(200))) {
+            addNode(fixture, "alpha", 1);
+            Browser browser = fixture.signedIn();
+            try (Browser.Stream reader = browser.events("/api/v1/events")) {
+                await().until(() -> receivedHello(reader));
+                for (int stream = 0; stream < 20; stream++) {
+                    browser.openAndNeverRead("/api/v1/events");
+                }
+                for (int change = 0; change < 2_000; change++) {
+                    fixture.join("alpha", TestNode.node(1));
+                }
+                await().until(() -> receivedChange(reader, "alpha", 2_001));
+            }
+        }
+    }
+
+    @Test
+    void close_closesStreams() throws Exception {
+        GatewayFixture fixture = console(GatewayFixture.changesOnlyTimings(200));
+        try (Browser.Stream stream = fixture.signedIn().events("/api/v1/events")) {
+            await().until(() -> receivedHello(stream));
+            fixture.close();
+            await().until(stream::isClosed);
+
+            fixture.close();
+        }
+    }
+
+    private GatewayFixture console(LiveTimings timings) throws IOException, GeneralSecurityException {
+        return new GatewayFixture(
+                directory,
+                timings,
+                GatewayFixture.withAdministrator(new FakeRecordStore()),
+                new TestClock(),
+                List.of("alpha", "beta", "gamma"),
+                Map.of());
+    }
+
+    private static void addNode(GatewayFixture fixture, String namespace, int node) {
+        fixture.join(namespace, TestNode.node(node));
+    }
+
+    private static boolean receivedHello(Browser.Stream stream) {
+        return stream.lines().contains("event: hello");
+    }
+
+    private static boolean receivedChange(Browser.Stream stream, String namespace, long revision) {
+        return stream.lines().stream()
+                .anyMatch(line ->
+                        line.contains("\"" + namespace + "\"") && line.contains("\"revision\":" + revision + "}"));
+    }
+}

@@ -1,0 +1,514 @@
+package io.rollcall.server.admin;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Lists;
+import com.password4j.Argon2Function;
+import com.password4j.Password;
+import com.password4j.types.Argon2;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
+import io.rollcall.devcerts.DevCerts;
+import io.rollcall.devcerts.DevCredentials;
+import io.rollcall.devcerts.DevNamespace;
+import io.rollcall.devcerts.NodeRange;
+import io.rollcall.issuer.Credential;
+import io.rollcall.server.admin.accounts.Account;
+import io.rollcall.server.admin.live.LiveTimings;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.app.TestGateway;
+import io.rollcall.server.base.alarm.Alarm;
+import io.rollcall.server.base.config.ConfigReader;
+import io.rollcall.server.base.config.TestSettings;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.ApplyLeaseVerdicts;
+import io.rollcall.server.registry.BootstrapPolicy;
+import io.rollcall.server.registry.LeaseVerdict;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.RegisterNode;
+import io.rollcall.server.registry.Registrations;
+import io.rollcall.server.registry.ReportLeader;
+import io.rollcall.server.store.audit.ConsoleRecords;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.records.StoredRecords;
+import io.rollcall.server.testing.SharedEtcd;
+import io.rollcall.server.testing.TestNodePort;
+import io.rollcall.server.testing.TestTicker;
+import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.RegisterNodeRequest;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Runs a gateway with the memory store for a test of its console. The test can advance the console's clocks. */
+public final class GatewayFixture implements AutoCloseable {
+    private static final String PASSWORD = "the password of admin";
+    private static final Pattern SECRET = Pattern.compile("data-testid=\"secret\">([^<]+)<");
+    private static final Map<List<String>, DevCerts> CONFIGURATIONS = new HashMap<>();
+
+    public final TestGateway gateway;
+    public final AdminConsole console;
+    public final Certificates certificates;
+    public final Path data;
+    final ConsoleRecords audit;
+    final FakeRecordStore store;
+    private final TestTicker ticker = new TestTicker();
+    private final TestClock clock;
+    private final DevCerts certs;
+    private final List<ManagedChannel> channels = new ArrayList<>();
+    private long incarnation;
+
+    /** Starts a gateway with the namespaces alpha and beta, whose administrator has already chosen a password. */
+    public GatewayFixture(Path directory, LiveTimings timings) throws IOException, GeneralSecurityException {
+        this(directory, timings, withAdministrator(new FakeRecordStore()), new TestClock());
+    }
+
+    GatewayFixture(Path directory, LiveTimings timings, FakeRecordStore store, TestClock clock)
+            throws IOException, GeneralSecurityException {
+        this(directory, timings, store, clock, List.of("alpha", "beta"), Map.of());
+    }
+
+    /**
+     * @param namespaces the namespaces of the configuration file
+     * @param options additional settings by name
+     */
+    GatewayFixture(
+            Path directory,
+            LiveTimings timings,
+            FakeRecordStore store,
+            TestClock clock,
+            List<String> namespaces,
+            Map<String, String> options)
+            throws IOException, GeneralSecurityException {
+        this.clock = clock;
+        this.store = store;
+        certificates = Certificates.writeTo(directory, "EC");
+        data = directory.resolve("data");
+        Map<String, String> settings = new HashMap<>(Map.of("store", "memory", "port", "0", "console-port", "0"));
+        settings.put("data-dir", data.toString());
+        settings.put("tls-certificate", certificates.chain().toString());
+        settings.put("tls-key", certificates.key().toString());
+        settings.put("heartbeat-interval", "5s");
+        settings.put("node-timeout", "15s");
+        settings.put("suspect-after", "10s");
+        settings.putAll(options);
+        certs = configuration(namespaces);
+        gateway = new TestGateway(
+                ConfigReader.read(certs.configuration(), settings),
+                store,
+                new AdminConsole.Timing(timings, ticker, clock));
+        console = gateway.console;
+        audit = new ConsoleRecords(gateway.audit, data);
+    }
+
+    /** Tests with the same namespaces share a configuration, because issuing its credentials is expensive. */
+    private static synchronized DevCerts configuration(List<String> namespaces) throws IOException {
+        if (!CONFIGURATIONS.containsKey(namespaces)) {
+            DevCerts certs = DevCerts.in(Files.createTempDirectory("console-test"));
+            certs.issue(
+                    namespaces.stream().map(name -> NodeRange.of(name, 1, 1)).toList());
+            try (var files = Files.walk(certs.dir())) {
+                files.forEach(file -> file.toFile().deleteOnExit());
+            }
+            CONFIGURATIONS.put(namespaces, certs);
+        }
+        return CONFIGURATIONS.get(namespaces);
+    }
+
+    /** Registers the nodes with new incarnations. A leader then reports that it has won the given term. */
+    public void register(String name, long term, List<TestNode> nodes) {
+        NamespaceRegistry namespace = gateway.registry.of(new NamespaceName(name));
+        if (!namespace.isOwner()) {
+            Waiting.await().until(namespace::isOwner);
+        }
+        for (List<TestNode> batch : Lists.partition(nodes, 100)) {
+            incarnation++;
+            batch.stream()
+                    .map(node -> namespace.submit(new RegisterNode(
+                            NodeId.of(node.id()),
+                            node.details(),
+                            incarnation,
+                            0,
+                            Registrations.UNBOUNDED,
+                            gateway.clock.instant(),
+                            node.role(),
+                            BootstrapPolicy.ONCE,
+                            TestSettings.TIMING)))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            List<LeaseVerdict> expired = new ArrayList<>();
+            for (TestNode node : batch) {
+                NodeId id = NodeId.of(node.id());
+                if (node.isLeader()) {
+                    namespace
+                            .submit(new ReportLeader(id, incarnation, id, term, gateway.clock.instant(), false))
+                            .join();
+                } else if (node.hasFailed()) {
+                    expired.add(new LeaseVerdict(
+                            namespace.state().node(id).orElseThrow().session(), LeaseVerdict.Kind.EXPIRE));
+                }
+            }
+            namespace
+                    .submit(new ApplyLeaseVerdicts(expired, gateway.clock.instant()))
+                    .join();
+        }
+    }
+
+    /** Starts a gateway whose administrator has already chosen a password. */
+    public static GatewayFixture with(Path directory, List<String> namespaces, Map<String, String> options)
+            throws IOException, GeneralSecurityException {
+        return new GatewayFixture(
+                directory,
+                changesOnlyTimings(200),
+                withAdministrator(new FakeRecordStore()),
+                new TestClock(),
+                namespaces,
+                options);
+    }
+
+    /** Returns the settings of a new gateway cluster on a real etcd, in which no lease expires during a test. */
+    public static Map<String, String> clusterOptions() {
+        Map<String, String> options = new HashMap<>(Map.of("store", "etcd", "peer-port", "0", "node-timeout", "10m"));
+        options.put("etcd-endpoints", SharedEtcd.get().endpoints());
+        options.put("etcd-prefix", "/" + UUID.randomUUID() + "/");
+        options.put("suspect-after", "9m");
+        options.put("etcd-compact", "off");
+        return options;
+    }
+
+    /** Starts a member of a cluster whose only other member has stopped, and waits until it owns the namespaces. */
+    public static GatewayFixture survivor(Path directory, List<String> namespaces, Map<String, String> options)
+            throws IOException, GeneralSecurityException {
+        try (GatewayFixture first = with(Files.createTempDirectory(directory, "stopped"), namespaces, options)) {
+            first.gatewayId("running");
+        }
+        GatewayFixture second = with(Files.createTempDirectory(directory, "running"), namespaces, options);
+        Waiting.await()
+                .until(() -> namespaces.stream().map(NamespaceName::new).allMatch(second.gateway.registry::owns));
+        return second;
+    }
+
+    /** Waits until the console lists a gateway in the given state, and returns its id. */
+    public String gatewayId(String state) throws IOException {
+        Browser admin = signedIn();
+        return Waiting.await()
+                .until(
+                        () -> new ObjectMapper()
+                                .readTree(admin.get("/api/v1/gateways").body()).findParents("state").stream()
+                                        .filter(row -> row.get("state").asText().equals(state))
+                                        .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow()
+                .get("id")
+                .asText();
+    }
+
+    /** Returns the settings for sign-in through the provider, with {@code roles} as the value of oidc-roles. */
+    public static Map<String, String> oidcOptions(Path directory, FakeOidcProvider provider, String roles)
+            throws IOException {
+        Path secret = Files.writeString(directory.resolve("client-secret"), FakeOidcProvider.SECRET);
+        return Map.of(
+                "oidc-issuer",
+                provider.address().toString(),
+                "oidc-client-secret",
+                secret.toString(),
+                "oidc-scopes",
+                "profile,groups",
+                "oidc-roles",
+                roles);
+    }
+
+    /** Registers a node through the node port and leaves it connected. Returns its certificate's serial number. */
+    public String connect(String namespace, int id) throws IOException {
+        DevNamespace issuer = certs.namespace(namespace);
+        DevCredentials credentials = issuer.mint(issuer.nodeSpec(id));
+        call(id, credentials);
+        audit.records();
+        return credentials.credential().certificate().getSerialNumber().toString(16);
+    }
+
+    /** Lets a node call with an expired token. Returns its certificate's serial number. */
+    public String callWithExpiredToken(String namespace, int id) {
+        DevNamespace issuer = certs.namespace(namespace);
+        Credential credential = issuer.mint(issuer.nodeSpec(id)).credential();
+        String token = issuer.tokens()
+                .token(issuer.tokens()
+                        .specFor(credential.certificate())
+                        .issuedAt(Instant.now().minusSeconds(7_200))
+                        .expiresAt(Instant.now().minusSeconds(3_600)));
+        callRefused(id, new DevCredentials(credential, token), "TOKEN_EXPIRED");
+        return credential.certificate().getSerialNumber().toString(16);
+    }
+
+    /** Lets a node call with a certificate from a CA that the gateway does not know. */
+    public void callWithUntrustedCertificate(String namespace, int id) throws IOException {
+        callRefused(
+                id,
+                configuration(List.of("untrusted"))
+                        .namespace("untrusted")
+                        .mint(certs.namespace(namespace).nodeSpec(id)),
+                "CERTIFICATE_UNTRUSTED");
+    }
+
+    private void callRefused(int id, DevCredentials credentials, String reason) {
+        assertThatThrownBy(() -> call(id, credentials)).isInstanceOf(StatusRuntimeException.class);
+        Waiting.await().until(() -> audit.records().stream()
+                .anyMatch(record -> record.toString().contains(reason)));
+    }
+
+    private void call(int id, DevCredentials credentials) throws IOException {
+        Credential own = credentials.credential();
+        ManagedChannel channel = NettyChannelBuilder.forTarget(gateway.address())
+                .sslContext(GrpcSslContexts.forClient()
+                        .keyStoreType("JKS")
+                        .keyManager(own.key(), own.certificate())
+                        .trustManager(certificates.chain().toFile())
+                        .build())
+                .build();
+        channels.add(channel);
+        GatewayServiceGrpc.newBlockingStub(channel)
+                .withCallCredentials(TestNodePort.bearer(credentials.token()))
+                .registerNode(RegisterNodeRequest.newBuilder()
+                        .setNodeId(id)
+                        .setIpAddress("10.0.0." + id % 256)
+                        .setPort(50_051)
+                        .setIncarnation(++incarnation)
+                        .build());
+    }
+
+    /** Lets a registered node report the leader of a term. */
+    public void report(String namespace, int reporter, int leader, long term) {
+        NodeId id = NodeId.of(reporter);
+        gateway.report(
+                gateway.registry.of(new NamespaceName(namespace)),
+                new ReportLeader(
+                        id,
+                        state(namespace)
+                                .node(id)
+                                .orElseThrow()
+                                .session()
+                                .incarnation()
+                                .number(),
+                        NodeId.of(leader),
+                        term,
+                        gateway.clock.instant(),
+                        false));
+    }
+
+    /** Submits a form as the administrator, and requires that it is accepted. */
+    public void submit(String path, Map<String, String> form) throws IOException {
+        Browser admin = signedIn();
+        Map<String, String> fields = new HashMap<>(form);
+        fields.put("csrf", admin.csrf());
+        expect(303, admin.post(path, fields));
+    }
+
+    /** Returns the id of the newest event that matches a query such as {@code kind=refusal}. */
+    public String eventId(String query) throws IOException {
+        audit.records();
+        return new ObjectMapper()
+                .readTree(signedIn().get("/api/v1/audit?" + query).body())
+                .requiredAt("/events/0/id")
+                .asText();
+    }
+
+    /** Waits until the console has announced all earlier changes. Registers a node in {@code spare} to find out. */
+    void awaitAnnounced(Browser admin, String spare) throws IOException {
+        audit.records();
+        try (Browser.Stream stream = admin.events("/api/v1/namespaces/" + spare + "/events")) {
+            Waiting.await().until(() -> stream.lines().contains("event: hello"));
+            join(spare, TestNode.node(1));
+            String revision = ":" + state(spare).revision() + "}";
+            Waiting.await().until(() -> stream.lines().stream().anyMatch(line -> line.endsWith(revision)));
+        }
+    }
+
+    /** Makes the audit log unwritable until the result is closed, and lets the gateway notice that. */
+    public Closeable failAuditLog() throws IOException {
+        audit.setFailing(true);
+        signedIn();
+        assertThatThrownBy(audit::records).isInstanceOf(UncheckedIOException.class);
+        return () -> audit.setFailing(false);
+    }
+
+    public void join(String namespace, TestNode node) {
+        register(namespace, 1, List.of(node));
+    }
+
+    public NamespaceState state(String namespace) {
+        return gateway.registry.of(new NamespaceName(namespace)).state();
+    }
+
+    Map<String, String> records(Kind kind) {
+        return store.all(kind, (key, json) -> {});
+    }
+
+    /** Raises an alarm for the given namespaces, or for the gateway if none are given. */
+    public void raiseAlarm(String problem, String... namespaces) {
+        Alarm.AlarmType type = Alarm.AlarmType.CONFIGURATION;
+        if (namespaces.length == 0) {
+            gateway.alarms.raise(Alarm.Subject.of(type), problem, "its consequence", "its remedy");
+        }
+        for (String name : namespaces) {
+            gateway.alarms.raise(
+                    Alarm.Subject.of(type, new NamespaceName(name)), problem, "its consequence", "its remedy");
+        }
+    }
+
+    /** Stores an administrator account, so that the test can sign in with a known password. */
+    static FakeRecordStore withAdministrator(FakeRecordStore store) {
+        store.put(Kind.ACCOUNT, "admin", """
+                {"name":"admin","access":{"everywhere":"ADMINISTRATOR","namespaces":{}},
+                 "password":"%s","version":"1","edit_version":"1"}""".formatted(cheapHash(PASSWORD)));
+        return store;
+    }
+
+    static LiveTimings fastTimings() {
+        return new LiveTimings(
+                200, Duration.ofMillis(20), Duration.ZERO, Duration.ofMillis(200), Duration.ofMillis(100));
+    }
+
+    /**
+     * Returns timing settings under which a server-sent event stream receives events only when data changes. Periodic
+     * refresh events and pings are sent only once an hour, so they never occur during a test.
+     */
+    public static LiveTimings changesOnlyTimings(int maxStreams) {
+        return new LiveTimings(
+                maxStreams, Duration.ofMillis(20), Duration.ZERO, Duration.ofHours(1), Duration.ofHours(1));
+    }
+
+    public void advanceTime(Duration time) {
+        ticker.advance(time);
+        clock.advance(time);
+    }
+
+    /**
+     * Returns the administrator's password. This is the generated one-time password if the file
+     * {@code console-admin-password} exists, and the fixture's fixed password otherwise.
+     */
+    public String password() throws IOException {
+        Path passwordFile = data.resolve("console-admin-password");
+        return Files.exists(passwordFile) ? Files.readString(passwordFile).strip() : PASSWORD;
+    }
+
+    public Browser newBrowser() {
+        return new Browser(certificates, console.port());
+    }
+
+    public Browser signedIn() throws IOException {
+        Browser browser = newBrowser();
+        expect(303, browser.signIn(password()));
+        return browser;
+    }
+
+    /** Signs in as the administrator, and returns the value of the session cookie. */
+    public String newSession() throws IOException {
+        return signedIn().cookie();
+    }
+
+    /**
+     * Creates an account whose password is "the password of " followed by the user name, and returns a browser that is
+     * signed in to the account.
+     *
+     * @param namespaces the namespaces in which the role applies; pass none to grant the role in all namespaces
+     */
+    Browser signedIn(String user, String role, String... namespaces) throws IOException {
+        String password = "the password of " + user;
+        Role granted = Role.valueOf(role.toUpperCase(Locale.ROOT));
+        RoleBindings access = namespaces.length == 0
+                ? RoleBindings.everywhere(granted)
+                : RoleBindings.in(List.of(namespaces), granted);
+        new StoredRecords<>(store, Kind.ACCOUNT, Account.class)
+                .replace(user, null, new Account(user, access, cheapHash(password), "1", "1", null, null), List.of());
+        store.notifyListeners();
+        Browser browser = newBrowser();
+        expect(303, browser.signInAs(user, password));
+        return browser;
+    }
+
+    /**
+     * Hashes a password with minimal Argon2 cost parameters to keep tests fast. The console reads the parameters from
+     * the hash, so verifying the password is equally cheap.
+     */
+    private static String cheapHash(String password) {
+        return Password.hash(password)
+                .addRandomSalt(16)
+                .with(Argon2Function.getInstance(64, 1, 1, 32, Argon2.ID))
+                .getResult();
+    }
+
+    /** Creates an API token as the administrator, and returns its secret. */
+    public String createToken(String name, String role, String... namespaces) throws IOException {
+        return issue(signedIn(), "/tokens", Map.of("token", name, "days", "30"), role, namespaces);
+    }
+
+    /** Submits a form that creates an account or API token, and returns the secret shown on the resulting page. */
+    static String issue(Browser manager, String path, Map<String, String> form, String role, String... namespaces) {
+        Map<String, String> fields = new java.util.HashMap<>(form);
+        fields.put("csrf", manager.csrf());
+        fields.putAll(access(role, namespaces));
+        return secret(expect(200, manager.post(path, fields)));
+    }
+
+    /**
+     * Returns the form fields that grant {@code role} in the given namespaces, or in all namespaces if none are given.
+     * The account form and the API token form share these fields.
+     */
+    static Map<String, String> access(String role, String... namespaces) {
+        return Map.of(
+                "role",
+                role,
+                "scope",
+                namespaces.length == 0 ? "all" : "named",
+                "namespaces",
+                String.join(" ", List.of(namespaces)));
+    }
+
+    static String secret(HttpResponse<String> page) {
+        Matcher secret = SECRET.matcher(page.body());
+        if (!secret.find()) {
+            throw new AssertionError("no secret on " + page.body());
+        }
+        return secret.group(1);
+    }
+
+    private static HttpResponse<String> expect(int status, HttpResponse<String> response) {
+        if (response.statusCode() != status) {
+            throw new AssertionError(
+                    response.request().uri() + " returned " + response.statusCode() + " " + response.body());
+        }
+        return response;
+    }
+
+    @Override
+    public void close() {
+        channels.forEach(ManagedChannel::shutdownNow);
+        try {
+            gateway.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,413 @@
+package io.rollcall.server.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.server.admin.page.Formats;
+import io.rollcall.server.base.alarm.Alarm;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.Registrations;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests the pages that show nodes, events, security information and connection instructions. Also verifies that the
+ * JSON and CSV exports contain the same data as the pages.
+ */
+class NodePagesTest extends GatewayConsoleTest {
+    private static final Pattern ROW = Pattern.compile("<tr data-node-id=\"(\\d+)\"");
+    private Browser browser;
+
+    @BeforeEach
+    void signIn() throws IOException {
+        browser = fixture.signedIn();
+    }
+
+    @Test
+    @Tag("long")
+    void tenThousandNodes_arePaginatedFilteredAndSorted() throws IOException {
+        fixture.register("alpha", 7, nodes(10_000));
+
+        HttpResponse<String> first = browser.get("/namespaces/alpha");
+        assertThat(rows(first.body())).hasSize(100).startsWith(1, 2, 3);
+        assertThat(first.body()).contains("id=\"fleet-cells\"", "?page=2");
+
+        String failed = browser.get("/namespaces/alpha?state=failed&order=node&descending=true&page=2")
+                .body();
+        assertThat(rows(failed)).hasSize(100).startsWith(9_000, 8_990);
+
+        // The JSON and CSV exports are not paginated. They contain all matching nodes, in the requested order.
+        String filter = "?state=failed&text=zone%3Dnorth&descending=true";
+        JsonNode json = json("/api/v1/namespaces/alpha/nodes" + filter);
+        assertThat(json.get("matched").asInt()).isEqualTo(1_000);
+        assertThat(json.get("nodes")).hasSize(1_000);
+        assertThat(json.get("nodes").get(0).get("node_id").asInt()).isEqualTo(10_000);
+        HttpResponse<String> csv = browser.get("/api/v1/namespaces/alpha/nodes.csv" + filter);
+        assertThat(csv.headers().firstValue("Content-Disposition"))
+                .hasValue("attachment; filename=\"alpha-nodes.csv\"");
+        assertThat(csv.body().lines()).hasSize(1_001).element(1).asString().startsWith("10000,failed,");
+        assertThat(browser.get("/namespaces/alpha" + filter).body())
+                .contains("/api/v1/namespaces/alpha/nodes.csv" + filter.replace("&", "&amp;"));
+    }
+
+    @Test
+    @Tag("long")
+    void aRefreshAmongTenThousandNodes_isSmall() {
+        fixture.register("alpha", 7, nodes(10_000));
+        HttpResponse<String> refresh =
+                browser.get("/namespaces/alpha", "HX-Request", "true", "Accept-Encoding", "gzip");
+        assertThat(refresh.headers().firstValue("Content-Encoding")).hasValue("gzip");
+        assertThat(refresh.headers().firstValueAsLong("Content-Length").orElseThrow())
+                .isLessThan(20_000);
+    }
+
+    /** Verifies that signed-in users with the same roles share one cached rendering of a page. */
+    @Test
+    void refresh_isRenderedOnce_forViewersWithTheSameAccess() throws IOException {
+        fixture.register("alpha", 7, nodes(200));
+        Browser other = fixture.signedIn();
+        Browser limited = fixture.signedIn("anna", "viewer", "alpha");
+        fixture.awaitAnnounced(browser, "beta");
+        String first = fragment("/namespaces/alpha");
+        fixture.gateway.passSeconds(3); // A new rendering shows older heartbeats.
+        assertThat(other.get("/namespaces/alpha", "HX-Request", "true").body())
+                .isEqualTo(first)
+                .doesNotContain("3.0 s ago");
+        assertThat(limited.get("/namespaces/alpha", "HX-Request", "true").body())
+                .as("a viewer with different access gets a separate rendering")
+                .contains("3.0 s ago");
+    }
+
+    /**
+     * When a page refreshes, the browser uses the Shown-Parts header to list the page sections that are already on
+     * screen. Verifies that the response omits those sections. The test runs with and without gzip, because compressed
+     * responses are cached separately.
+     */
+    @Test
+    void refresh_returnsOnlyMissingParts_compressedOrNot() throws IOException {
+        fixture.register("alpha", 7, nodes(3));
+        fixture.awaitAnnounced(browser, "beta");
+        String full = fragment("/namespaces/alpha");
+        String shown = Pattern.compile("data-hash=\"([0-9a-f]+)\"")
+                .matcher(full.substring(0, full.indexOf("id=\"namespace-nodes\"")))
+                .results()
+                .map(part -> part.group(1))
+                .collect(Collectors.joining(" "));
+        String[] partialHeaders = {"HX-Request", "true", "Shown-Parts", shown};
+        String rest = browser.get("/namespaces/alpha", partialHeaders).body();
+        assertThat(rest).startsWith("<div id=\"namespace-nodes\"").isEqualTo(full.substring(full.indexOf(rest)));
+        assertThat(browser.getGzipped("/namespaces/alpha", "HX-Request", "true"))
+                .isEqualTo(full);
+        assertThat(browser.getGzipped("/namespaces/alpha", partialHeaders)).isEqualTo(rest);
+    }
+
+    @Test
+    void differentFilters_areCachedSeparately() {
+        fixture.register("alpha", 7, nodes(20));
+        assertThat(rows(fragment("/namespaces/alpha?state=failed"))).containsExactly(10, 20);
+        assertThat(rows(fragment("/namespaces/alpha?text=11"))).containsExactly(11);
+    }
+
+    @Test
+    void invalidParameters_areNamedInTheError() {
+        fixture.register("alpha", 7, nodes(3));
+        HttpResponse<String> state = browser.get("/api/v1/namespaces/alpha/nodes?state=dead");
+        assertThat(state.statusCode()).isEqualTo(400);
+        assertThat(state.body()).contains("state: dead (expected: active, suspected, failed)");
+        assertThat(browser.get("/namespaces/alpha?page=0").body()).contains("page: 0 (expected: 1..");
+        assertThat(browser.get("/events?kind=x").statusCode()).isEqualTo(400);
+    }
+
+    @Test
+    void lastHour_isCharted_andTheTimeBeforeStartupIsGray() {
+        fixture.register("alpha", 92, nodes(9));
+        fixture.register("alpha", 92, List.of(TestNode.leader(10)));
+        fixture.gateway.sample(1);
+        assertThat(browser.get("/namespaces/alpha").body())
+                .containsPattern("class=\"unrecorded\" width=\"[0-9.]+%\"")
+                .contains(
+                        "Node timeout: 15 s",
+                        "10 <span class=\"unit\">joined, 0 left",
+                        "Gray areas have no data. The gateway started at");
+        assertThat(browser.get("/namespaces/beta").body()).doesNotContain("Joins and leaves");
+    }
+
+    @Test
+    void conflictingLeaderClaims_appearInDiagramListNodePageAndJson() throws IOException {
+        String refusal = "term: 91 (expected: > 92; the current term was won by node 1)";
+        fixture.register("alpha", 1, List.of(TestNode.leader(1)));
+        for (int id = 2; id <= 5; id++) {
+            fixture.connect("alpha", id);
+        }
+        fixture.report("alpha", 2, 2, 90);
+        fixture.report("alpha", 1, 1, 92);
+        fixture.report("alpha", 3, 4, 91);
+        fixture.report("alpha", 5, 1, 92);
+        String page = browser.get("/namespaces/alpha").body();
+        assertThat(Pattern.compile("class=\"spoke (\\w+)\" x1")
+                        .matcher(page)
+                        .results()
+                        .map(line -> line.group(1)))
+                .containsExactly("differs", "refused", "unreported", "agrees");
+        assertThat(page)
+                .as("the ring draws the leader once and has one legend")
+                .containsOnlyOnce("<title>node 1, leader")
+                .containsOnlyOnce("class=\"legend");
+        assertThat(page)
+                .as("refused claims are listed first")
+                .containsSubsequence(
+                        "node 3</a> reported node 4, term 91", "refused: term: 91", "node 2</a> reported node 2");
+        assertThat(browser.get("/namespaces/alpha/nodes/3").body())
+                .contains(
+                        "node 4, term 91",
+                        "refused: term: 91 (expected: &gt; 92; the current term was won by node 1)",
+                        " s ago");
+        JsonNode claim = json("/api/v1/namespaces/alpha/nodes/3").get("leader_claim");
+        assertThat(claim.get("leader_id").asInt()).isEqualTo(4);
+        assertThat(claim.get("refusal").asText()).isEqualTo(refusal);
+        assertThat(claim.get("matches_registry").asBoolean()).isFalse();
+        assertThat(json("/api/v1/namespaces/alpha/nodes/4").get("leader_claim").isNull())
+                .isTrue();
+    }
+
+    @Test
+    void eventLists_nameEveryChangeOfAnEvent() throws Exception {
+        fixture.connect("alpha", 11);
+        for (String path : List.of(
+                "/events",
+                "/events/" + fixture.eventId("namespace=alpha&kind=change"),
+                "/events?text=and+became",
+                "/namespaces/alpha",
+                "/namespaces/alpha/nodes/11")) {
+            assertThat(browser.get(path).body())
+                    .as(path)
+                    .contains("Node 11 registered, was chosen as the bootstrap node for epoch 1 and became the leader")
+                    .doesNotContain("and 1 more");
+        }
+    }
+
+    @Test
+    void everyAge_endsWithAgo() throws Exception {
+        fixture.connect("alpha", 11);
+        fixture.report("alpha", 11, 11, 6);
+        fixture.raiseAlarm("a problem", "alpha");
+        fixture.callWithExpiredToken("alpha", 17);
+        Pattern age = Pattern.compile("(?:<time [^>]*>|</span> <span class=\"muted\">)([\\d.]+ (?:s|min|h)\\b[^<]*)</");
+        for (String path : List.of("/", "/namespaces/alpha", "/namespaces/alpha/nodes/11", "/security")) {
+            assertThat(age.matcher(browser.get(path).body()).results().map(found -> found.group(1)))
+                    .as(path)
+                    .isNotEmpty()
+                    .allMatch(text -> text.endsWith(" ago"));
+        }
+        assertThat(Formats.ago(Instant.EPOCH, Instant.ofEpochMilli(18_900))).isEqualTo("18 s ago");
+        assertThat(Formats.ago(Instant.EPOCH, Instant.ofEpochMilli(6_200))).isEqualTo("6 s ago");
+        assertThat(Formats.ago(Instant.ofEpochMilli(300), Instant.EPOCH)).isEqualTo("0 s ago");
+    }
+
+    /**
+     * An incarnation is the ID of one run of a node's process. Clients and the CLI print the incarnation as an unsigned
+     * number, so the console must not show a negative number.
+     */
+    @Test
+    void incarnations_areUnsigned() throws IOException {
+        Registrations.register(fixture.gateway.registry.of(new NamespaceName("alpha")), 1, -7);
+        assertThat(browser.get("/namespaces/alpha/nodes/1").body()).contains("<code>18446744073709551609</code>");
+        assertThat(json("/api/v1/namespaces/alpha/nodes/1").get("incarnation").asText())
+                .isEqualTo("18446744073709551609");
+    }
+
+    @Test
+    void aFailedNode_keepsItsPage_withTheLastRefusal() throws IOException {
+        fixture.register("alpha", 7, List.of(TestNode.failed(17)));
+        fixture.callWithExpiredToken("alpha", 17);
+        String page = browser.get("/namespaces/alpha/nodes/17").body();
+        assertThat(page).contains("so its lease expired", "10.0.0.17:50051", "TOKEN_EXPIRED", "token: expired");
+        assertThat(json("/api/v1/namespaces/alpha/nodes/17").get("status").asText())
+                .isEqualTo("failed");
+    }
+
+    @Test
+    void refusedNode_hasAPageWithTheReason_butUnknownNodeHasNone() {
+        fixture.register("alpha", 7, nodes(3));
+
+        fixture.callWithExpiredToken("alpha", 9);
+        assertThat(browser.get("/namespaces/alpha/nodes/9").body())
+                .contains("This node is not registered", "token: expired");
+        assertThat(browser.get("/namespaces/alpha/nodes/10").statusCode()).isEqualTo(404);
+        assertThat(browser.get("/namespaces/alpha/nodes/x").statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void events_canBeFiltered_andEachHasItsOwnUrl() throws IOException {
+        fixture.register("alpha", 7, nodes(3));
+        fixture.callWithExpiredToken("alpha", 17);
+        fixture.callWithUntrustedCertificate("alpha", 99);
+        fixture.join("alpha", TestNode.failed(17));
+        String refusal = fixture.eventId("namespace=alpha&kind=refusal");
+        String untrusted = fixture.eventId("kind=refusal");
+        String change = fixture.eventId("kind=change");
+        assertThat(browser.get("/events?namespace=alpha&kind=refusal").body())
+                .contains("data-event=\"" + refusal + "\"", "TOKEN_EXPIRED")
+                .doesNotContain("data-event=\"" + untrusted + "\"", "data-event=\"" + change + "\"");
+        assertThat(browser.get("/events/" + untrusted).body()).contains("CERTIFICATE_UNTRUSTED", "127.0.0.1:");
+        assertThat(browser.get("/events/gateway-500").statusCode()).isEqualTo(404);
+        JsonNode json = json("/api/v1/audit?text=lease&size=1").get("events");
+        assertThat(json).hasSize(1);
+        assertThat(json.get(0).get("node").asInt()).isEqualTo(17);
+        assertThat(browser.get("/events?size=2").body()).contains("before=");
+
+        assertThat(browser.get("/events").body())
+                .contains("latest checkpoint", "--head " + fixture.gateway.audit.head());
+        assertThat(json("/api/v1/audit").get("audit_head").asText()).isEqualTo(fixture.gateway.audit.head());
+        assertThat(fixture.signedIn("anna", "operator", "alpha").get("/events").body())
+                .as("the line count would reveal the activity of other tenants")
+                .doesNotContain(fixture.gateway.audit.head(), "verified");
+    }
+
+    @Test
+    void securityPage_showsExpiriesReloadsAndRefusals() throws IOException {
+        fixture.callWithExpiredToken("alpha", 17);
+        fixture.callWithUntrustedCertificate("alpha", 99);
+        fixture.gateway
+                .audit
+                .reloads()
+                .refused(Alarm.Subject.of(Alarm.AlarmType.CONFIGURATION), "the key does not belong to the certificate");
+        fixture.audit.records();
+        assertThat(browser.get("/security").body())
+                .containsSubsequence("CN=localhost", "alpha")
+                .containsSubsequence("data-reason=\"CERTIFICATE_UNTRUSTED\"", "127.0.0.1")
+                .contains("cannot use the new configuration", "does not belong to the certificate");
+        assertThat(json("/api/v1/security").get("credentials")).hasSize(3);
+    }
+
+    @Test
+    void connectPage_showsEachStep_andTheReasonForAFailure() throws IOException {
+        fixture.register("alpha", 7, nodes(3));
+        fixture.gateway.stopWallClock();
+        String path = "/connect?namespace=alpha&node=9";
+        assertThat(states(path)).containsExactly("waiting", "waiting", "waiting", "waiting", "waiting");
+
+        fixture.callWithExpiredToken("alpha", 9);
+        assertThat(states(path)).containsExactly("done", "done", "failed", "waiting", "waiting");
+        JsonNode joining = json("/api/v1/namespaces/alpha/nodes/9/joining");
+        assertThat(joining.get("connected").asBoolean()).isFalse();
+        assertThat(joining.get("steps").get(2).get("state").asText()).isEqualTo("failed");
+        assertThat(joining.get("steps").get(2).get("refusal").get("reason").asText())
+                .isEqualTo("TOKEN_EXPIRED");
+
+        fixture.connect("alpha", 9);
+        assertThat(states(path)).containsExactly("done", "done", "done", "done", "waiting");
+        assertThat(browser.get("/connect?namespace=nobody").statusCode()).isEqualTo(404);
+        assertThat(browser.get("/api/v1/namespaces/nobody/nodes/9/joining").statusCode())
+                .isEqualTo(404);
+    }
+
+    @Test
+    void securityPage_showsATenantItsOwnRefusals() throws IOException {
+        fixture.callWithExpiredToken("alpha", 17);
+        fixture.callWithUntrustedCertificate("alpha", 99);
+        assertThat(fixture.signedIn("anna", "viewer", "alpha").get("/security").body())
+                .contains("TOKEN_EXPIRED")
+                .doesNotContain("No refusals", "CERTIFICATE_UNTRUSTED");
+    }
+
+    @Test
+    void removingANode_requiresAReason_andIsAuditedFirst() {
+        fixture.register("alpha", 7, nodes(3));
+        String path = "/namespaces/alpha/nodes/2/remove";
+        assertThat(browser.get(path).body()).contains("other nodes no longer see it");
+        assertThat(act(path, " ").statusCode()).isEqualTo(422);
+        fixture.audit.setFailing(true);
+        assertThat(act(path, "broken disk").statusCode()).isEqualTo(503);
+        fixture.audit.setFailing(false);
+        assertThat(fixture.state("alpha").node(NodeId.of(2))).isPresent();
+
+        assertThat(act(path, "broken disk").headers().firstValue("Location")).hasValue("/namespaces/alpha");
+        assertThat(fixture.state("alpha").node(NodeId.of(2))).isEmpty();
+        assertThat(fixture.audit.entries()).last().asString().endsWith("node 2 of alpha: broken disk");
+    }
+
+    @Test
+    void aReasonWithControlCharacters_isRefused() {
+        fixture.register("alpha", 7, nodes(3));
+        String path = "/namespaces/alpha/nodes/2/remove";
+        for (int control : new int[] {0x1B, '\n', 0x7F, 0x9B, 0x2028, 0x202E, 0x2066}) {
+            HttpResponse<String> refused = act(path, "a" + Character.toString(control) + "b");
+            assertThat(refused.statusCode()).as("U+%04X", control).isEqualTo(422);
+            assertThat(refused.body()).contains("Remove the control characters");
+        }
+        assertThat(act(path, "défaut 故障 \u0645\u06CC\u200C\u0631").statusCode()).isEqualTo(303);
+    }
+
+    @Test
+    void refusedReset_showsTheReason() {
+        fixture.join("alpha", TestNode.leader(1));
+        HttpResponse<String> refused = act("/namespaces/alpha/reset", "moved");
+        assertThat(refused.statusCode()).isEqualTo(409);
+        assertThat(refused.body()).contains("Nothing was changed: 1 node is still running.", "value=\"moved\"");
+        Map<String, String> forced = Map.of("csrf", browser.csrf(), "reason", "moved", "confirmed", "yes");
+        assertThat(browser.post("/namespaces/alpha/reset", forced).statusCode()).isEqualTo(303);
+        assertThat(fixture.state("alpha").bootstrap().epoch()).isEqualTo(2);
+    }
+
+    private HttpResponse<String> act(String path, String reason) {
+        return browser.post(path, Map.of("csrf", browser.csrf(), "reason", reason));
+    }
+
+    private List<String> states(String path) {
+        return Pattern.compile("<li data-state=\"(\\w+)\"")
+                .matcher(browser.get(path).body())
+                .results()
+                .map(found -> found.group(1))
+                .toList();
+    }
+
+    /** Returns the given number of nodes, of which every tenth has failed. */
+    private static List<TestNode> nodes(int count) {
+        List<TestNode> nodes = new ArrayList<>();
+        for (int id = 1; id <= count; id++) {
+            nodes.add(id % 10 == 0 ? TestNode.failed(id) : TestNode.node(id));
+        }
+        return nodes;
+    }
+
+    private static List<Integer> rows(String page) {
+        return ROW.matcher(page)
+                .results()
+                .map(MatchResult::group)
+                .map(row -> Integer.valueOf(row.replaceAll("\\D", "")))
+                .toList();
+    }
+
+    private String fragment(String path) {
+        return browser.get(path, "HX-Request", "true").body();
+    }
+
+    private JsonNode json(String path) throws IOException {
+        HttpResponse<String> response = browser.get(path);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return new ObjectMapper().readTree(response.body());
+    }
+
+    @Test
+    void theNamespacePage_leadsToTheFormThatClearsTheLeader() {
+        fixture.register("alpha", 3, List.of(TestNode.leader(1)));
+        assertThat(browser.get("/namespaces/alpha").body()).contains("/namespaces/alpha/clear-leader");
+        assertThat(act("/namespaces/alpha/clear-leader", "").statusCode()).isEqualTo(422);
+        assertThat(act("/namespaces/alpha/clear-leader", "wrong term").statusCode())
+                .isEqualTo(303);
+        assertThat(fixture.state("alpha").leaderNode()).isEmpty();
+    }
+}

@@ -1,0 +1,144 @@
+package io.rollcall.server.admin;
+
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.records.StoredRecords;
+import io.rollcall.server.tenant.state.Authority;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.JoinTokenOptions;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.MasterKey;
+import io.rollcall.server.tenant.state.NamespaceSettings;
+import io.rollcall.server.tenant.state.NodeIdRange;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/** Prepares managed namespaces. Writes tokens and identities to the store directly, so that they can have any age. */
+public record TestEnrollment(GatewayFixture fixture) {
+    /** Returns the settings that give a gateway a master key. */
+    public static Map<String, String> options(Path directory) throws IOException, GeneralSecurityException {
+        Path key = directory.resolve("master-key");
+        if (!Files.exists(key)) {
+            Files.writeString(key, MasterKey.generate(new SecureRandom()));
+        }
+        return Map.of(
+                "master-key",
+                key.toString(),
+                "enroll-port",
+                "0",
+                "public-addresses",
+                "localhost",
+                "tls-ca",
+                Certificates.writeTo(directory, "EC").chain().toString());
+    }
+
+    public void create(String name) throws IOException {
+        fixture.submit("/create-namespace", Map.of("name", name, "lifetime", "1h", "bootstrap_policy", "once"));
+    }
+
+    public void configure(String name, NamespaceSettings settings) {
+        put(Kind.MANAGED_NAMESPACE, name, namespace(name).withSettings(settings, Instant.now()));
+    }
+
+    /** Adds a second CA that started to sign a minute ago. */
+    public void startRotation(String name) throws IOException {
+        fixture.submit("/namespaces/" + name + "/rotate-ca", Map.of("reason", "routine"));
+        ManagedNamespace namespace = namespace(name);
+        Authority next = namespace.newest();
+        put(
+                Kind.MANAGED_NAMESPACE,
+                name,
+                namespace.withAuthorities(List.of(
+                        namespace.authorities().get(0),
+                        new Authority(
+                                next.generation(),
+                                next.certificate(),
+                                next.tokenKey(),
+                                next.encryptedKeys(),
+                                Instant.now().minusSeconds(60),
+                                null))));
+    }
+
+    public ManagedNamespace namespace(String name) {
+        return get(Kind.MANAGED_NAMESPACE, name, ManagedNamespace.class);
+    }
+
+    List<JoinTokenRecord> tokens() {
+        return fixture.records(Kind.JOIN_TOKEN).keySet().stream()
+                .map(key -> get(Kind.JOIN_TOKEN, key, JoinTokenRecord.class))
+                .toList();
+    }
+
+    /** Returns the stored namespaces, tokens and identities, for comparison with a later state. */
+    List<Map<String, String>> snapshot() {
+        return List.of(
+                fixture.records(Kind.MANAGED_NAMESPACE),
+                fixture.records(Kind.JOIN_TOKEN),
+                fixture.records(Kind.ENROLLED_IDENTITY));
+    }
+
+    /** Adds a token for the next free node ids, which expires an hour after it was created. */
+    public JoinTokenRecord addToken(String namespace, String id, int maxUses, Duration age) {
+        JoinTokenOptions options = new JoinTokenOptions(null, NodeIdRange.DEFAULT, maxUses, Duration.ofHours(1));
+        return put(new JoinTokenRecord(
+                namespace(namespace).ref(),
+                id,
+                "0".repeat(64),
+                options,
+                "admin",
+                Instant.now().minus(age),
+                0,
+                null,
+                null));
+    }
+
+    /** Uses a token to add an identity that has not renewed its certificate from the first CA. */
+    public EnrolledIdentity enroll(JoinTokenRecord token, String name, Duration age) {
+        IdentityName identity = IdentityName.parse(name);
+        Instant time = Instant.now().minus(age);
+        put(get(Kind.JOIN_TOKEN, token.namespace().key(token.id()), JoinTokenRecord.class)
+                .usedBy(identity));
+        return put(new EnrolledIdentity(
+                token.namespace(),
+                identity,
+                "%043x".formatted(name.hashCode()),
+                token.id(),
+                token.createdBy(),
+                null,
+                time,
+                time,
+                1,
+                null));
+    }
+
+    public JoinTokenRecord put(JoinTokenRecord token) {
+        return put(Kind.JOIN_TOKEN, token.namespace().key(token.id()), token);
+    }
+
+    public EnrolledIdentity put(EnrolledIdentity identity) {
+        return put(Kind.ENROLLED_IDENTITY, identity.namespace().key(identity.name()), identity);
+    }
+
+    private <T> T put(Kind kind, String key, T record) {
+        fixture.store.put(kind, key, StoredRecords.toJson(record));
+        fixture.store.notifyListeners();
+        return record;
+    }
+
+    private <T> T get(Kind kind, String key, Class<T> type) {
+        try {
+            return StoredRecords.fromJson(kind, fixture.store.get(kind, key), type);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.rollcall.server.app;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.admin.AdminConsole;
+import io.rollcall.server.admin.backend.NamespaceAttention;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.registry.Freshness;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.RegistryStore;
+import io.rollcall.server.registry.ReportLeader;
+import io.rollcall.server.store.audit.Audit;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.testing.FakeFreshness;
+import io.rollcall.server.testing.ForwardingStore;
+import io.rollcall.server.testing.TestTicker;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A gateway inside the test JVM. Its monotonic clock stands still, so that no lease expires by itself. */
+public final class TestGateway implements AutoCloseable {
+    private static final int WATCHDOG_SECONDS = 600;
+
+    public final TestTicker ticker = new TestTicker();
+    public final FakeFreshness freshness = new FakeFreshness();
+    public final Registry registry;
+    public final Audit audit;
+    public final Alarms alarms;
+    public final AdminConsole console;
+    public final Clock clock = ((InstantSource) this::now).withZone(ZoneOffset.UTC);
+    private final Gateway gateway;
+    private volatile Duration offset = Duration.ZERO;
+    private volatile Instant stoppedAt;
+    private volatile Runnable onSummary;
+
+    public TestGateway(GatewayConfig config, RecordStore records, AdminConsole.Timing timing) throws IOException {
+        // The members of a cluster need real time for their elections.
+        boolean isClustered = !config.get(Setting.ETCD_ENDPOINTS).isEmpty();
+        gateway = Gateway.start(
+                config,
+                new Dependencies(
+                        clock,
+                        isClustered ? Ticker.systemTicker() : ticker,
+                        isClustered ? store -> store : this::withFreshness,
+                        List.of(),
+                        WATCHDOG_SECONDS,
+                        unused -> records,
+                        timing));
+        registry = gateway.nodes.registry();
+        audit = gateway.gateways.cluster().audit();
+        alarms = gateway.base.alarms();
+        console = gateway.admin.console();
+        // The options of the test JVM raise an alarm at startup.
+        alarms.all().forEach(alarm -> alarms.clear(alarm.subject()));
+    }
+
+    private RegistryStore withFreshness(RegistryStore store) {
+        return new ForwardingStore(store) {
+            @Override
+            public Freshness freshness() {
+                return freshness;
+            }
+        };
+    }
+
+    /** Submits a leader report and records it as the reporter's claim, as the node API does. */
+    public void report(NamespaceRegistry namespace, ReportLeader report) {
+        gateway.nodes
+                .claims()
+                .recordReport(namespace, report, namespace.submit(report).join());
+    }
+
+    /** Adds samples of 100 heartbeats, a heartbeat age of 4.1 s and a latency of 1.7 ms to the history. */
+    public void sample(int count) {
+        for (int i = 0; i < count; i++) {
+            gateway.adminListeners.lastHour().sample(name -> 100, name -> 4_100, () -> 1_700);
+        }
+    }
+
+    private Instant now() {
+        Runnable hook = onSummary;
+        if (hook != null
+                && StackWalker.getInstance()
+                        .walk(frames -> frames.anyMatch(
+                                frame -> frame.getClassName().equals(NamespaceAttention.class.getName())))) {
+            hook.run();
+        }
+        return (stoppedAt == null ? Instant.now() : stoppedAt).plus(offset);
+    }
+
+    /** Runs {@code hook} whenever the console summarizes a namespace, for which it reads the clock once. */
+    public void onSummary(Runnable hook) {
+        onSummary = hook;
+    }
+
+    /** Makes the next {@code count} summaries of a namespace throw. */
+    public void failSummaries(int count) {
+        AtomicInteger remaining = new AtomicInteger(count);
+        onSummary(() -> {
+            if (remaining.getAndDecrement() > 0) {
+                throw new IllegalStateException("simulated failure");
+            }
+        });
+    }
+
+    public void stopWallClock() {
+        stoppedAt = Instant.now();
+    }
+
+    public void advanceWallClock(Duration time) {
+        offset = offset.plus(time);
+    }
+
+    public String address() {
+        return gateway.address();
+    }
+
+    /** Advances both clocks in steps, because the lease sweeper would take one long step for a pause. */
+    public void passSeconds(int seconds) {
+        for (int step = 0; step < 10 * seconds; step++) {
+            ticker.advance(Duration.ofMillis(100));
+            advanceWallClock(Duration.ofMillis(100));
+            gateway.nodes.sweeper().sweepNow().join();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        gateway.close();
+    }
+}

@@ -1,0 +1,94 @@
+package io.rollcall.server.access;
+
+import io.rollcall.server.access.auth.Authenticator;
+import io.rollcall.server.access.auth.ConnectionSweeper;
+import io.rollcall.server.access.auth.Connections;
+import io.rollcall.server.access.auth.IdentityListener;
+import io.rollcall.server.access.auth.LastRefusals;
+import io.rollcall.server.access.expiry.Lockout;
+import io.rollcall.server.access.expiry.NodeCredentialMonitor;
+import io.rollcall.server.access.limits.NamespaceQuotas;
+import io.rollcall.server.access.token.TokenCache;
+import io.rollcall.server.access.trust.ClientTrustManager;
+import io.rollcall.server.access.trust.TrustPolicies;
+import io.rollcall.server.access.trust.TrustPolicyLoader;
+import io.rollcall.server.access.trust.TrustPolicyReload;
+import io.rollcall.server.base.BasePart;
+import io.rollcall.server.base.reload.ReloadReports;
+import io.rollcall.server.base.reload.Reloadable;
+import io.rollcall.server.base.threads.SharedExecutors;
+import io.rollcall.server.registry.Freshness;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * The components that authenticate callers.
+ *
+ * @param policies the rules by which each namespace accepts certificates and tokens
+ * @param reloader replaces the policies when the configuration or a trust file changes
+ * @param trustManager validates client certificates during TLS handshakes
+ * @param authenticator verifies the credentials of connections and calls
+ */
+public record AccessPart(
+        TrustPolicies policies,
+        Reloadable reloader,
+        ClientTrustManager trustManager,
+        TokenCache tokens,
+        Connections connections,
+        Authenticator authenticator,
+        NodeCredentialMonitor nodeCredentials) {
+    /** Detecting that the gateway is behind uses most of the 5 s that I2 allows, so streams must close soon after. */
+    private static final Duration BEHIND_CHECK_INTERVAL = Duration.ofMillis(200);
+
+    /**
+     * Loads the trust policies, and starts to close the connections whose credentials expire or are revoked.
+     *
+     * @param listener receives new connections, accepted tokens and changed keys
+     * @param freshness reports whether this gateway may have missed a revocation
+     * @throws IllegalArgumentException if the trust files cannot be used; the message names the file
+     */
+    public static AccessPart start(
+            BasePart base,
+            TrustPolicies policies,
+            NamespaceQuotas quotas,
+            IdentityListener listener,
+            LastRefusals lastRefusals,
+            Consumer<Lockout> onLockout,
+            Freshness freshness,
+            ReloadReports reports) {
+        SharedExecutors threads = base.threads();
+        Clock clock = base.clock();
+        TrustPolicyLoader loader =
+                new TrustPolicyLoader(policies, clock, reports.alarms(), listener, threads.timers, threads.fetchers);
+        Reloadable reloader = TrustPolicyReload.begin(base.config().identity(), loader, policies, reports, clock);
+        ClientTrustManager trust = new ClientTrustManager(policies, clock);
+        TokenCache tokens = new TokenCache();
+        Connections connections =
+                new Connections(policies, quotas::maxConnections, trust, tokens, listener, freshness, clock);
+
+        ConnectionSweeper sweeper = new ConnectionSweeper(connections, threads.sweeps, base.ticker());
+        policies.onChange(sweeper::sweepSoon);
+        threads.sweeps.scheduleWithFixedDelay(sweeper::sweep, 1, 1, TimeUnit.SECONDS);
+        threads.repeat(
+                () -> {
+                    if (freshness.isBehind()) {
+                        sweeper.sweepSoon();
+                    }
+                },
+                BEHIND_CHECK_INTERVAL);
+        NodeCredentialMonitor nodeCredentials =
+                new NodeCredentialMonitor(connections, lastRefusals, base.alarms(), onLockout, clock, base.ticker());
+
+        threads.repeat(nodeCredentials::report, Duration.ofSeconds(1));
+        return new AccessPart(
+                policies,
+                reloader,
+                trust,
+                tokens,
+                connections,
+                new Authenticator(trust, connections, tokens, listener),
+                nodeCredentials);
+    }
+}

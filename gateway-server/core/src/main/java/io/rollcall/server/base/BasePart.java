@@ -1,0 +1,55 @@
+package io.rollcall.server.base;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.alarm.OpenFilesAlarm;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.logging.OpenFilesLogFilter;
+import io.rollcall.server.base.system.OpenFiles;
+import io.rollcall.server.base.threads.Lifecycle;
+import io.rollcall.server.base.threads.SharedExecutors;
+import io.rollcall.server.base.threads.Watchdog;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * What the wiring of every other part needs. Features receive only the components that they use.
+ *
+ * @param config the configuration at startup
+ * @param onChange receives the namespace, or empty for the gateway, when something that the console shows has changed
+ *     outside the registry; never blocks
+ * @param clock the wall clock, for displayed times and the validity periods of credentials
+ * @param ticker the monotonic clock, for durations and deadlines
+ */
+public record BasePart(
+        GatewayConfig config,
+        Lifecycle lifecycle,
+        Alarms alarms,
+        Consumer<Optional<NamespaceName>> onChange,
+        Watchdog watchdog,
+        SharedExecutors threads,
+        Clock clock,
+        Ticker ticker) {
+    /** Starts the shared threads, and the alarm for open files. */
+    public static BasePart start(
+            GatewayConfig config,
+            Lifecycle lifecycle,
+            Alarms alarms,
+            Consumer<Optional<NamespaceName>> onChange,
+            Watchdog watchdog,
+            Clock clock,
+            Ticker ticker) {
+        lifecycle.register(OpenFilesLogFilter.install(alarms));
+        SharedExecutors threads = lifecycle.register(new SharedExecutors(watchdog));
+        threads.repeat(new OpenFilesAlarm(alarms, OpenFiles::count, OpenFiles.limit())::check, Duration.ofSeconds(1));
+        return new BasePart(config, lifecycle, alarms, onChange, watchdog, threads, clock, ticker);
+    }
+
+    /** Reports a change in a namespace to {@link #onChange}. */
+    public void changed(NamespaceName namespace) {
+        onChange.accept(Optional.of(namespace));
+    }
+}

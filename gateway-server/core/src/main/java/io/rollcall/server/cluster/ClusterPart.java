@@ -1,0 +1,31 @@
+package io.rollcall.server.cluster;
+
+import io.rollcall.server.access.AccessPart;
+import io.rollcall.server.base.BasePart;
+import io.rollcall.server.base.reload.ReloadReports;
+import io.rollcall.server.cluster.forward.Forwarding;
+import io.rollcall.server.registry.RegistryPart;
+import io.rollcall.server.store.records.RecordStore;
+
+/**
+ * A cluster that this gateway has joined.
+ *
+ * @param forwarding reaches the owners of the namespaces that this gateway does not own
+ * @param records the store of accounts, sessions and the tenants' records
+ * @param reports receives the outcome of reloading a file
+ */
+public record ClusterPart(Cluster cluster, Forwarding forwarding, RecordStore records, ReloadReports reports) {
+    /** See {@link Cluster#join} and {@link Cluster#forwarding}. */
+    public static ClusterPart join(
+            BasePart base,
+            RegistryPart nodes,
+            AccessPart access,
+            Cluster cluster,
+            RecordStore records,
+            ReloadReports reports) {
+        cluster.join(nodes.registry(), access.policies());
+        Forwarding forwarding = cluster.forwarding(nodes.registry(), nodes.leases(), reports, base.threads());
+        cluster.audit().threadHeartbeats().forEach(base.watchdog()::watch);
+        return new ClusterPart(cluster, base.lifecycle().register(forwarding), records, reports);
+    }
+}

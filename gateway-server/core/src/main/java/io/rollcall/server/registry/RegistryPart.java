@@ -1,0 +1,62 @@
+package io.rollcall.server.registry;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.rollcall.server.base.BasePart;
+import io.rollcall.server.base.config.LeaseSettings;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.registry.liveness.DuplicateNodeDetector;
+import io.rollcall.server.registry.liveness.LeaseSweeper;
+import io.rollcall.server.registry.liveness.Leases;
+import io.rollcall.server.registry.watch.Feed;
+import io.rollcall.server.registry.watch.StateAgeNotifier;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.ToIntFunction;
+
+/** The registry, with the leases, watches and detectors that follow its changes. */
+public record RegistryPart(
+        Registry registry,
+        Leases leases,
+        LeaseSettings leaseSettings,
+        LeaseSweeper sweeper,
+        Feed feed,
+        LeaderClaims claims,
+        DuplicateNodeDetector duplicates) {
+    /**
+     * Loads the registry and starts its writer. The sweeper is not started, because it depends on the node port.
+     *
+     * @param served the namespaces to serve from the start
+     * @param otherListeners the listeners of higher parts, which are notified last
+     * @throws IOException if the store cannot be read
+     */
+    public static RegistryPart open(
+            BasePart base,
+            RegistryStore store,
+            AuditSink audit,
+            Collection<NamespaceName> served,
+            LeaseSettings leaseSettings,
+            ToIntFunction<NamespaceName> maxWatchers,
+            List<RegistryListener> otherListeners)
+            throws IOException {
+        Ticker ticker = base.ticker();
+        Leases leases = new Leases(ticker);
+        LeaderClaims claims = new LeaderClaims();
+        Feed feed = new Feed(maxWatchers, base.threads().watchers, ticker);
+        DuplicateNodeDetector duplicates = new DuplicateNodeDetector(base.alarms(), ticker);
+        List<RegistryListener> listeners = new ArrayList<>(List.of(leases, claims, feed, duplicates));
+        listeners.addAll(otherListeners);
+        Registry registry =
+                base.lifecycle().register(Registry.open(store, audit, served, listeners, base.clock(), ticker));
+        LeaseSweeper sweeper = new LeaseSweeper(registry, leases, leaseSettings, ticker, base.clock());
+
+        base.threads().repeat(feed::notifyProgress, Duration.ofSeconds(5));
+        base.threads().repeat(new StateAgeNotifier(feed, registry.freshness())::check, StateAgeNotifier.CHECK_INTERVAL);
+        base.threads().repeat(duplicates::check, Duration.ofSeconds(2));
+        base.watchdog().watch(registry.writerHeartbeat());
+        base.watchdog().watch(sweeper.threadHeartbeat());
+        return new RegistryPart(registry, leases, leaseSettings, sweeper, feed, claims, duplicates);
+    }
+}

@@ -1,0 +1,87 @@
+package io.rollcall.server.tenant.state;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.rollcall.issuer.CertificateAuthority;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.Credential;
+import io.rollcall.issuer.Keys;
+import io.rollcall.issuer.PemText;
+import io.rollcall.issuer.TokenSigner;
+import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
+import java.security.GeneralSecurityException;
+import java.security.interfaces.ECPrivateKey;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Creates the CAs of managed namespaces, and decrypts them for signing. Thread-safe. */
+public final class Authorities {
+    private static final Duration CA_LIFETIME = Duration.ofDays(3_653);
+    private static final int MAX_CACHED_SIGNERS = 10_000;
+
+    /** Separates the CA's key from the token key in the encrypted text. */
+    private static final String SEPARATOR = "\n\n";
+
+    private final MasterKey masterKey;
+    private final Clock clock;
+    private final Cache<Authority, SigningKeys> signers = Caffeine.newBuilder()
+            .maximumSize(MAX_CACHED_SIGNERS)
+            .executor(Runnable::run)
+            .build();
+
+    public Authorities(MasterKey masterKey, Clock clock) {
+        this.masterKey = masterKey;
+        this.clock = clock;
+    }
+
+    /** Generates a CA and a token key. */
+    public Authority create(Ref namespace, int generation, String trustDomain, Instant signsFrom) {
+        Instant now = clock.instant();
+        // The id keeps the CA's name distinct from those of deleted namespaces, so that path building never mixes them.
+        CertificateSpec spec = CertificateSpec.authority(
+                        "O=" + namespace.name() + ",OU=" + namespace.id() + ",CN=Rollcall namespace CA " + generation)
+                .uri("spiffe://" + trustDomain)
+                .validity(now.minus(SigningKeys.MAX_CLOCK_SKEW), now.plus(CA_LIFETIME));
+        Credential ca = CertificateAuthority.selfSigned(spec, clock).credential();
+        ECPrivateKey tokenKey = (ECPrivateKey) Keys.generate().getPrivate();
+        return new Authority(
+                generation,
+                ca.certificatePem(),
+                new TokenSigner(tokenKey).publicKey().toJSONString(),
+                masterKey.encrypt(ca.keyPem().strip() + SEPARATOR + PemText.of(tokenKey), namespace.key(generation)),
+                signsFrom,
+                null);
+    }
+
+    /** Returns whether this gateway's master key decrypts the CA. */
+    public boolean canDecrypt(Ref namespace, Authority authority) {
+        return decrypt(namespace, authority).isPresent();
+    }
+
+    /** Returns the CA's signer, or empty if this gateway's master key does not decrypt the CA. */
+    public Optional<SigningKeys> signer(Ref namespace, Authority authority) {
+        return Optional.ofNullable(signers.getIfPresent(authority))
+                .or(() -> decrypt(namespace, authority).map(keys -> signers.get(authority, same -> parse(same, keys))));
+    }
+
+    /** Removes the decrypted keys from memory. Call this method when a CA has been deleted. */
+    public void clearCache() {
+        signers.invalidateAll();
+    }
+
+    private Optional<String> decrypt(Ref namespace, Authority authority) {
+        return masterKey.decrypt(authority.encryptedKeys(), namespace.key(authority.generation()));
+    }
+
+    private SigningKeys parse(Authority authority, String decrypted) {
+        String[] keys = decrypted.split(SEPARATOR, 2);
+        try {
+            Credential ca = new Credential(PemText.key(keys[0]), PemText.certificate(authority.certificate()));
+            return new SigningKeys(CertificateAuthority.of(ca, clock), new TokenSigner(PemText.key(keys[1])));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("a stored CA cannot be parsed", e);
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.rollcall.server.tenant.state;
+
+import com.google.common.hash.Hashing;
+import com.nimbusds.jose.EncryptionMethod;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWEAlgorithm;
+import com.nimbusds.jose.JWEHeader;
+import com.nimbusds.jose.JWEObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.DirectDecrypter;
+import com.nimbusds.jose.crypto.DirectEncrypter;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.system.SmallFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.text.ParseException;
+import java.util.Base64;
+import java.util.Optional;
+
+/**
+ * The key that encrypts the private keys of managed namespaces. It is never written to the store, so a copy of the
+ * store or of a backup cannot issue credentials (E5). Thread-safe.
+ */
+public final class MasterKey {
+    private static final int BYTES = 32;
+    private static final int ID_LENGTH = 16;
+
+    /** The JWE header parameter that prevents one namespace's keys from being used as those of another. */
+    private static final String OWNER = "owner";
+
+    private final byte[] key;
+    private final String id;
+
+    private MasterKey(byte[] key) {
+        this.key = key;
+        this.id = Hashing.sha256().hashBytes(key).toString().substring(0, ID_LENGTH);
+    }
+
+    /** Returns the content of a new master key file: 32 random bytes in base64, on one line. */
+    public static String generate(SecureRandom random) {
+        byte[] key = new byte[BYTES];
+        random.nextBytes(key);
+        return Base64.getEncoder().encodeToString(key) + "\n";
+    }
+
+    /** @throws IOException if the file cannot be read or is not a master key; the message names the file */
+    public static MasterKey load(Path file) throws IOException {
+        String text = SmallFile.secret(Setting.MASTER_KEY.name(), file);
+        if (!text.matches("[A-Za-z0-9+/]{43}=")) {
+            throw new IOException(Setting.MASTER_KEY + ": " + file + " is not a master key (expected: 32 bytes in"
+                    + " base64, as 'rollcall-gateway init' writes them)");
+        }
+        return new MasterKey(Base64.getDecoder().decode(text));
+    }
+
+    /** Returns a compact JWE (RFC 7516) that decrypts only for the same {@code owner}. */
+    String encrypt(String plaintext, String owner) {
+        JWEHeader header = new JWEHeader.Builder(JWEAlgorithm.DIR, EncryptionMethod.A256GCM)
+                .keyID(id)
+                .customParam(OWNER, owner)
+                .build();
+        JWEObject encrypted = new JWEObject(header, new Payload(plaintext));
+        try {
+            encrypted.encrypt(new DirectEncrypter(key));
+        } catch (JOSEException e) {
+            throw new IllegalStateException("every JDK supports AES-GCM", e);
+        }
+        return encrypted.serialize();
+    }
+
+    /** Returns empty if another key has encrypted the text, or if it was modified or belongs to another owner. */
+    Optional<String> decrypt(String jwe, String owner) {
+        try {
+            JWEObject encrypted = JWEObject.parse(jwe);
+            encrypted.decrypt(new DirectDecrypter(key));
+            return owner.equals(encrypted.getHeader().getCustomParam(OWNER))
+                    ? Optional.of(encrypted.getPayload().toString())
+                    : Optional.empty();
+        } catch (ParseException | JOSEException e) {
+            return Optional.empty(); // Authenticated encryption cannot distinguish these causes.
+        }
+    }
+}

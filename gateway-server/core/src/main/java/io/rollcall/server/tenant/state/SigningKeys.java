@@ -1,0 +1,79 @@
+package io.rollcall.server.tenant.state;
+
+import com.google.common.collect.Comparators;
+import com.nimbusds.jwt.JWTClaimsSet;
+import io.rollcall.issuer.CertificateAuthority;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.CertificateSpec.Purpose;
+import io.rollcall.issuer.PemText;
+import io.rollcall.issuer.TokenSigner;
+import io.rollcall.server.base.config.IdentityConfig;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.UUID;
+
+/** Signs the certificates and tokens of one managed namespace with one CA. Thread-safe. */
+public final class SigningKeys {
+    /** The largest difference between the clocks of a node and the gateway with which the node can enroll. */
+    public static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
+
+    private final CertificateAuthority certificates;
+    private final TokenSigner tokens;
+
+    SigningKeys(CertificateAuthority certificates, TokenSigner tokens) {
+        this.certificates = certificates;
+        this.tokens = tokens;
+    }
+
+    /** @param certificate an X.509-SVID in PEM format, to which {@code token} is bound */
+    public record Signed(String certificate, String token) {
+        @Override
+        public String toString() {
+            return "Signed[]";
+        }
+    }
+
+    /** Returns the {@code iss} claim of a managed namespace's tokens. */
+    public static String issuer(IdentityConfig config, String namespace) {
+        return "spiffe://" + config.trustDomain() + "/ns/" + namespace;
+    }
+
+    /** Signs a certificate and a token that both expire at {@code expiry}. */
+    public Signed sign(
+            IdentityConfig config,
+            String namespace,
+            IdentityName identity,
+            PublicKey key,
+            Instant now,
+            Instant expiry) {
+        String spiffeId = issuer(config, namespace) + "/" + identity;
+        CertificateSpec spec = CertificateSpec.client(
+                        "O=" + namespace + ",OU=" + identity.kind().label() + ",CN=" + identity.name(), spiffeId)
+                .validity(now.minus(backdating(Duration.between(now, expiry))), expiry);
+        if (identity.kind() == IdentityName.Kind.NODE) {
+            spec = spec.purposes(Purpose.CLIENT_AUTH, Purpose.SERVER_AUTH);
+        }
+        X509Certificate certificate = certificates.certify(spec, key);
+        JWTClaimsSet claims = new JWTClaimsSet.Builder()
+                .issuer(issuer(config, namespace))
+                .subject(spiffeId)
+                .audience(config.audience())
+                .issueTime(Date.from(now))
+                .expirationTime(Date.from(expiry))
+                .jwtID(UUID.randomUUID().toString())
+                .claim("cnf", TokenSigner.confirmation(certificate))
+                .build();
+        return new Signed(PemText.of(certificate), tokens.sign(claims));
+    }
+
+    /**
+     * A certificate starts in the past, for nodes whose clock is behind. A short-lived one starts less early, because
+     * the gateway warns about a certificate in the last tenth of its whole validity period.
+     */
+    private static Duration backdating(Duration lifetime) {
+        return Comparators.min(MAX_CLOCK_SKEW, lifetime.multipliedBy(2));
+    }
+}
