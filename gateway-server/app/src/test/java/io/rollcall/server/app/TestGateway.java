@@ -25,7 +25,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A gateway inside the test JVM. Its monotonic clock stands still, so that no lease expires by itself. */
+/** A gateway inside the test JVM. Its monotonic clock is stopped, so that no lease expires by itself. */
 public final class TestGateway implements AutoCloseable {
     private static final int WATCHDOG_SECONDS = 600;
 

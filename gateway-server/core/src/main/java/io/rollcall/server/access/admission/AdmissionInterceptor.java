@@ -151,7 +151,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
         final OpenCalls calls = new OpenCalls();
         private @Nullable NamespaceRateLimiter limiter;
 
-        /** Returns the rate limiters, which start anew when the quotas change. */
+        /** Returns the rate limiters, which are replaced when the quotas change. */
         synchronized NamespaceRateLimiter rateLimiter(Quotas limits) {
             if (limiter == null || !limiter.quotas().equals(limits)) {
                 limiter = new NamespaceRateLimiter(limits, ticker, random);
