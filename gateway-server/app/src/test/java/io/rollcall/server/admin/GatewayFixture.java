@@ -23,7 +23,9 @@ import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.app.TestGateway;
 import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.config.ConfigReader;
-import io.rollcall.server.base.config.TestSettings;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.LeaseTiming;
+import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.ApplyLeaseVerdicts;
@@ -77,6 +79,7 @@ public final class GatewayFixture implements AutoCloseable {
     private final TestTicker ticker = new TestTicker();
     private final TestClock clock;
     private final DevCerts certs;
+    private final LeaseTiming leaseTiming;
     private final List<ManagedChannel> channels = new ArrayList<>();
     private long incarnation;
 
@@ -115,10 +118,9 @@ public final class GatewayFixture implements AutoCloseable {
         settings.put("suspect-after", "10s");
         settings.putAll(options);
         certs = configuration(namespaces);
-        gateway = new TestGateway(
-                ConfigReader.read(certs.configuration(), settings),
-                store,
-                new AdminConsole.Timing(timings, ticker, clock));
+        GatewayConfig config = ConfigReader.read(certs.configuration(), settings);
+        leaseTiming = LeaseTiming.of(config.get(Setting.HEARTBEAT_INTERVAL), config.get(Setting.NODE_TIMEOUT));
+        gateway = new TestGateway(config, store, new AdminConsole.Timing(timings, ticker, clock));
         console = gateway.console;
         audit = new ConsoleRecords(gateway.audit, data);
     }
@@ -155,7 +157,7 @@ public final class GatewayFixture implements AutoCloseable {
                             gateway.clock.instant(),
                             node.role(),
                             BootstrapPolicy.ONCE,
-                            TestSettings.TIMING)))
+                            leaseTiming)))
                     .toList()
                     .forEach(CompletableFuture::join);
             List<LeaseVerdict> expired = new ArrayList<>();
