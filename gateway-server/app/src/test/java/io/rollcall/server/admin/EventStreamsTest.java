@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -234,12 +235,18 @@ class EventStreamsTest {
     }
 
     @Test
-    void close_closesStreams() throws Exception {
+    void close_closesStreams_andEndsTheThreadThatServesThem() throws Exception {
+        Set<Thread> earlier = Thread.getAllStackTraces().keySet();
         GatewayFixture fixture = console(GatewayFixture.changesOnlyTimings(200));
         try (Browser.Stream stream = fixture.signedIn().events("/api/v1/events")) {
             await().until(() -> receivedHello(stream));
+            List<Thread> broadcasters = Thread.getAllStackTraces().keySet().stream()
+                    .filter(thread -> thread.getName().contains("console-live") && !earlier.contains(thread))
+                    .toList();
+            assertThat(broadcasters).hasSize(1);
             fixture.close();
             await().until(stream::isClosed);
+            await().until(() -> !broadcasters.get(0).isAlive());
 
             fixture.close();
         }

@@ -46,6 +46,7 @@ class FirstAdministratorTest extends GatewayConsoleTest {
     }
 
     @Test
+    @InCluster
     void oneTimePassword_grantsNoAccess_untilItIsChanged() throws Exception {
         fixture.register("alpha", 1, List.of(TestNode.leader(1)));
         Browser browser = fixture.newBrowser();

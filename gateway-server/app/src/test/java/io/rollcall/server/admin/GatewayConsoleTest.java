@@ -1,12 +1,18 @@
 package io.rollcall.server.admin;
 
 import java.io.IOException;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -22,8 +28,18 @@ public abstract class GatewayConsoleTest {
 
     protected GatewayFixture fixture;
 
+    private Map<String, String> clusterOptions = Map.of();
+
+    /** Runs a test in a gateway cluster of one member. A test of all routes needs this to see the cluster's routes. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @Target(ElementType.METHOD)
+    @interface InCluster {}
+
     @BeforeEach
-    void start() throws IOException, GeneralSecurityException {
+    void start(TestInfo test) throws IOException, GeneralSecurityException {
+        if (test.getTestMethod().orElseThrow().isAnnotationPresent(InCluster.class)) {
+            clusterOptions = GatewayFixture.clusterOptions();
+        }
         prepare();
         open();
     }
@@ -37,8 +53,10 @@ public abstract class GatewayConsoleTest {
     }
 
     private void open() throws IOException, GeneralSecurityException {
+        Map<String, String> settings = new HashMap<>(clusterOptions);
+        settings.putAll(options());
         fixture = new GatewayFixture(
-                directory, GatewayFixture.changesOnlyTimings(200), store, clock, namespaces(), options());
+                directory, GatewayFixture.changesOnlyTimings(200), store, clock, namespaces(), settings);
     }
 
     /** Returns the namespaces of the configuration file. */

@@ -11,6 +11,7 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Registrations;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,6 +143,32 @@ class NodePagesTest extends GatewayConsoleTest {
                         "10 <span class=\"unit\">joined, 0 left",
                         "Gray areas have no data. The gateway started at");
         assertThat(browser.get("/namespaces/beta").body()).doesNotContain("Joins and leaves");
+    }
+
+    @Test
+    void theGrayArea_shrinksUntilAFullHourIsRecorded() throws IOException {
+        fixture.register("alpha", 90, nodes(9));
+        fixture.register("alpha", 90, List.of(TestNode.leader(10)));
+        recordMinutes(40);
+        assertThat(browser.get("/namespaces/alpha").body())
+                .contains("Last hour", "Gray areas have no data.")
+                .containsPattern("class=\"unrecorded\" width=\"[23]\\d\\.\\d%\"");
+
+        for (int id = 1; id <= 3; id++) {
+            fixture.submit("/namespaces/alpha/nodes/" + id + "/remove", Map.of("reason", "retired"));
+        }
+        fixture.register("alpha", 92, List.of(TestNode.leader(11)));
+        recordMinutes(25);
+        assertThat(browser.get("/namespaces/alpha").body())
+                .contains("Last hour", ">1 <span class=\"unit\">joined, 3 left", "1 change; dashed")
+                .doesNotContain("class=\"unrecorded\"", "Gray areas");
+    }
+
+    private void recordMinutes(int minutes) throws IOException {
+        fixture.gateway.advanceWallClock(Duration.ofMinutes(minutes));
+        fixture.advanceTime(Duration.ofMinutes(minutes));
+        fixture.gateway.sample(6 * minutes);
+        browser = fixture.signedIn();
     }
 
     @Test

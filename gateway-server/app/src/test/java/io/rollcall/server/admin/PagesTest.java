@@ -5,7 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.server.access.auth.LastRefusal;
+import io.rollcall.server.base.alarm.Alarm;
+import io.rollcall.server.base.error.Refusal;
+import io.rollcall.server.base.identity.Caller.NodeCaller;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.store.audit.Audit;
+import io.rollcall.server.store.audit.AuditEvent;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +32,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the content and the response headers of the console's pages and JSON API. */
 class PagesTest extends GatewayConsoleTest {
+    private static final String MARKUP = "\"><marquee>";
+
     private Browser browser;
 
     @BeforeEach
@@ -83,6 +94,69 @@ class PagesTest extends GatewayConsoleTest {
         assertThat(page).doesNotContain("<script>alert").contains("&lt;script&gt;alert(1)&lt;/script&gt;");
     }
 
+    /** Records the refusals directly, so that the test does not depend on which messages repeat a caller's input. */
+    @Test
+    void refusalMessages_areHtmlEscaped() throws IOException {
+        NamespaceName alpha = new NamespaceName("alpha");
+        fixture.join("alpha", TestNode.failed(17));
+        Instant now = fixture.gateway.clock.instant();
+        Audit audit = fixture.gateway.audit;
+        audit.trail()
+                .record(AuditEvent.of(now, AuditEvent.Kind.REFUSAL)
+                        .in(alpha)
+                        .with("caller", "node/17")
+                        .refused(Refusal.TOKEN_INVALID.name())
+                        .with("message", MARKUP));
+        audit.lastRefusals()
+                .put(
+                        new NodeCaller(alpha, NodeId.of(17)),
+                        new LastRefusal(
+                                LastRefusal.Stage.TOKEN,
+                                Refusal.TOKEN_INVALID,
+                                MARKUP,
+                                LastRefusal.Evidence.VERIFIED,
+                                "",
+                                "",
+                                now));
+        audit.reloads().refused(Alarm.Subject.of(Alarm.AlarmType.CONFIGURATION), MARKUP);
+
+        for (String path : List.of(
+                "/events?kind=refusal",
+                "/events/" + fixture.eventId("kind=refusal"),
+                "/namespaces/alpha/nodes/17",
+                "/connect?namespace=alpha&node=17",
+                "/security")) {
+            assertEscaped(browser.get(path));
+        }
+    }
+
+    @Test
+    void refusedInput_isHtmlEscaped() {
+        assertEscaped(browser.get("/namespaces?sort=" + URLEncoder.encode(MARKUP, StandardCharsets.UTF_8)));
+        assertEscaped(browser.post(
+                "/namespaces/alpha/quotas/quota-nodes/change",
+                Map.of("csrf", browser.csrf(), "value", MARKUP, "reason", MARKUP)));
+    }
+
+    @Test
+    void aNamespaceName_cannotContainMarkup() {
+        assertThat(NamespaceName.parse("a-b")).isPresent();
+        for (String name : List.of("a<b", "a>b", "a&b", "a\"b", "a'b")) {
+            assertThat(NamespaceName.parse(name)).as(name).isEmpty();
+        }
+        String name = URLEncoder.encode(MARKUP, StandardCharsets.UTF_8);
+        for (String prefix : List.of("/namespaces/", "/connect?namespace=", "/events?namespace=")) {
+            assertThat(browser.get(prefix + name).body())
+                    .as(prefix)
+                    .contains("<main")
+                    .doesNotContain("<marquee");
+        }
+    }
+
+    private static void assertEscaped(HttpResponse<String> page) {
+        assertThat(page.body()).as("%s", page.uri()).contains("&lt;marquee&gt;").doesNotContain("<marquee");
+    }
+
     @Test
     void fragment_omitsThePageLayout() {
         fixture.register("alpha", 1, List.of(TestNode.leader(1)));
@@ -125,6 +199,7 @@ class PagesTest extends GatewayConsoleTest {
      * copy.
      */
     @Test
+    @InCluster
     void everyPage_hasAnApiMenuInItsHeader_withAJsonLinkAndAShellCommand() throws Exception {
         fixture.register("alpha", 1, List.of(TestNode.leader(1)));
 
@@ -138,6 +213,7 @@ class PagesTest extends GatewayConsoleTest {
                 "/events?kind=refusal&namespace=alpha",
                 "/events/" + fixture.eventId("namespace=alpha"),
                 "/security",
+                "/gateways",
                 "/connect?namespace=alpha&node=7",
                 "/accounts",
                 "/tokens")) {
@@ -252,7 +328,19 @@ class PagesTest extends GatewayConsoleTest {
         assertThatThrownBy(() -> startWith(rsa.chain(), fixture.certificates.key()))
                 .hasMessageContaining("does not belong to the certificate");
         Path nothing = Files.writeString(directory.resolve("nothing.pem"), "nothing");
-        assertThatThrownBy(() -> startWith(rsa.chain(), nothing)).hasMessageContaining("private key");
+        assertThatThrownBy(() -> startWith(rsa.chain(), nothing)).hasMessageContaining("contains no private key");
+
+        // At startup, the node port refuses these files before the console reads them.
+        assertThatThrownBy(() -> fixture.console.reloadCertificate(rsa.chain(), fixture.certificates.key()))
+                .isInstanceOf(IOException.class)
+                .hasMessage(
+                        fixture.certificates.key() + " is not the private key of any certificate in " + rsa.chain());
+        assertThatThrownBy(() -> fixture.console.reloadCertificate(rsa.chain(), nothing))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining(nothing + " contains no private key");
+        assertThat(fixture.newBrowser().get("/signin").statusCode())
+                .as("the previous certificate")
+                .isEqualTo(200);
     }
 
     private JsonNode json(String path) throws IOException {

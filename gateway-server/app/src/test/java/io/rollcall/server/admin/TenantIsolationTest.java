@@ -27,10 +27,10 @@ import org.junit.jupiter.api.Test;
  * contains the marker.
  */
 class TenantIsolationTest extends GatewayConsoleTest {
-    private static final String OTHER = "tenant-marked";
-    private static final String FROM_FILE = "file-marked";
+    private static final String OTHER = "tenant-canary";
+    private static final String FROM_FILE = "file-canary";
     private static final String ADMIN_ADDRESS = "127.0.0.1";
-    private static final String MARKER = "marked";
+    private static final String MARKER = "canary";
     /** A node ID that is long enough not to appear by chance in a hash or timestamp. */
     private static final int NODE = 777_000_777;
 
@@ -40,6 +40,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
     /** Matches timestamps, durations, chart coordinates, and the hashes of the page sections that contain them. */
     private static final Pattern TIME_DEPENDENT = Pattern.compile(String.join(
             "|",
+            "\"heartbeat_age\":[\\d.]+",
             "\\d{4}-\\d\\d-\\d\\d",
             "\\d\\d:\\d\\d(:\\d\\d)?(\\.\\d+)?",
             "( ?[\\d.]+ (ms|s|min|h|days?)\\b)+",
@@ -56,7 +57,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
 
     @Override
     List<String> namespaces() {
-        return List.of("file-marked");
+        return List.of("file-canary");
     }
 
     @BeforeEach
@@ -67,8 +68,8 @@ class TenantIsolationTest extends GatewayConsoleTest {
         fixture.join("alpha", TestNode.leader(1));
         manageWithMarkers(OTHER, NODE);
         fixture.join(OTHER, TestNode.node(NODE, Map.of(MARKER, MARKER)));
-        fixture.raiseAlarm("a marked fact", OTHER);
-        fixture.raiseAlarm("a marked fact");
+        fixture.raiseAlarm("a canary fact", OTHER);
+        fixture.raiseAlarm("a canary fact");
         fixture.callWithExpiredToken(FROM_FILE, NODE);
         fixture.callWithUntrustedCertificate(FROM_FILE, NODE);
         fixture.submit(
@@ -90,8 +91,10 @@ class TenantIsolationTest extends GatewayConsoleTest {
     }
 
     @Test
+    @InCluster
     void i1_noRoute_leaksDataOfAnotherTenant() throws Exception {
         assertThat(globalAdmin.get("/namespaces/" + OTHER).body()).contains(MARKER, Integer.toString(NODE));
+        assertThat(fixture.console.paths()).contains("/gateways");
         Map<String, String> events =
                 Map.of(OTHER, fixture.eventId("namespace=" + OTHER), "alpha", fixture.eventId("namespace=alpha"));
         for (String route : fixture.console.paths()) {
@@ -211,7 +214,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
         try (Browser.Stream stream = tenantAdmin.events("/api/v1/events")) {
             await().until(() -> stream.lines().contains("data: {\"revision\":" + ownRevision + "}"));
             fixture.join(OTHER, TestNode.node(2));
-            fixture.raiseAlarm("another marked fact");
+            fixture.raiseAlarm("another canary fact");
             fixture.join("alpha", TestNode.node(2));
             awaitChange(stream);
             assertThat(stream.lines()).filteredOn("event: changed"::equals).hasSize(1);
@@ -222,6 +225,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
 
     /** Compares each route's response with and without a third tenant. */
     @Test
+    @InCluster
     void i1_noResponse_dependsOnOtherTenants() throws Exception {
         List<String> paths = fixture.console.paths().stream()
                 .filter(route -> !SKIPPED_ROUTES.contains(route) && !route.matches(".*\\*.*|/api/.*/events"))
@@ -239,7 +243,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
             Map<String, String> expected = differing.stream().collect(Collectors.toMap(path -> path, response));
             manageWithMarkers(third, 1);
             fixture.register(third, 5, List.of(TestNode.leader(1), TestNode.node(2)));
-            fixture.raiseAlarm("a marked fact", third);
+            fixture.raiseAlarm("a canary fact", third);
             fixture.callWithExpiredToken(FROM_FILE, attempt);
             differing.removeIf(path -> response.apply(path).equals(expected.get(path)));
         }

@@ -58,7 +58,8 @@ class UnauthenticatedClientsTest {
 
     @BeforeAll
     static void start() throws IOException, GeneralSecurityException {
-        fixture = new GatewayFixture(directory, GatewayFixture.changesOnlyTimings(200));
+        // Only a member of a cluster has all routes.
+        fixture = GatewayFixture.with(directory, List.of("alpha", "beta"), GatewayFixture.clusterOptions());
         rawClient = new RawHttpClient(fixture.certificates, fixture.console.port());
         keepAliveClient = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -78,7 +79,7 @@ class UnauthenticatedClientsTest {
     @Test
     void everyRouteAndMethod_requiresASessionOrToken() throws IOException {
         Set<String> paths = fixture.console.paths();
-        assertThat(paths).contains("/livez", "/", "/account", "/api/v1/events");
+        assertThat(paths).contains("/livez", "/", "/account", "/api/v1/events", "/gateways");
         for (String path : paths) {
             String concrete = path.replaceAll("\\{\\w+}|\\*", "x");
             for (String method : METHODS) {
