@@ -98,6 +98,11 @@ final class NamespaceCredentials {
                     causes.remove(node.id());
                     continue;
                 }
+                if (before.node(node.id())
+                        .filter(old -> old.status() == node.status())
+                        .isPresent()) {
+                    continue; // A change such as a new timeout is not another lockout.
+                }
                 // The cause is determined when the heartbeats stop. Whatever expires after that is not the cause.
                 if (before.node(node.id())
                         .filter(old -> old.status() == NodeStatus.ACTIVE)

@@ -30,6 +30,7 @@ import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.RequiredCredentials;
+import io.rollcall.server.registry.ChangeLeaseTimings;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.SynchronousNamespace;
@@ -226,6 +227,22 @@ class NodeCredentialMonitorTest {
 
         assertThat(refused.commit(state -> state.recover(2))).isEmpty();
         assertThat(streaming.commit(state -> state.forget(1))).isEmpty();
+    }
+
+    @Test
+    void aNewTimeoutOfASuspectedNode_isNotAuditedAsAnotherLockout() {
+        Client node = new Client(ALPHA, 1);
+        at(598);
+        node.call();
+        at(610);
+        node.suspect();
+
+        node.commit(state -> state.decide(new ChangeLeaseTimings(
+                Map.of(state.state().live(NodeId.of(1)).orElseThrow().session(), new LeaseTiming(5_000, 90_000)))));
+        assertThat(audited).hasSize(1);
+
+        node.fail();
+        assertThat(audited).hasSize(2);
     }
 
     @Test
