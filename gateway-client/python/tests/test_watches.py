@@ -116,5 +116,5 @@ class WatchTest(GatewayCase):
         eventually(lambda: watch.view and 1 in watch.view.nodes, "the node")
         registry = watch.view.revision.registry_id
         relay.switch_to(self.shared(SHORT_LEASES))
-        eventually(lambda: changes[-1].view.revision.registry_id != registry, "the new registry")
+        eventually(lambda: changes and changes[-1].view.revision.registry_id != registry, "the new registry")
         self.assertEqual(2, [change.kind for change in changes].count("snapshot"))
