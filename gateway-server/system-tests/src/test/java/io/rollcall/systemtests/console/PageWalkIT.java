@@ -155,11 +155,13 @@ class PageWalkIT extends ChromiumIT {
         fixture.gateway.sample(150);
         visit("restarted-", "/namespaces/vision-train", "/namespaces/vision-train/nodes/11", "/security");
 
+        page.navigate("about:blank"); // Each creation signs in, which eventually ends the session of this tab.
         for (int i = 0; i < 60; i++) {
             String name = i % 50 == 0 ? String.format("%s-%05d", "long-name".repeat(6) + "abc", i) : "team-" + i;
             new TestEnrollment(fixture).create(name);
             fixture.register(name, 3, nodes(1, 167, 0));
         }
+        openTab();
         visit("10000-nodes-", "/", "/namespaces");
         fixture.register("large", 68, SampleNodes.mixed(1, 10_000));
         visit("10000-nodes-", "/namespaces/large");
@@ -178,6 +180,7 @@ class PageWalkIT extends ChromiumIT {
             for (Display display : Display.ALL) {
                 display.applyTo(page);
                 assertThat(page.navigate(url(path)).status()).as(path).isEqualTo(path.equals(MISSING) ? 404 : 200);
+                assertThat(page.url().contains("/signin")).as(page.url()).isEqualTo(path.equals("/signin"));
                 problems.addAll(PageChecks.problems(page, name + "-" + display));
             }
             problems.addAll(PageChecks.overflows(page, name, OTHER_WIDTHS));
