@@ -77,7 +77,7 @@ groups:
         expr: |
           count by (job, namespace, type) (rollcall_alarm{
             job="rollcall",
-            type=~"audit_log|certificate_expired|direct_memory|namespace_damaged|no_namespace_served|open_files|shared_thread|etcd_rolled_back|etcd_space|unfit_owner"
+            type=~"audit_log|certificate_expired|direct_memory|namespace_damaged|no_namespace_served|open_files|shared_thread|etcd_rolled_back|etcd_space"
           } == 1)
         for: 1m
         labels:
@@ -90,7 +90,7 @@ groups:
         expr: |
           count by (job, namespace, type) (rollcall_alarm{
             job="rollcall",
-            type!~"audit_log|certificate_expired|direct_memory|namespace_damaged|no_namespace_served|open_files|shared_thread|etcd_rolled_back|etcd_space|unfit_owner",
+            type!~"audit_log|certificate_expired|direct_memory|namespace_damaged|no_namespace_served|open_files|shared_thread|etcd_rolled_back|etcd_space",
             type!~"expires_soon|node_credentials|ca_expired"
           } == 1)
         for: 5m

@@ -41,7 +41,7 @@ public final class DeleteNamespacePage {
         List<String> consequences = List.of(
                 managed.isPresent()
                         ? "All nodes are disconnected. The namespace's CA, join tokens and enrolled identities are deleted, so its credentials stop working."
-                        : "The namespace must first be removed from the configuration files of all gateways.",
+                        : "The namespace must first be removed from the configuration file.",
                 "Its nodes, term, bootstrap state, certificate blocks and quota overrides are deleted. This cannot be undone.",
                 "Accounts and API tokens lose their roles in " + name
                         + ", and those users are signed out. OIDC role mappings are part of"

@@ -11,7 +11,7 @@ import java.util.OptionalLong;
  * @param nodeAddress the address to which nodes connect, as {@code host:port}
  * @param consoleUrl the URL of the gateway's console
  * @param ownedNamespaces the namespaces that the gateway owns
- * @param problem the reason why the gateway cannot serve some namespaces, or empty if there is none or the user may
+ * @param problem the reason why the gateway cannot own namespaces, or empty if there is none or the user may
  *     not see it
  * @param isSelf whether this is the gateway that serves the request
  * @param lag the number of changes in the shared store that the gateway had not yet applied when it last reported

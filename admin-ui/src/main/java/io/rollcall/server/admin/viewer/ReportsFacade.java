@@ -159,7 +159,7 @@ public final class ReportsFacade {
                 member.version(),
                 member.since(),
                 isRunning ? visible(status.namespacesOf(member.id())) : List.of(),
-                access.canViewAll() ? status.problemOf(member) : "",
+                access.canViewAll() && member.cannotWrite() ? "Cannot write its audit log." : "",
                 member.id().equals(status.self()),
                 isRunning && access.canViewAll() ? OptionalLong.of(member.behind()) : OptionalLong.empty(),
                 member.at());

@@ -3,7 +3,6 @@ package io.rollcall.server.cluster;
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.base.Throwables;
 import com.google.common.io.Closer;
-import io.rollcall.server.access.trust.TrustPolicies;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.reload.ReloadReports;
@@ -24,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The gateway cluster that this gateway belongs to: where its state is stored, and who owns each namespace. A
@@ -110,13 +110,11 @@ public interface Cluster extends Reloadable, AutoCloseable {
     boolean isDurable();
 
     /**
-     * Starts to acquire namespaces for the registry, and to compare the trust policies with those of the other
-     * gateways. From now on, the registry serves the namespaces that have a trust policy. Waits up to 10 seconds until
-     * some gateway owns namespaces.
+     * Starts to acquire namespaces for the registry. Waits up to 10 seconds until some gateway owns namespaces.
      *
      * @throws IllegalArgumentException if this gateway's address conflicts with the address of a running gateway
      */
-    void join(Registry registry, TrustPolicies policies);
+    void join(Registry registry);
 
     /**
      * Creates the means to reach the owners of the namespaces that this gateway does not own.
@@ -127,6 +125,9 @@ public interface Cluster extends Reloadable, AutoCloseable {
 
     /** Publishes the addresses at which nodes and administrators reach this gateway. */
     void advertise(int nodePort, int consolePort);
+
+    /** Publishes the IDs of the unfinished deletions whose namespaces this gateway has stopped serving. */
+    void acknowledgeDeletions(Set<String> ids);
 
     /**
      * Returns whether this gateway has lost contact with etcd or with its peers, so that nodes must use another one.

@@ -23,7 +23,8 @@ public record ClusterPart(Cluster cluster, Forwarding forwarding, RecordStore re
             Cluster cluster,
             RecordStore records,
             ReloadReports reports) {
-        cluster.join(nodes.registry(), access.policies());
+        access.policies().onServed(nodes.registry()::serve, nodes.registry()::unserve);
+        cluster.join(nodes.registry());
         Forwarding forwarding = cluster.forwarding(nodes.registry(), nodes.leases(), reports, base.threads());
         cluster.audit().threadHeartbeats().forEach(base.watchdog()::watch);
         return new ClusterPart(cluster, base.lifecycle().register(forwarding), records, reports);

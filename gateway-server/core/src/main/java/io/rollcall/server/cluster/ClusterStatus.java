@@ -1,11 +1,8 @@
 package io.rollcall.server.cluster;
 
-import io.rollcall.server.cluster.membership.Fitness;
 import io.rollcall.server.cluster.membership.Member;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -25,22 +22,6 @@ public record ClusterStatus(
         String warning) {
     public List<String> namespacesOf(String gatewayId) {
         return namespacesByOwner.getOrDefault(gatewayId, List.of());
-    }
-
-    /** Describes why a gateway cannot serve some namespaces, as sentences. Returns an empty string if it is fit. */
-    public String problemOf(Member member) {
-        Fitness fitness = member.fitness();
-        List<String> missing = Fitness.servedByAny(members).stream()
-                .filter(name -> !fitness.serves(name) && !fitness.untrusted().contains(name))
-                .toList();
-        return ((fitness.canWrite() ? "" : "Cannot write its audit log. ")
-                        + sentence("Has no configuration for ", missing)
-                        + sentence("Cannot load the trust files of ", new TreeSet<>(fitness.untrusted())))
-                .strip();
-    }
-
-    private static String sentence(String start, Collection<String> namespaces) {
-        return namespaces.isEmpty() ? "" : start + String.join(", ", namespaces) + ". ";
     }
 
     public List<String> unownedNamespaces() {

@@ -3,7 +3,6 @@ package io.rollcall.server.cluster;
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.io.Closer;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import io.rollcall.server.access.trust.TrustPolicies;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
@@ -25,20 +24,15 @@ import io.rollcall.server.cluster.membership.MemberPublisher;
 import io.rollcall.server.cluster.membership.Membership;
 import io.rollcall.server.cluster.membership.PeerFailureDetector;
 import io.rollcall.server.cluster.membership.WriteHealth;
-import io.rollcall.server.cluster.ownership.FitnessReporter;
 import io.rollcall.server.cluster.ownership.OwnershipLoop;
 import io.rollcall.server.cluster.ownership.SlotClaimer;
 import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.Takeovers;
-import io.rollcall.server.cluster.ownership.UnfitOwnerAlarm;
 import io.rollcall.server.cluster.peer.PeerDirectory;
 import io.rollcall.server.cluster.peer.PeerNetwork;
 import io.rollcall.server.cluster.peer.PeerTls;
 import io.rollcall.server.cluster.peer.ReplicaComparison;
 import io.rollcall.server.cluster.replica.ReplicaTasks;
-import io.rollcall.server.cluster.trust.PublishedDigests;
-import io.rollcall.server.cluster.trust.TrustComparison;
-import io.rollcall.server.cluster.trust.TrustMismatchAlarms;
 import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
@@ -66,8 +60,10 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -83,14 +79,11 @@ final class EtcdCluster implements Cluster {
     private final EtcdStore store;
     private final EtcdRecordStore recordStore;
     private final MemberPublisher publisher;
-    private final FitnessReporter fitness;
     private final OwnershipLoop loop;
     private final PeerDirectory peers;
     private final AddressConflicts conflicts;
     private final EtcdMaintenance maintenance;
     private final ReplicaTasks replicaTasks;
-    private final TrustComparison trust;
-    private final GatewayLease lease;
     private final Membership membership;
     private final AbsentGateways absent;
     private final SlotClaimer slots;
@@ -129,13 +122,12 @@ final class EtcdCluster implements Cluster {
 
         // The stores, and the objects that follow the other gateways' keys
         GatewayIdLock idLock = new GatewayIdLock(etcd, keys, self, DataDirectory.fingerprint(dataDir), time);
-        lease = new GatewayLease(etcd, idLock, rules.ttl(), rules.maxAckWindow(), ticker);
+        GatewayLease lease = new GatewayLease(etcd, idLock, rules.ttl(), rules.maxAckWindow(), ticker);
         membership = new Membership(keys, self, ticker);
         absent = new AbsentGateways(etcd, keys, membership, alarms, clock);
         Takeovers takeovers = new Takeovers(keys, membership);
         slots = new SlotClaimer(rules, etcd, keys, lease, membership, ticker, background);
-        PublishedDigests digests = new PublishedDigests(etcd, keys, self, this::leaseForWrites);
-        List<KeyListener> listeners = List.of(membership, absent.listener(), takeovers, slots, digests.listener());
+        List<KeyListener> listeners = List.of(membership, absent.listener(), takeovers, slots);
         store = new EtcdStore(etcd, keys, seen, slots, listeners, random, time);
         lease.acquire();
         recordStore = new EtcdRecordStore(etcd, keys, store.freshness(), store.rollbackDetector());
@@ -149,9 +141,6 @@ final class EtcdCluster implements Cluster {
 
         // This gateway's membership and ownership
         publisher = new MemberPublisher(etcd, keys, self, lease, clock, ticker);
-        UnfitOwnerAlarm unfitOwners = new UnfitOwnerAlarm(membership, slots, alarms, ticker);
-        fitness =
-                new FitnessReporter(membership, publisher, audit, new WriteHealth(ticker), unfitOwners, ownershipTimer);
         loop = new OwnershipLoop(rules, store, slots, membership, lease, publisher, ownershipTimer);
 
         // The addresses. They are chosen only now that etcd has responded, because they may depend on the route to
@@ -164,8 +153,6 @@ final class EtcdCluster implements Cluster {
                 AdvertisedHost.of(config, network), membership, slots, publisher, failureDetector, alarms);
 
         // The checks that raise alarms
-        trust = new TrustComparison(
-                config, digests, membership, new TrustMismatchAlarms(alarms, ticker), maintenanceTimer);
         maintenance = new EtcdMaintenance(
                 etcd,
                 store,
@@ -185,11 +172,12 @@ final class EtcdCluster implements Cluster {
                 .forEach(threads -> resources.register(threads::shutdownNow));
         resources.register(store::close);
         loop.keepLeaseUntilJoin();
-    }
-
-    /** Returns the id of this gateway's etcd lease, or 0 while this gateway has lost etcd or must not write to it. */
-    private long leaseForWrites() {
-        return store.isReplicating() && lease.isRenewed() ? lease.current().id() : 0;
+        WriteHealth writes = new WriteHealth(ticker);
+        ownershipTimer.scheduleWithFixedDelay(
+                () -> publisher.reportWritable(writes.update(audit.isWritable(), audit.failures())),
+                0,
+                WriteHealth.INTERVAL_MILLIS,
+                TimeUnit.MILLISECONDS);
     }
 
     static EtcdClient connect(GatewayConfig config) throws IOException {
@@ -236,20 +224,17 @@ final class EtcdCluster implements Cluster {
     }
 
     @Override
-    public void join(Registry registry, TrustPolicies policies) {
+    public void join(Registry registry) {
         conflicts.checkStart(config, peers.host());
-        fitness.start(registry, policies);
         replicaTasks.start(registry);
         maintenance.start();
         loop.join(registry);
-        trust.start(policies);
         this.registry = registry;
     }
 
     @Override
     public Forwarding forwarding(Registry registry, Leases leases, ReloadReports reports, SharedExecutors threads) {
         PeerNetwork network = new PeerNetwork(config, peers, audit.access(), audit.refusals(), reports, clock, ticker);
-        trust.includePeers(network::trustMaterial);
         ReplicaComparison replicas = new ReplicaComparison(store.registryId(), store.freshness());
         return new PeerForwarding(config, network, peers, replicas, registry, leases, threads, ticker);
     }
@@ -261,6 +246,11 @@ final class EtcdCluster implements Cluster {
                 config.get(Setting.CONSOLE_URL)
                         .map(URI::toString)
                         .orElse(peers.host().consoleUrl(consolePort)));
+    }
+
+    @Override
+    public void acknowledgeDeletions(Set<String> ids) {
+        publisher.reportDeletions(ids);
     }
 
     @Override
@@ -296,9 +286,7 @@ final class EtcdCluster implements Cluster {
 
     @Override
     public void configure(GatewayConfig changed) {
-        fitness.configure(changed);
         publisher.reportSettings(config.clusterWideSettings(changed));
-        trust.configure(changed);
     }
 
     @Override

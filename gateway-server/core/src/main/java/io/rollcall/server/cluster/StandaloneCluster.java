@@ -2,7 +2,6 @@ package io.rollcall.server.cluster;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import com.google.common.io.Closer;
-import io.rollcall.server.access.trust.TrustPolicies;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.reload.ReloadReports;
@@ -25,6 +24,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Optional;
+import java.util.Set;
 
 /** A single gateway, which owns every namespace and keeps its state in its data directory or in memory. */
 final class StandaloneCluster implements Cluster {
@@ -81,9 +81,7 @@ final class StandaloneCluster implements Cluster {
     }
 
     @Override
-    public void join(Registry registry, TrustPolicies policies) {
-        policies.onServed(registry::serve, registry::unserve);
-    }
+    public void join(Registry registry) {}
 
     @Override
     public Forwarding forwarding(Registry registry, Leases leases, ReloadReports reports, SharedExecutors threads) {
@@ -92,6 +90,9 @@ final class StandaloneCluster implements Cluster {
 
     @Override
     public void advertise(int nodePort, int consolePort) {}
+
+    @Override
+    public void acknowledgeDeletions(Set<String> ids) {}
 
     @Override
     public boolean isIsolated() {

@@ -36,16 +36,15 @@ class GatewaysPageIT {
     }
 
     @Test
-    void aGatewaysProblem_isHiddenFromTenants_becauseItNamesOtherNamespaces(@TempDir Path directory) throws Exception {
+    void aTenant_seesTheGateways_butNothingAboutOtherNamespaces(@TempDir Path directory) throws Exception {
         fixture.join("secret-tenant", TestNode.leader(1));
         Browser admin = fixture.signedIn();
         Browser tenant = fixture.signedIn("anna", "administrator", "alpha");
-        try (GatewayFixture unfit = GatewayFixture.with(directory, List.of("alpha"), options)) {
-            Waiting.await()
-                    .until(() -> admin.get("/gateways").body().contains("Has no configuration for secret-tenant."));
+        try (GatewayFixture other = GatewayFixture.with(directory, List.of("alpha", "secret-tenant"), options)) {
+            Waiting.await().until(() -> admin.get("/gateways").body().contains(other.gateway.address()));
             for (String path : List.of("/gateways", "/api/v1/gateways")) {
                 assertThat(tenant.get(path).body())
-                        .contains(unfit.gateway.address())
+                        .contains(other.gateway.address())
                         .doesNotContain("secret-tenant");
             }
             assertThat(admin.get("/api/v1/gateways").body()).containsPattern("lag\\w*\":\\d");

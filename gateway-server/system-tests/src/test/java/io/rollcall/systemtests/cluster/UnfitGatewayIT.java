@@ -16,7 +16,6 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.rollcall.devcerts.DevCerts;
-import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.store.audit.AuditVerification;
 import io.rollcall.systemtests.harness.AuditLines;
@@ -26,10 +25,8 @@ import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.RunningGateway;
 import io.rollcall.systemtests.harness.SmallDisk;
-import io.rollcall.systemtests.harness.TenantFiles;
 import io.rollcall.v1.GetLeaderRequest;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,53 +36,28 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that a gateway on a real etcd owns only what it can serve. Gateway A starts first and claims all slots. The
+ * Tests that a gateway on a real etcd hands its slots over if its disk fails. Gateway A starts first and claims all slots. The
  * etcd lease is so long that no slot moves because of rebalancing or an expired lease.
  */
 class UnfitGatewayIT {
-
-    /** A namespace that has the same slot as alpha. */
-    private static final String NEIGHBOR = "tenant-48";
 
     @TempDir
     private Path dir;
 
     private DevCerts certs;
-    private String complete;
 
     @BeforeEach
     void issueCertificates() throws IOException {
         certs = DevCerts.in(dir.resolve("certs"));
-        certs.issue(NodeRange.parse("alpha:1-3"), NodeRange.parse(NEIGHBOR + ":1-1"));
-        complete = Files.readString(certs.configuration());
+        certs.issue(NodeRange.parse("alpha:1-3"));
     }
 
-    private String without(String namespace) {
-        return complete.replaceFirst("  " + namespace + ":\n(    .*\n)+", "");
-    }
-
-    private String withUnreadableCa(String namespace) {
-        return complete.replace(namespace + "/ca.pem", namespace + "/missing.pem");
-    }
-
-    private Path configure(String gateway, String yaml) throws IOException {
-        Path file = certs.dir().resolve(gateway + ".yaml");
-        TenantFiles.write(file, yaml);
-        return file;
-    }
-
-    private GatewayBuilder gateway(String name, String yaml, String... options) throws IOException {
+    private GatewayBuilder gateway(String name) throws IOException {
         return GatewayBuilder.in(dir.resolve(name))
                 .onEtcd()
                 .certs(certs)
-                .options(LONG_LEASE, "--config=" + configure(name, yaml))
-                .options(GatewayBuilder.NO_RATE_LIMITS)
-                .options(options);
-    }
-
-    private MemberChannel neighbor(RunningGateway gateway) throws IOException {
-        DevCredentials credentials = certs.namespace(NEIGHBOR).node(1);
-        return new MemberChannel(gateway, credentials.credential(), credentials.token());
+                .options(LONG_LEASE)
+                .options(GatewayBuilder.NO_RATE_LIMITS);
     }
 
     private static void registerEventually(MemberChannel channel, int node, long incarnation) {
@@ -108,90 +80,10 @@ class UnfitGatewayIT {
 
     @Test
     @Tag("long")
-    void i4_aNamespaceThatTheOwnerLacks_worksThroughTheGatewayThatHasIt_andSoDoesItsNeighbor() throws Exception {
-        try (InProcessGateway a = gateway("a", without("alpha")).start();
-                InProcessGateway b = gateway("b", complete).start();
-                MemberChannel alpha = node(b, 1);
-                MemberChannel neighbor = neighbor(a)) {
-            assertThat(register(alpha, 1, 11).getIsBootstrap()).isTrue();
-            assertThat(heartbeat(alpha, 1, 11).getStatus()).isEqualTo("acknowledged");
-            assertThat(register(neighbor, 1, 11).getIsBootstrap()).isTrue();
-        }
-    }
-
-    @Test
-    @Tag("long")
-    void aSlot_movesToTheFirstGatewayThatLoadsANewNamespaceInIt() throws Exception {
-        try (InProcessGateway a = gateway("a", without(NEIGHBOR)).start();
-                InProcessGateway b = gateway("b", without(NEIGHBOR)).start();
-                MemberChannel atA = node(a, 1);
-                MemberChannel atB = node(b, 1)) {
-            register(atA, 1, 11);
-            configure("b", complete);
-            b.sendSighup();
-
-            await().until(() -> b.ownedSlots() == 1);
-            try (MemberChannel neighbor = neighbor(b)) {
-                registerEventually(neighbor, 1, 11);
-            }
-            assertThat(heartbeat(atA, 1, 11).getStatus()).isEqualTo("acknowledged");
-            assertThat(heartbeat(atB, 1, 11).getStatus()).isEqualTo("acknowledged");
-            awaitOnGatewaysPage(b, a, "Has no configuration for " + NEIGHBOR + ".");
-        }
-    }
-
-    @Test
-    void i4_anOwnerWithAnUnreadableCa_servesTheNamespaceForTheGatewayThatCanReadIt() throws Exception {
-        try (InProcessGateway a = gateway("a", withUnreadableCa("alpha")).start();
-                MemberChannel neighbor = neighbor(a)) {
-            AuditLines audit = new AuditLines(a.dataDir());
-            try (InProcessGateway b = gateway("b", withUnreadableCa(NEIGHBOR)).start();
-                    MemberChannel alpha = node(b, 1);
-                    MemberChannel unverifiable = node(a, 2)) {
-                register(alpha, 1, 11);
-                assertThat(heartbeat(alpha, 1, 11).getStatus()).isEqualTo("acknowledged");
-                register(neighbor, 1, 11);
-                assertThatThrownBy(() -> register(unverifiable, 2, 22)).isInstanceOf(StatusRuntimeException.class);
-                assertThat(new AuditLines(a.dataDir())
-                                .awaitRefusalOf(a.certs()
-                                        .namespace("alpha")
-                                        .node(2)
-                                        .credential()
-                                        .certificate()))
-                        .isEqualTo("NAMESPACE_UNKNOWN");
-            }
-            // No gateway accepts alpha's heartbeats any more, so its nodes must not expire.
-            audit.await(
-                    "namespace-closed",
-                    record -> record.path("namespace").asText().equals("alpha"));
-        }
-    }
-
-    @Test
-    @Tag("long")
-    void i4_ifNoGatewayHasBothNamespacesOfASlot_theOwnerKeepsIt_andAnAlarmNamesTheCause() throws Exception {
-        try (InProcessGateway a = gateway("a", without(NEIGHBOR)).start();
-                InProcessGateway b = gateway("b", without("alpha")).start();
-                MemberChannel alpha = node(a, 1);
-                MemberChannel neighbor = neighbor(b)) {
-            b.awaitLogged("gateway " + a.target() + ", does not have it in its configuration");
-            register(alpha, 1, 11);
-            assertThat(b.ownedSlots()).isZero();
-
-            configure("b", complete);
-            b.sendSighup();
-            register(neighbor, 1, 11);
-            b.awaitLogged("alarm cleared (was: the namespace's owner");
-            assertThat(heartbeat(alpha, 1, 11).getStatus()).isEqualTo("acknowledged");
-        }
-    }
-
-    @Test
-    @Tag("long")
     void aGatewayWithAFullDisk_handsOver_keepsForwarding_andTakesOverAgainAfterItRecovers() throws Exception {
         try (SmallDisk disk = new SmallDisk(dir.resolve("a/data"), "8m");
-                InProcessGateway a = gateway("a", complete).start();
-                InProcessGateway b = gateway("b", complete).start();
+                InProcessGateway a = gateway("a").start();
+                InProcessGateway b = gateway("b").start();
                 MemberChannel leader = node(a, 1);
                 MemberChannel follower = node(a, 2)) {
             register(leader, 1, 11);
@@ -225,8 +117,8 @@ class UnfitGatewayIT {
     @Test
     @Tag("long")
     void d2_aGatewayWithAHangingDisk_handsOver_andLaterRetractsTheChangeThatTimedOut() throws Exception {
-        try (InProcessGateway a = gateway("a", complete).start();
-                InProcessGateway b = gateway("b", complete).start();
+        try (InProcessGateway a = gateway("a").start();
+                InProcessGateway b = gateway("b").start();
                 MemberChannel node1 = node(a, 1);
                 MemberChannel node2 = node(a, 2);
                 MemberChannel node3 = node(a, 3)) {
@@ -250,8 +142,8 @@ class UnfitGatewayIT {
     @Test
     @Tag("long")
     void aHangingDisk_isNoticedWithoutAChange() throws Exception {
-        try (InProcessGateway a = gateway("a", complete).start();
-                InProcessGateway b = gateway("b", complete).start();
+        try (InProcessGateway a = gateway("a").start();
+                InProcessGateway b = gateway("b").start();
                 AutoCloseable hang = a.hangAuditLog();
                 MemberChannel reader = node(a, 1)) {
             assertThat(listed(reader)).as("the new connection is audited").isEmpty();

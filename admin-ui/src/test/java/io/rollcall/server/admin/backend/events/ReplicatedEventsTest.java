@@ -14,7 +14,6 @@ import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.cluster.ClusterStatus;
-import io.rollcall.server.cluster.membership.Fitness;
 import io.rollcall.server.cluster.membership.Member;
 import io.rollcall.server.cluster.membership.Reachability;
 import io.rollcall.server.registry.ChangeLeaseTimings;
@@ -242,7 +241,8 @@ class ReplicatedEventsTest extends AuditTrailFixture {
                 1,
                 Instant.EPOCH,
                 Map.of(),
-                Fitness.UNKNOWN,
+                false,
+                Set.of(),
                 Reachability.FULL,
                 false,
                 false,

@@ -74,12 +74,6 @@ public final class TokenVerifier {
         this.signatures = new SignatureVerifier(requireBinding, keys::onUnknownKey);
     }
 
-    /** Describes the settings that a token must satisfy. Gateways of different versions compare this text. */
-    public String describeRules() {
-        return "issuer=" + issuer.orElse("") + " audience=" + audience + " max-lifetime=" + maxLifetime + " binding="
-                + requireBinding;
-    }
-
     /** Returns the source of the signing keys. */
     public KeySource keys() {
         return keys;

@@ -160,20 +160,10 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          */
         SETTINGS_MISMATCH,
         /**
-         * Gateways have had different CAs, CRLs, signing keys or authentication settings for over a minute, for a
-         * namespace, the peer port or the console. A caller that one gateway refuses may be admitted by another.
-         */
-        TRUST_MISMATCH,
-        /**
          * Another gateway disappeared without a graceful shutdown, or the only other gateway has been stopped for ten
          * minutes. Start that gateway, or dismiss it on the console's Gateways page.
          */
         GATEWAY_MISSING,
-        /**
-         * A namespace's owner lacks its configuration or trust files, and no other gateway can take over without
-         * interrupting another namespace. The namespace's writes and heartbeats are refused.
-         */
-        UNFIT_OWNER,
         /**
          * Another gateway is unreachable or refuses connections from this gateway. This gateway refuses heartbeats and
          * writes for the namespaces that the other gateway owns.

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -94,7 +93,7 @@ public record GatewayConfig(
 
     /**
      * Returns the settings that must be the same on all gateways in a gateway cluster, as a map from each setting's
-     * name to its active value. Namespace names and settings are represented by hashes. Call this method on the
+     * name to a hash of its active value, which keeps the membership record small. Call this method on the
      * configuration that the gateway started with, because that configuration supplies the settings that cannot be
      * reloaded.
      *
@@ -103,27 +102,12 @@ public record GatewayConfig(
     public Map<String, String> clusterWideSettings(GatewayConfig reloaded) {
         Map<String, String> common = new TreeMap<>();
         for (Setting<?> setting : Setting.all()) {
-            if (setting.isClusterWide()) {
-                common.put(setting.name(), String.valueOf((setting.isReloadable() ? reloaded : this).get(setting)));
-            } else if (setting.isPerNamespace()) {
-                common.put(setting.name(), reloaded.hash(values -> values.get(setting)));
+            if (setting.isClusterWide() || setting.isPerNamespace()) {
+                String value = String.valueOf((setting.isReloadable() ? reloaded : this).get(setting));
+                common.put(setting.name(), Integer.toHexString(value.hashCode()));
             }
         }
-        common.put("namespace timeouts", reloaded.hash(Settings::leaseTiming));
-        common.put("namespace names", reloaded.hash(values -> ""));
         return common;
-    }
-
-    /**
-     * Returns a single hash that covers all namespaces. The hash includes each namespace's name, and the result of
-     * applying the given function to that namespace's settings.
-     */
-    private String hash(Function<Settings, ?> value) {
-        return Integer.toHexString(namespaceSettings.entrySet().stream()
-                .map(entry -> entry.getKey() + " " + value.apply(entry.getValue()))
-                .sorted()
-                .toList()
-                .hashCode());
     }
 
     /**

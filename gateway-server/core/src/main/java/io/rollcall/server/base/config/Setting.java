@@ -312,13 +312,14 @@ public final class Setting<T> {
                     "Value that the aud claim of every token must contain.")
             .clusterWide();
     public static final Setting<Duration> MAX_TOKEN_LIFETIME = duration(
-            "max-token-lifetime",
-            ReloadMode.LIVE,
-            "1h",
-            "1s",
-            "366d",
-            "Maximum lifetime of a token. A token is refused if its exp claim is more than this long after"
-                    + " either its iat claim or the current time.");
+                    "max-token-lifetime",
+                    ReloadMode.LIVE,
+                    "1h",
+                    "1s",
+                    "366d",
+                    "Maximum lifetime of a token. A token is refused if its exp claim is more than this long after"
+                            + " either its iat claim or the current time.")
+            .clusterWide();
     public static final Setting<Duration> JWKS_REFRESH = duration(
             "jwks-refresh",
             ReloadMode.LIVE,
@@ -470,14 +471,15 @@ public final class Setting<T> {
                     + " reloaded when it changes. If not set, the gateway writes a token to data-dir.");
 
     /** The value is empty if OIDC sign-in is disabled. */
-    public static final Setting<Optional<URI>> OIDC_ISSUER = new Setting<>(
-            "oidc-issuer",
-            ReloadMode.AT_START,
-            "",
-            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(issuer(text)),
-            "Issuer URL of an OpenID Connect provider for console sign-in, in addition to local accounts."
-                    + " OIDC is disabled if not set.",
-            "URL");
+    public static final Setting<Optional<URI>> OIDC_ISSUER = new Setting<Optional<URI>>(
+                    "oidc-issuer",
+                    ReloadMode.AT_START,
+                    "",
+                    (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(issuer(text)),
+                    "Issuer URL of an OpenID Connect provider for console sign-in, in addition to local accounts."
+                            + " OIDC is disabled if not set.",
+                    "URL")
+            .clusterWide();
 
     public static final Setting<String> OIDC_CLIENT_ID =
             text("oidc-client-id", ReloadMode.AT_START, "rollcall", "Client ID of the console at the OIDC provider.");
@@ -503,20 +505,22 @@ public final class Setting<T> {
                     + " a user's groups only if this list includes groups.",
             "LIST");
     public static final Setting<String> OIDC_GROUPS_CLAIM = text(
-            "oidc-groups-claim",
-            ReloadMode.AT_START,
-            "groups",
-            "Claim in the ID token or userinfo response that lists a user's groups. Use dots for a nested claim, as in"
-                    + " realm_access.roles.");
+                    "oidc-groups-claim",
+                    ReloadMode.AT_START,
+                    "groups",
+                    "Claim in the ID token or userinfo response that lists a user's groups. Use dots for a nested claim, as in"
+                            + " realm_access.roles.")
+            .clusterWide();
     public static final Setting<List<RoleMapping>> OIDC_ROLES = new Setting<>(
-            "oidc-roles",
-            ReloadMode.AT_START,
-            "",
-            (text, directory) -> RoleMapping.parse(text),
-            "Comma-separated mappings from OIDC groups to console roles, each as GROUP=ROLE for all"
-                    + " namespaces or GROUP=ROLE:NAMESPACE for a single namespace. Enclose a group name that contains a"
-                    + " comma in double quotes.",
-            "LIST");
+                    "oidc-roles",
+                    ReloadMode.AT_START,
+                    "",
+                    (text, directory) -> RoleMapping.parse(text),
+                    "Comma-separated mappings from OIDC groups to console roles, each as GROUP=ROLE for all"
+                            + " namespaces or GROUP=ROLE:NAMESPACE for a single namespace. Enclose a group name that contains a"
+                            + " comma in double quotes.",
+                    "LIST")
+            .clusterWide();
 
     /**
      * The name prefix of the per-namespace quota settings. A namespace can override a quota in its {@code quotas}

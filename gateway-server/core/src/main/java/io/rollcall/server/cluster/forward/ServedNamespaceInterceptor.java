@@ -10,7 +10,7 @@ import io.rollcall.server.registry.Registry;
 
 /**
  * Refuses a forwarded write with {@code NOT_OWNER} if this gateway does not serve the caller's namespace. The
- * forwarding gateway then retries the write until the namespace's slot has moved to a gateway that serves it.
+ * forwarding gateway then retries the write until the namespace's record has reached this gateway.
  */
 public final class ServedNamespaceInterceptor implements ServerInterceptor {
     private final Registry registry;

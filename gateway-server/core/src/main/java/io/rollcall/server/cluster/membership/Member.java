@@ -1,6 +1,5 @@
 package io.rollcall.server.cluster.membership;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.google.protobuf.ByteString;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.store.Row;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param peerId the SPIFFE ID that the gateway presents on its peer port
  * @param format the newest {@link StoredFormat} that the gateway can read
  * @param settings the settings that must match on all gateways, by name
- * @param fitness the work that the gateway can do as an owner. It lists all namespaces, and is therefore stored in
- *     a separate key that is written only when it changes.
+ * @param cannotWrite whether the gateway cannot write its audit log, and would refuse all changes as an owner
+ * @param deletions the IDs of the unfinished deletions whose namespaces the gateway has stopped serving
  * @param reachability the peers that the gateway cannot reach
  * @param hasSteppedDown whether the gateway has stopped claiming slots (groups of namespaces) because it is
  *     partitioned from other gateways
@@ -42,7 +42,8 @@ public record Member(
         int format,
         Instant since,
         Map<String, String> settings,
-        @JsonIgnore Fitness fitness,
+        boolean cannotWrite,
+        Set<String> deletions,
         Reachability reachability,
         boolean hasSteppedDown,
         boolean isLeaving,
@@ -51,38 +52,19 @@ public record Member(
     private static final Row<Member> ROW = Row.acrossVersions("gateway", Member.class);
 
     public Member {
-        fitness = Objects.requireNonNullElse(fitness, Fitness.UNKNOWN);
-    }
-
-    Member withFitness(Fitness published) {
-        return new Member(
-                id,
-                nodes,
-                console,
-                peers,
-                peerId,
-                version,
-                format,
-                since,
-                settings,
-                published,
-                reachability,
-                hasSteppedDown,
-                isLeaving,
-                behind,
-                at);
+        deletions = Objects.requireNonNullElse(deletions, Set.of());
     }
 
     /**
      * Returns whether this record must be published immediately instead of at the next interval. That is the case
-     * if, compared with {@code previous}, a field has changed that affects the assignment of namespaces to
-     * gateways.
+     * if, compared with {@code previous}, a field has changed that other gateways act on.
      */
     boolean needsImmediatePublish(@Nullable Member previous) {
         return previous == null
                 || isLeaving != previous.isLeaving
                 || hasSteppedDown != previous.hasSteppedDown
-                || !fitness.equals(previous.fitness)
+                || cannotWrite != previous.cannotWrite
+                || !deletions.equals(previous.deletions)
                 || !reachability.equals(previous.reachability);
     }
 

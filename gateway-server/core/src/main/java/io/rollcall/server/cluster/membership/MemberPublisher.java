@@ -15,6 +15,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,14 +41,14 @@ public final class MemberPublisher {
     private volatile @Nullable HostPort peerAddress;
     private volatile String peerId = "";
     private volatile Map<String, String> settings = Map.of();
-    private volatile Fitness fitness = Fitness.UNKNOWN;
+    private volatile boolean isWritable = true;
+    private volatile Set<String> deletions = Set.of();
     private volatile Reachability reachability = Reachability.FULL;
     private volatile boolean isLeaving;
 
     /** The etcd revision at which this gateway last published its record. */
     private long publishedRevision;
 
-    private long fitnessRevision;
     private long publishedAt;
     private long publishedLease;
     private @Nullable Member lastPublished;
@@ -85,9 +86,14 @@ public final class MemberPublisher {
         return settings;
     }
 
-    /** Sets the work that this gateway can do as an owner. */
-    public void reportFitness(Fitness latest) {
-        fitness = latest;
+    /** Sets whether this gateway can write its audit log. */
+    public void reportWritable(boolean latest) {
+        isWritable = latest;
+    }
+
+    /** Sets {@link Member#deletions}. */
+    public void reportDeletions(Set<String> latest) {
+        deletions = latest;
     }
 
     /** Sets the peers that this gateway cannot reach. */
@@ -122,7 +128,8 @@ public final class MemberPublisher {
                 StoredFormat.newest(),
                 startedAt,
                 settings,
-                fitness,
+                !isWritable,
+                deletions,
                 reachability,
                 hasSteppedDown,
                 isLeaving,
@@ -137,29 +144,12 @@ public final class MemberPublisher {
     }
 
     private void write(Member member, long leaseId, long now) throws IOException {
-        boolean isFitnessStored = leaseId == publishedLease
-                && lastPublished != null
-                && lastPublished.fitness().equals(member.fitness());
-        TxnRequest.Builder request = TxnRequest.newBuilder();
-        if (isFitnessStored) {
-            // A write whose outcome was unknown may have replaced the fitness.
-            request.addCompare(Requests.hasModRevision(keys.fitness(self), fitnessRevision));
-        } else {
-            // Membership requires the fitness to precede the record.
-            request.addSuccess(Requests.put(keys.fitness(self), member.fitness().write(), leaseId));
-        }
         ByteString record = member.write();
-        TxnResponse response = etcd.txn(request.addSuccess(Requests.put(keys.gateway(self), record, leaseId))
+        TxnResponse response = etcd.txn(TxnRequest.newBuilder()
+                .addSuccess(Requests.put(keys.gateway(self), record, leaseId))
                 .addSuccess(Requests.put(keys.lastRecord(self), record, 0))
                 .build());
-        if (!response.getSucceeded()) {
-            lastPublished = null; // The next call writes everything.
-            return;
-        }
         publishedRevision = response.getHeader().getRevision();
-        if (!isFitnessStored) {
-            fitnessRevision = publishedRevision;
-        }
         publishedLease = leaseId;
         lastPublished = member;
         publishedAt = now;

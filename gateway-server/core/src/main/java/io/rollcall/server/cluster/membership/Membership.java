@@ -7,7 +7,6 @@ import io.rollcall.net.HostPort;
 import io.rollcall.server.store.etcd.EtcdKeys;
 import io.rollcall.server.store.etcd.KeyListener;
 import io.rollcall.server.store.etcd.StoredFormat;
-import io.rollcall.server.store.etcd.WatchedValues;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
@@ -31,8 +30,6 @@ public final class Membership implements KeyListener {
     private final String self;
     private final Ticker ticker;
     private final Map<String, RunningGateway> running = new ConcurrentHashMap<>();
-    /** The published fitness of each gateway. Each change is followed by a new membership record. */
-    private final WatchedValues<Fitness> fitness;
 
     /**
      * A running gateway, as this gateway observes it in etcd.
@@ -50,7 +47,6 @@ public final class Membership implements KeyListener {
         this.keys = keys;
         this.self = self;
         this.ticker = ticker;
-        this.fitness = new WatchedValues<>(keys.fitness(""), value -> Fitness.read(value.getValue()));
     }
 
     /** Returns this gateway's id. */
@@ -118,12 +114,6 @@ public final class Membership implements KeyListener {
                 }
             });
         }
-        if (differing.contains("namespace names")) {
-            // Quota settings are compared by hash, and each hash includes the names of the configured namespaces. If
-            // two gateways have different namespaces, all quota hashes therefore differ too. Report only the difference
-            // in namespaces.
-            differing.removeIf(name -> name.startsWith("quota-") || name.equals("bootstrap-policy"));
-        }
         return differing;
     }
 
@@ -158,13 +148,11 @@ public final class Membership implements KeyListener {
                         .filter(value -> value.getKey().startsWith(keys.gateways()))
                         .map(value -> keys.gatewayId(value.getKey()))
                         .toList());
-        fitness.reset(watched, revision);
         watched.forEach(this::put);
     }
 
     @Override
     public void changed(Event event) {
-        fitness.changed(event);
         if (event.getType() == Event.EventType.PUT) {
             put(event.getKv());
         } else if (event.getKv().getKey().startsWith(keys.gateways())) {
@@ -176,13 +164,12 @@ public final class Membership implements KeyListener {
         if (value.getKey().startsWith(keys.gateways())) {
             try {
                 String id = keys.gatewayId(value.getKey());
-                Member published = Member.read(value.getValue())
-                        .withFitness(fitness.find(keys.fitness(id)).orElse(Fitness.UNKNOWN));
+                Member published = Member.read(value.getValue());
                 running.merge(
                         id,
                         new RunningGateway(published, value.getLease(), ticker.read()),
                         (known, now) -> known.gateway().hasSteppedDown()
-                                        || !known.gateway().fitness().canWrite()
+                                        || known.gateway().cannotWrite()
                                 ? now
                                 : new RunningGateway(now.gateway(), now.lease(), known.since()));
             } catch (IOException e) {

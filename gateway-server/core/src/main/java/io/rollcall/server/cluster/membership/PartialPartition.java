@@ -76,7 +76,7 @@ public final class PartialPartition {
                 .filter(gateway -> brokenLinks(gateway, remaining) > 0)
                 .max(Comparator.comparing((Member gateway) -> isRevoked(gateway, remaining))
                         .thenComparingLong(gateway -> brokenLinks(gateway, remaining))
-                        .thenComparing(gateway -> !gateway.fitness().canWrite())
+                        .thenComparing(Member::cannotWrite)
                         .thenComparing(Member::hasSteppedDown)
                         .thenComparing(Member::since)
                         .thenComparing(Member::id));

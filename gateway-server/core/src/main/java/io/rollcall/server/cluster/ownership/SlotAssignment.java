@@ -1,22 +1,17 @@
 package io.rollcall.server.cluster.ownership;
 
-import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.cluster.membership.Fitness;
 import io.rollcall.server.cluster.membership.Member;
 import io.rollcall.server.cluster.membership.Membership;
 import java.time.Duration;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Ranks the running gateways as owners of each slot (a group of namespaces). The gateways that can serve the most of a
- * slot rank first ({@link Candidate}), and {@link Rendezvous} hashing orders those that are equally fit. All gateways
- * read the same membership records, and therefore compute the same result. Not thread-safe.
+ * Ranks the running gateways as owners of each slot (a group of namespaces). The gateways that can write their audit
+ * log rank first, and {@link Rendezvous} hashing decides the rest. All gateways read the same membership records, and
+ * therefore compute the same result. Not thread-safe.
  */
 final class SlotAssignment {
     /**
@@ -27,101 +22,55 @@ final class SlotAssignment {
 
     private final SlotRules rules;
     private final Membership gateways;
-    private final ToIntFunction<NamespaceName> slotOf;
+    private List<Member> candidates = List.of();
 
-    private Map<String, Fitness> candidates = Map.of();
-    /** For each slot, the candidates in order of preference. */
-    private List<List<Candidate>> rankings;
-
-    SlotAssignment(SlotRules rules, Membership gateways, ToIntFunction<NamespaceName> slotOf) {
+    SlotAssignment(SlotRules rules, Membership gateways) {
         this.rules = rules;
         this.gateways = gateways;
-        this.slotOf = slotOf;
-        this.rankings = Collections.nCopies(rules.slots(), List.of());
     }
 
-    /** Ranks the gateways again if their membership records have changed. */
+    /** Reads the latest membership records. */
     void update() {
         List<String> ids = gateways.candidates(Duration.ZERO);
-        List<Member> members = gateways.all().stream()
+        candidates = gateways.all().stream()
                 .filter(member -> ids.contains(member.id()))
                 .toList();
-        Map<String, Fitness> latest = members.stream().collect(Collectors.toMap(Member::id, Member::fitness));
-        if (!latest.equals(candidates)) {
-            candidates = latest;
-            rankings = rank(members);
-        }
-    }
-
-    private List<List<Candidate>> rank(List<Member> members) {
-        Map<Integer, List<String>> namespaces = Fitness.servedByAny(members).stream()
-                .filter(name -> mayBeUnservable(name, members))
-                .collect(Collectors.groupingBy(name -> slotOf.applyAsInt(new NamespaceName(name))));
-        return IntStream.range(0, rules.slots())
-                .mapToObj(slot -> members.stream()
-                        .map(member ->
-                                Candidate.of(member.id(), member.fitness(), namespaces.getOrDefault(slot, List.of())))
-                        .sorted(Candidate.FITTEST_FIRST.thenComparing(Candidate::id, Rendezvous.order(slot)))
-                        .toList())
-                .toList();
     }
 
     /**
-     * Every gateway serves a managed namespace. Gateways report its creation or deletion at slightly
-     * different times, which must not move the other tenants of its slot (I4).
-     */
-    private static boolean mayBeUnservable(String namespace, List<Member> members) {
-        return members.stream().map(Member::fitness).anyMatch(fitness -> fitness.hasConfigured(namespace));
-    }
-
-    /**
-     * Returns how long this gateway waits for higher-ranked gateways to claim a vacant slot. A fitter gateway gets an
-     * additional lease TTL, so that a short delay at that gateway does not leave the slot with a worse owner.
+     * Returns how long this gateway waits for higher-ranked gateways to claim a vacant slot. If it should yield, it waits
+     * an additional lease TTL, so that a short delay elsewhere does not leave the slot with an owner that cannot write.
      */
     Duration waitBeforeClaiming(int slot) {
         // If this gateway is not yet eligible to own slots, it waits as if it ranked below all eligible gateways.
-        Duration wait = DELAY_PER_RANK.multipliedBy(rankedHigher(slot).size());
-        return hasFitterCandidate(slot) ? wait.plus(rules.ttl()) : wait;
+        Duration wait = DELAY_PER_RANK.multipliedBy(rankedHigher(slot).count());
+        return shouldYield() ? wait.plus(rules.ttl()) : wait;
     }
 
-    /** Returns whether another gateway can serve more of the slot than this one. */
-    boolean hasFitterCandidate(int slot) {
-        return self(slot).filter(self -> preferred(slot).isFitterThan(self)).isPresent();
+    /** Returns whether this gateway should hand all slots over immediately, because only others can write. */
+    boolean shouldYield() {
+        return self().filter(Member::cannotWrite).isPresent()
+                && !candidates.stream().allMatch(Member::cannotWrite);
     }
 
-    /** Returns whether this gateway should hand a slot over immediately, because another one can serve more of it. */
-    boolean shouldYield(int slot) {
-        return hasFitterCandidate(slot) && isReplaceable(slot);
-    }
-
-    /** Returns whether this gateway should hand a slot over to an equally fit gateway, in order to spread the load. */
+    /** Returns whether this gateway should hand a slot over in order to spread the load. */
     boolean shouldRebalance(int slot) {
-        if (hasFitterCandidate(slot) || !isReplaceable(slot) || !preferred(slot).canWrite()) {
+        if (self().filter(self -> !self.cannotWrite()).isEmpty()) {
             return false;
         }
-        List<String> settled = gateways.candidates(rules.rebalanceDelay());
-        return rankedHigher(slot).stream().anyMatch(candidate -> settled.contains(candidate.id()));
+        return rankedHigher(slot).anyMatch(gateways.candidates(rules.rebalanceDelay())::contains);
     }
 
-    private boolean isReplaceable(int slot) {
-        return self(slot).filter(self -> preferred(slot).canReplace(self)).isPresent();
+    private Optional<Member> self() {
+        return candidates.stream()
+                .filter(member -> member.id().equals(gateways.self()))
+                .findFirst();
     }
 
-    private Candidate preferred(int slot) {
-        return rankings.get(slot).get(0);
-    }
-
-    private Optional<Candidate> self(int slot) {
-        return rankings.get(slot).stream().filter(this::isSelf).findFirst();
-    }
-
-    private List<Candidate> rankedHigher(int slot) {
-        return rankings.get(slot).stream()
-                .takeWhile(candidate -> !isSelf(candidate))
-                .toList();
-    }
-
-    private boolean isSelf(Candidate candidate) {
-        return candidate.id().equals(gateways.self());
+    private Stream<String> rankedHigher(int slot) {
+        return candidates.stream()
+                .sorted(Comparator.comparing(Member::cannotWrite).thenComparing(Member::id, Rendezvous.order(slot)))
+                .map(Member::id)
+                .takeWhile(id -> !id.equals(gateways.self()));
     }
 }

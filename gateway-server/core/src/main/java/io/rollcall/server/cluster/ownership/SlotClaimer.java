@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <ol>
  * <li>Gateway A starts first and claims all slots.
  * <li>Gateway B joins. After 30 s, A hands over the slots for which B is the preferred owner, one slot at a time.
- * <li>B loads a namespace that A lacks. A hands over that namespace's slot immediately.
+ * <li>A's disk fails. A hands over all its slots immediately, and gets its share back after it has recovered.
  * <li>A stops or crashes, and B claims the vacant slots.
  * </ol>
  *
@@ -105,7 +105,7 @@ public final class SlotClaimer implements CommitFence, KeyListener {
         this.lease = lease;
         this.rules = rules;
         this.gateways = gateways;
-        this.assignment = new SlotAssignment(rules, gateways, this::slotOf);
+        this.assignment = new SlotAssignment(rules, gateways);
         this.partition = new PartialPartition(gateway);
         this.ticker = ticker;
         this.background = background;
@@ -188,7 +188,7 @@ public final class SlotClaimer implements CommitFence, KeyListener {
         if (isCandidate()) {
             assignment.update();
             claim();
-            yieldToFitterGateways();
+            yieldIfUnableToWrite();
             rebalance();
         }
         logOwnedCount();
@@ -215,8 +215,8 @@ public final class SlotClaimer implements CommitFence, KeyListener {
             if (slots.get(slot).owner().isEmpty()) {
                 Optional<Update> update = slots.get(slot).claimUpdate(now, assignment.waitBeforeClaiming(slot));
                 update.ifPresent(updates::add);
-                if (update.isPresent() && assignment.hasFitterCandidate(slot)) {
-                    // The fitter gateway did not claim the slot, so another handover would only leave it vacant again.
+                if (update.isPresent() && assignment.shouldYield()) {
+                    // No other gateway claimed the slot, so another handover would only leave it vacant again.
                     nextYieldAt = now + rules.rebalanceDelay().toNanos();
                 }
             }
@@ -226,14 +226,12 @@ public final class SlotClaimer implements CommitFence, KeyListener {
         applyUpdates(updates);
     }
 
-    /** Releases all the slots that another gateway can serve more of. */
-    private void yieldToFitterGateways() {
-        if (ticker.read() - nextYieldAt >= 0) {
-            List<Integer> yielded = all().stream()
-                    .filter(slot -> token(slot) != 0 && assignment.shouldYield(slot))
-                    .toList();
+    private void yieldIfUnableToWrite() {
+        if (assignment.shouldYield() && ticker.read() - nextYieldAt >= 0) {
+            List<Integer> yielded =
+                    all().stream().filter(slot -> token(slot) != 0).toList();
             if (!yielded.isEmpty()) {
-                log.info("handing over {} slots, because another gateway can serve more of them", yielded.size());
+                log.info("handing over {} slots, because this gateway cannot write its audit log", yielded.size());
                 handOver(yielded);
             }
         }

@@ -7,7 +7,6 @@
  *   SlotClaimer      claims vacant slots, rebalances slots and hands them over
  *   Slot             the state of one slot's claim in etcd
  *   SlotAssignment   computes the preferred owner of each slot
- *   FitnessReporter  publishes which namespaces this gateway can serve, which determines its rank as an owner
  * </pre>
  */
 @NullMarked

@@ -38,11 +38,7 @@ public record PeerDirectory(
 
     @Override
     public Optional<PeerAddress> ownerOf(NamespaceName namespace) {
-        String owner = slots.owner(namespace);
-        return membership
-                .findPeer(owner)
-                .filter(member -> member.fitness().serves(namespace.value()))
-                .flatMap(member -> peer(owner));
+        return peer(slots.owner(namespace));
     }
 
     @Override

@@ -4,7 +4,6 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.rollcall.server.access.auth.IdentityListener;
-import io.rollcall.server.access.cert.TrustMaterial;
 import io.rollcall.server.access.expiry.ExpiringFile;
 import io.rollcall.server.access.transport.EventLoops;
 import io.rollcall.server.access.transport.SocketTracker;
@@ -100,11 +99,6 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
     /** Returns the interceptor that admits only the running gateways of this gateway cluster. */
     public ServerInterceptor authentication() {
         return authentication;
-    }
-
-    /** Returns the peer CAs and CRLs that are in effect. */
-    public TrustMaterial trustMaterial() {
-        return trust.material();
     }
 
     /** Returns the peer certificate, CAs and CRLs that are in effect. */

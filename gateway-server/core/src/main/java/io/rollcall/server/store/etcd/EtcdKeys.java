@@ -15,9 +15,7 @@ import java.util.Optional;
  *   w/format          the storage format
  *   w/slot/2a         the owner of slot 42 (a slot is a group of namespaces); attached to the owner's lease
  *   w/gateway/ID      a running gateway; attached to its lease
- *   w/fitness/ID      the work that a running gateway can do as an owner; attached to its lease
  *   w/last/ID         a copy of a gateway's latest w/gateway/ID, which outlasts the lease
- *   w/trust/ID/f      one of the shards of a running gateway's trust digests; attached to its lease
  *   w/ns/alpha        the latest commit of namespace "alpha": revision, leader, bootstrap state and log entries
  *   w/compacted       the revision up to which etcd was compacted
  *   w/console/ID      rewritten by each transaction in which that gateway changes a record
@@ -96,11 +94,6 @@ public record EtcdKeys(String prefix) {
         return key.substring(gateways().size()).toStringUtf8();
     }
 
-    /** Returns the key of a gateway's fitness. For an empty id, returns the prefix of these keys. */
-    public ByteString fitness(String id) {
-        return key("w/fitness/" + id);
-    }
-
     /** Returns the key of a gateway's last membership record. For an empty id, returns the prefix of these keys. */
     public ByteString lastRecord(String id) {
         return key("w/last/" + id);
@@ -108,14 +101,6 @@ public record EtcdKeys(String prefix) {
 
     public ByteString idLock(String id) {
         return key("p/" + id);
-    }
-
-    public ByteString trustDigests() {
-        return key("w/trust/");
-    }
-
-    public ByteString trustDigests(String gateway, int shard) {
-        return key("w/trust/" + gateway + "/" + Integer.toHexString(shard));
     }
 
     ByteString compacted() {

@@ -8,7 +8,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -38,10 +37,6 @@ public final class WatchedValues<T> implements KeyListener {
     /** Returns a live view of the values, in no particular order. */
     public Collection<T> all() {
         return Collections.unmodifiableCollection(values.values());
-    }
-
-    public Optional<T> find(ByteString key) {
-        return Optional.ofNullable(values.get(key));
     }
 
     /** Removes a value that the caller has deleted in etcd, without waiting for the watch, unless it has changed. */

@@ -46,12 +46,9 @@ public final class DeletionService implements Reloadable, AutoCloseable {
             throws IOException {
         deletions = new Deletions(records, registry, cluster.audit(), base.alarms(), base.onChange(), base.clock());
         nameUses = new NameUses(
-                base.config(),
-                registry,
-                cluster::status,
-                () -> Stream.concat(blocklist.namespaces(), quotaOverrides.namespaces()));
+                base.config(), registry, () -> Stream.concat(blocklist.namespaces(), quotaOverrides.namespaces()));
         deleter = new NamespaceDeleter(deletions, enrollment.state().namespaces(), nameUses, records, base.clock());
-        worker = new DeletionWorker(deletions, registry, enrollment, cluster::status, base.clock());
+        worker = new DeletionWorker(deletions, registry, enrollment, cluster, base.clock());
         damage = new DamageAlarms(registry, base.alarms());
         kinds = List.of(
                 blocklist::removeAll,

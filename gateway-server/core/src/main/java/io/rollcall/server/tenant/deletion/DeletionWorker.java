@@ -3,6 +3,7 @@ package io.rollcall.server.tenant.deletion;
 import com.google.common.collect.Sets;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.threads.SharedTimer;
+import io.rollcall.server.cluster.Cluster;
 import io.rollcall.server.cluster.ClusterStatus;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.records.RecordStore.Change;
@@ -13,12 +14,10 @@ import java.io.IOException;
 import java.time.Clock;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +31,7 @@ final class DeletionWorker {
     private final Deletions deletions;
     private final Registry registry;
     private final Enrollment enrollment;
-    private final Supplier<Optional<ClusterStatus>> cluster;
+    private final Cluster cluster;
     private final Clock clock;
     private final SharedTimer thread = new SharedTimer("namespace-deletion");
 
@@ -41,13 +40,7 @@ final class DeletionWorker {
 
     private long polls;
 
-    /** @param cluster supplies the state of the gateway cluster, or empty for a standalone gateway */
-    DeletionWorker(
-            Deletions deletions,
-            Registry registry,
-            Enrollment enrollment,
-            Supplier<Optional<ClusterStatus>> cluster,
-            Clock clock) {
+    DeletionWorker(Deletions deletions, Registry registry, Enrollment enrollment, Cluster cluster, Clock clock) {
         this.deletions = deletions;
         this.registry = registry;
         this.enrollment = enrollment;
@@ -61,11 +54,13 @@ final class DeletionWorker {
     }
 
     private void poll(List<NamespaceRecords> records) {
+        cluster.acknowledgeDeletions(deletions.pendingIds());
         boolean isRetryDue = ++polls % POLLS_PER_RETRY == 0;
         for (NamespaceName name :
                 isRetryDue ? deletions.pending() : Sets.difference(deletions.pending(), Set.copyOf(failing))) {
             try {
-                if (registry.owns(name) && !isServedByAPeer(name)) {
+                if (registry.owns(name)
+                        && deletions.find(name).filter(this::isAcknowledged).isPresent()) {
                     complete(name, records);
                 }
                 if (deletions.find(name).filter(NamespaceDeletion::isComplete).isPresent()) {
@@ -87,10 +82,10 @@ final class DeletionWorker {
         }
     }
 
-    /** Such a peer could still forward a call from the deleted namespace into the next one. */
-    private boolean isServedByAPeer(NamespaceName name) {
-        return cluster.get().stream().flatMap(ClusterStatus::peers).anyMatch(peer -> peer.fitness()
-                .serves(name.value()));
+    /** A peer that has not seen the deletion could still forward a call from the deleted namespace into the next one. */
+    private boolean isAcknowledged(NamespaceDeletion deletion) {
+        return cluster.status().stream().flatMap(ClusterStatus::peers).allMatch(peer -> peer.deletions()
+                .contains(deletion.id()));
     }
 
     private void complete(NamespaceName name, List<NamespaceRecords> records)
@@ -99,7 +94,7 @@ final class DeletionWorker {
         // name's next user has a later revision, and the erasure is refused.
         long revision = registry.revision(name);
         NamespaceDeletion deletion = deletions.refresh(name).orElse(null);
-        if (deletion == null || deletion.isComplete()) {
+        if (deletion == null || deletion.isComplete() || !isAcknowledged(deletion)) {
             return;
         }
         List<Change> whileIncomplete = List.of(deletions.change(name, deletion, deletion));

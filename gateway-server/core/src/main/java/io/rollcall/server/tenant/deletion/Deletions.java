@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -141,6 +142,14 @@ final class Deletions {
     /** Returns the names whose deletion has not ended at this gateway. */
     Set<NamespaceName> pending() {
         return Set.copyOf(pending.keySet());
+    }
+
+    /** Returns the IDs of the pending deletions. This gateway serves none of their names until they are complete. */
+    synchronized Set<String> pendingIds() {
+        return pending.keySet().stream()
+                .flatMap(name -> find(name).stream())
+                .map(NamespaceDeletion::id)
+                .collect(Collectors.toSet());
     }
 
     /** Returns a future that yields true once no deletion of the name is pending here, or false at shutdown. */

@@ -2,33 +2,24 @@ package io.rollcall.server.tenant.deletion;
 
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.cluster.ClusterStatus;
 import io.rollcall.server.registry.Registry;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Finds out what uses a namespace name at any gateway, apart from a managed namespace. Thread-safe. */
+/** Finds out what uses a namespace name, apart from a managed namespace. Thread-safe. */
 final class NameUses {
     private final Registry registry;
-    private final Supplier<Optional<ClusterStatus>> cluster;
     private final Supplier<Stream<String>> withRecords;
     private volatile Set<NamespaceName> configured;
 
     /**
-     * @param cluster supplies the state of the gateway cluster, or empty for a standalone gateway
      * @param withRecords supplies the namespaces that have certificate blocks or quota overrides
      */
-    NameUses(
-            GatewayConfig config,
-            Registry registry,
-            Supplier<Optional<ClusterStatus>> cluster,
-            Supplier<Stream<String>> withRecords) {
+    NameUses(GatewayConfig config, Registry registry, Supplier<Stream<String>> withRecords) {
         this.registry = registry;
-        this.cluster = cluster;
         this.withRecords = withRecords;
         this.configured = config.namespaceSettings().keySet();
     }
@@ -37,16 +28,8 @@ final class NameUses {
         configured = changed.namespaceSettings().keySet();
     }
 
-    /** Describes a running gateway whose configuration file defines the namespace, if there is one. */
-    Optional<String> configuredAt(NamespaceName name) {
-        if (configured.contains(name)) {
-            return Optional.of("this gateway");
-        }
-        return cluster.get().stream()
-                .flatMap(ClusterStatus::peers)
-                .filter(peer -> peer.fitness().hasConfigured(name.value()))
-                .map(peer -> "gateway " + peer.nodes())
-                .findFirst();
+    boolean isConfigured(NamespaceName name) {
+        return configured.contains(name);
     }
 
     /** Returns the names that have stored data, each with its number of nodes. */

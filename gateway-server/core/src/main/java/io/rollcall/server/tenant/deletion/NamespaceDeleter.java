@@ -61,8 +61,7 @@ public final class NamespaceDeleter {
                 unserved.add(new Unserved(name, Cause.DELETING, nodes));
             } else if (uses.isDamaged(name)) {
                 unserved.add(new Unserved(name, Cause.DAMAGED, nodes));
-            } else if (managed.find(name.value()).isEmpty()
-                    && uses.configuredAt(name).isEmpty()) {
+            } else if (managed.find(name.value()).isEmpty() && !uses.isConfigured(name)) {
                 unserved.add(new Unserved(name, Cause.UNCONFIGURED, nodes));
             }
         });
@@ -76,7 +75,7 @@ public final class NamespaceDeleter {
      * @throws ChangeRefusedException if a configuration file defines the namespace, or there is nothing to delete
      */
     public boolean delete(Administrator by, NamespaceName name) throws IOException, ChangeRefusedException {
-        if (uses.configuredAt(name).isEmpty()) {
+        if (!uses.isConfigured(name)) {
             // These records are replaced first. A damaged revocation is discarded only once the deletion is stored.
             damaged.discard(name, EnumSet.of(Kind.MANAGED_NAMESPACE, Kind.NAMESPACE_DELETION));
         }
@@ -97,7 +96,7 @@ public final class NamespaceDeleter {
             deletions.refresh(name);
             return;
         }
-        requireNotConfigured(name, "; remove it from the configuration files of all gateways first");
+        requireNotConfigured(name, "; remove it from the file first");
         if (!uses.withData().containsKey(name) && !deletions.pending().contains(name)) {
             throw new ChangeRefusedException("the namespace " + name + " has no data to delete");
         }
@@ -124,10 +123,9 @@ public final class NamespaceDeleter {
     }
 
     private void requireNotConfigured(NamespaceName name, String remedy) throws ChangeRefusedException {
-        Optional<String> gateway = uses.configuredAt(name);
-        if (gateway.isPresent()) {
+        if (uses.isConfigured(name)) {
             throw new ChangeRefusedException(
-                    "the configuration file of " + gateway.get() + " defines the namespace " + name + remedy);
+                    "the configuration file of this gateway defines the namespace " + name + remedy);
         }
     }
 

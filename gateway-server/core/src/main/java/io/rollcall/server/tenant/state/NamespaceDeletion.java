@@ -21,6 +21,11 @@ public record NamespaceDeletion(
      */
     public record Completion(Instant at, String registry, long revision) {}
 
+    /** Distinguishes this deletion from earlier ones of the same name. */
+    public String id() {
+        return namespace + "@" + startedAt.toEpochMilli();
+    }
+
     public boolean isComplete() {
         return completion != null;
     }

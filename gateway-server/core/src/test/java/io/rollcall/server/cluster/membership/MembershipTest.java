@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests the membership records that gateways publish in etcd. */
@@ -48,7 +49,8 @@ class MembershipTest {
                 format,
                 Instant.EPOCH,
                 settings,
-                Fitness.UNKNOWN,
+                false,
+                Set.of(),
                 Reachability.FULL,
                 false,
                 isLeaving,
@@ -79,7 +81,8 @@ class MembershipTest {
             assertThat(found.nodes()).isEqualTo("b:8090");
             assertThat(found.isLeaving()).isFalse();
             assertThat(found.settings()).isEmpty();
-            assertThat(found.fitness()).isEqualTo(Fitness.UNKNOWN);
+            assertThat(found.cannotWrite()).isFalse();
+            assertThat(found.deletions()).isEmpty();
             assertThat(found.reachability()).isEqualTo(Reachability.FULL);
         });
         assertThat(gateways.differingSettings(Map.of("node-timeout", "1m"))).isEmpty();

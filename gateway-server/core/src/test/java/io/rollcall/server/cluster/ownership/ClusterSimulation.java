@@ -79,7 +79,7 @@ import org.jspecify.annotations.Nullable;
  * <li>etcd leases expire early, and etcd temporarily loses its quorum.
  * <li>Watches lag, deliver duplicates and miss compacted events.
  * <li>Gateways crash, shut down, pause, or are partitioned in the middle of a commit. Their clocks drift by up to 1%.
- * <li>Gateways lack the namespace, or their disk is full or hangs ({@link SimulatedFitness}).
+ * <li>A gateway's disk is full or hangs ({@link SimulatedDisk}).
  * <li>Replicas become stale, and compare their state with peers ({@link FreshnessChecker}, {@link ReadChecker}).
  * <li>Credentials are revoked while a call is waiting at a gateway.
  * <li>An owner's report of the time since each node's last heartbeat (a "digest") arrives late.
@@ -224,7 +224,7 @@ final class ClusterSimulation {
         // Clients stop sending requests now, so only requests that are already in flight can cause changes.
         isConverging = true;
         requireProgressDespiteUnfitGateways();
-        Arrays.stream(gateways).forEach(gateway -> gateway.fitness.repair());
+        Arrays.stream(gateways).forEach(gateway -> gateway.disk.repair());
         isSweeping = false;
         for (int i = 0; i < 100; i++) {
             step(false);
@@ -250,7 +250,7 @@ final class ClusterSimulation {
     /** Checks that a write succeeds and that all idle nodes then expire, provided that one gateway is fit. */
     private void requireProgressDespiteUnfitGateways() {
         List<Gateway> fit = Arrays.stream(gateways)
-                .filter(gateway -> gateway.fitness.isFit() && !gateway.isLeaving)
+                .filter(gateway -> gateway.disk.isFit() && !gateway.isLeaving)
                 .toList();
         if (fit.isEmpty() || fit.size() == GATEWAYS) {
             return;
@@ -339,7 +339,7 @@ final class ClusterSimulation {
             logEvent(victim + " reports that it reaches no peer for " + (victim.peersUnreachableUntil - now) / MILLI
                     + " ms");
         } else if (chance(0.005)) {
-            logEvent(victim + " has the defect " + victim.fitness.change(random));
+            logEvent(victim + " has the defect " + victim.disk.change(random));
         }
     }
 
@@ -404,7 +404,7 @@ final class ClusterSimulation {
         private final String id;
         private final double clockRate;
         private final Set<Long> auditLog = new TreeSet<>();
-        private final SimulatedFitness fitness = new SimulatedFitness();
+        private final SimulatedDisk disk = new SimulatedDisk();
         private @Nullable Process process;
         private long pausedUntil;
         private long partitionedUntil;
@@ -454,7 +454,7 @@ final class ClusterSimulation {
                 cluster.publisher.advertise(id, id);
                 cluster.publisher.advertisePeerPort(new HostPort(id, 1), id);
                 registry = new SteppedRegistry(
-                        cluster.store, fitness.onDisk(this), List.of(ALPHA), List.of(leases, this), Gateway.this);
+                        cluster.store, disk.onDisk(this), List.of(ALPHA), List.of(leases, this), Gateway.this);
                 exposedRevision = registry.registry().of(ALPHA).state().revision();
                 sweeper = new ManualSweeper(registry.registry(), leases, SETTINGS, Gateway.this);
             }
@@ -494,12 +494,11 @@ final class ClusterSimulation {
             /** Returns the process that this gateway considers the owner, if that process is reachable. */
             Optional<Process> owner() {
                 if (registry.registry().of(ALPHA).isOwner()) {
-                    return Optional.of(this).filter(self -> fitness.hasNamespace());
+                    return Optional.of(this);
                 }
                 String ownerId = cluster.slots.owner(ALPHA);
                 return Arrays.stream(gateways)
                         .filter(gateway -> gateway.id.equals(ownerId) && gateway.isReachable() && !gateway.isBusy)
-                        .filter(gateway -> gateway.fitness.hasNamespace())
                         .map(gateway -> gateway.process)
                         .filter(Objects::nonNull)
                         .findFirst();
@@ -677,14 +676,14 @@ final class ClusterSimulation {
                 Process running = process;
                 running.connection.deliver();
                 running.cluster.publisher.reportReachability(reachability());
-                running.cluster.publisher.reportFitness(fitness.report(ALPHA));
+                running.cluster.publisher.reportWritable(disk.seemsWritable());
                 running.cluster.tick();
                 running.registry.turn();
                 running.retryPolicy.runDueRetries();
                 if (running == process && chance(0.1)) {
                     running.exchangeDigests();
                 }
-                if (isSweeping && fitness.hasNamespace()) {
+                if (isSweeping) {
                     running.sweeper.sweep();
                 }
                 running.registry

@@ -7,9 +7,6 @@ import io.rollcall.etcd.Event;
 import io.rollcall.etcd.KeyValue;
 import io.rollcall.etcd.TxnRequest;
 import io.rollcall.net.HostPort;
-import io.rollcall.server.base.alarm.Alarms;
-import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.cluster.membership.Fitness;
 import io.rollcall.server.cluster.membership.GatewayIdLock;
 import io.rollcall.server.cluster.membership.GatewayLease;
 import io.rollcall.server.cluster.membership.MemberPublisher;
@@ -35,7 +32,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -51,9 +47,6 @@ class SlotClaimerTest {
      * margin for clock drift.
      */
     private static final Duration CREDIT = Duration.ofMillis(3_060);
-
-    /** A namespace that has the same slot as "alpha". */
-    private static final String NEIGHBOR = "tenant-48";
 
     private static final Duration MOMENT = Duration.ofSeconds(1);
 
@@ -110,19 +103,6 @@ class SlotClaimerTest {
                 membership.changed(event);
                 slots.changed(event);
             }
-        }
-
-        Gateway serving(String... namespaces) {
-            publisher.reportFitness(new Fitness(Set.of(namespaces), Set.of(), true, null));
-            return this;
-        }
-
-        void unableToWrite(String... namespaces) {
-            publisher.reportFitness(new Fitness(Set.of(namespaces), Set.of(), false, null));
-        }
-
-        int slotOf(String namespace) {
-            return slots.slotOf(new NamespaceName(namespace));
         }
 
         void leave() {
@@ -184,73 +164,6 @@ class SlotClaimerTest {
                 .isNotEmpty()
                 .hasSizeLessThan(RULES.slots());
         return share;
-    }
-
-    /** etcd keeps every version of a key until it is compacted, so the periodic writes must stay small. */
-    @Test
-    void aThousandNamespaces_areWrittenToEtcdOnlyWhenTheyChange() throws IOException {
-        String[] names = IntStream.range(0, 1_000).mapToObj(i -> "tenant-" + i).toArray(String[]::new);
-        Gateway a = new Gateway("a", "a:1").serving(names);
-        advance(MOMENT);
-        long next = etcd.etcd.revision() + 1;
-        advance(Duration.ofSeconds(6));
-        assertThat(etcd.etcd.since(keys.watched(), next))
-                .isNotEmpty()
-                .allSatisfy(event -> assertThat(event.getKv().getValue().size()).isLessThan(1_000));
-
-        Gateway b = new Gateway("b", "b:1");
-        assertThat(b.membership.all().get(0).fitness().namespaces()).hasSize(names.length);
-        etcd.revoke(a.lease.current().id());
-        advance(RULES.ttl());
-        assertThat(b.membership.all().get(0).fitness().namespaces()).hasSize(names.length);
-    }
-
-    /** A starting gateway publishes its record only once its ports are open, which can take many seconds. */
-    @Test
-    void theUnfitOwnerAlarm_waitsUntilTheOwnerCanSeeThisGateway() throws IOException {
-        Gateway owner = new Gateway("a", "a:1").serving(NEIGHBOR);
-        advance(MOMENT);
-        Gateway starting = new Gateway("b", "b:1").serving("alpha");
-        starting.publisher.advertise("", "");
-        Alarms alarms = new Alarms(Clock.systemUTC(), namespace -> {});
-        UnfitOwnerAlarm alarm = new UnfitOwnerAlarm(starting.membership, starting.slots, alarms, () -> etcd.now);
-        List<NamespaceName> served = List.of(new NamespaceName("alpha"));
-        alarm.check(served);
-        advance(Duration.ofSeconds(6));
-        alarm.check(served);
-        assertThat(alarms.all()).isEmpty();
-
-        starting.publisher.advertise("b", "b");
-        advance(MOMENT);
-        alarm.check(served);
-        advance(Duration.ofSeconds(6));
-        alarm.check(served);
-        assertThat(owner.owned).containsKey(owner.slotOf("alpha"));
-        assertThat(alarms.all()).hasSize(1);
-    }
-
-    @Test
-    void i4_aManagedNamespaceThatAStandbyReportsFirst_movesNoSlot() throws IOException {
-        Gateway owner = new Gateway("a", "a:1");
-        owner.publisher.reportFitness(new Fitness(Set.of(), Set.of(), true, Set.of()));
-        advance(MOMENT);
-        new Gateway("b", "b:1").publisher.reportFitness(new Fitness(Set.of("alpha"), Set.of(), true, Set.of()));
-        advance(MOMENT);
-        assertThat(owner.owned).hasSize(RULES.slots());
-    }
-
-    /** A write that has timed out may take effect after a later write. */
-    @Test
-    void aFitnessThatWasOverwritten_isPublishedAgain() throws IOException {
-        Gateway a = new Gateway("a", "a:1").serving("alpha");
-        a.step();
-        KeyValue outdated = etcd.range(Requests.all(keys.fitness("a")).build()).getKvs(0);
-        a.serving("beta").step();
-        etcd.txn(TxnRequest.newBuilder()
-                .addSuccess(Requests.put(outdated.getKey(), outdated.getValue(), outdated.getLease()))
-                .build());
-        advance(Duration.ofSeconds(11));
-        assertThat(a.membership.all().get(0).fitness().namespaces()).containsExactly("beta");
     }
 
     @Test
@@ -365,77 +278,16 @@ class SlotClaimerTest {
     }
 
     @Test
-    void aNewNamespace_movesImmediatelyToTheFirstGatewayThatLoadsIt_andStaysThere() throws IOException {
-        Gateway first = new Gateway("a", "a:1").serving();
-        advance(Duration.ofSeconds(5));
-        Gateway second = new Gateway("b", "b:1").serving("alpha");
-        advance(MOMENT);
-        assertThat(second.owned).containsOnlyKeys(first.slotOf("alpha"));
-        assertThat(second.credits()).containsExactly(Duration.ZERO);
-
-        advance(Duration.ofSeconds(20));
-        second.serving();
-        first.serving("alpha");
-        advance(MOMENT);
-        assertThat(first.owned).containsKey(first.slotOf("alpha"));
-        assertStable();
-    }
-
-    @Test
-    void i4_aSlot_neverMovesToAGatewayThatLacksOneOfItsWorkingNamespaces() throws IOException {
-        Gateway first = new Gateway("a", "a:1").serving("alpha");
-        advance(Duration.ofSeconds(5));
-        int slot = first.slotOf("alpha");
-        Ownership before = first.owned.get(slot);
-        String[] twoNeighbors = IntStream.range(0, 1_000)
-                .mapToObj(i -> "tenant-" + i)
-                .filter(name -> first.slotOf(name) == slot)
-                .limit(2)
-                .toArray(String[]::new);
-        new Gateway("b", "b:1").serving(twoNeighbors);
-        advance(Duration.ofSeconds(40));
-        assertThat(first.owned).containsEntry(slot, before);
-    }
-
-    @Test
-    void i4_rebalancing_neverTradesOneNamespaceForAnother() throws IOException {
-        for (List<String> ids : List.of(List.of("a", "b"), List.of("b", "a"))) {
-            Gateway first = new Gateway(ids.get(0), "x:1").serving("alpha");
-            advance(Duration.ofSeconds(5));
-            Ownership before = first.owned.get(first.slotOf(NEIGHBOR));
-            Gateway second = new Gateway(ids.get(1), "y:1").serving(NEIGHBOR);
-            advance(Duration.ofSeconds(40));
-            assertThat(first.owned).containsEntry(first.slotOf("alpha"), before);
-            first.close();
-            second.close();
-        }
-    }
-
-    @Test
-    void aGatewayWithoutAFitnessReport_isAssumedToServeEverything() throws IOException {
-        Gateway first = new Gateway("a", "a:1").serving("alpha");
-        advance(Duration.ofSeconds(5));
-        Gateway second = new Gateway("b", "b:1");
-        advance(MOMENT);
-        assertThat(second.owned).isEmpty();
-
-        first.unableToWrite("alpha");
-        advance(MOMENT);
-        assertThat(second.owned).hasSize(RULES.slots());
-    }
-
-    @Test
     void aGatewayThatCannotWrite_handsOverImmediately_andLaterWaitsForItsShareLikeANewOne() throws IOException {
-        Gateway first = new Gateway("a", "a:1").serving("alpha", NEIGHBOR);
-        Gateway second = new Gateway("b", "b:1").serving("alpha");
+        Gateway first = new Gateway("a", "a:1");
+        Gateway second = new Gateway("b", "b:1");
         advance(Duration.ofSeconds(30));
-        first.unableToWrite("alpha", NEIGHBOR);
+        first.publisher.reportWritable(false);
         advance(MOMENT);
         assertThat(second.owned).hasSize(RULES.slots());
         assertStable();
 
-        second.serving("alpha", NEIGHBOR);
-        first.serving("alpha", NEIGHBOR);
+        first.publisher.reportWritable(true);
         advance(Duration.ofSeconds(11));
         assertThat(first.owned).isEmpty();
         advance(Duration.ofSeconds(10));
@@ -443,26 +295,26 @@ class SlotClaimerTest {
     }
 
     @Test
-    void aGatewayThatCannotWrite_keepsTheSlotsWhoseHeartbeatsNoFitGatewayWouldAccept() throws IOException {
-        Gateway first = new Gateway("a", "a:1").serving("alpha");
+    void aGatewayThatCannotWrite_keepsItsSlots_untilAnotherOneCan() throws IOException {
+        Gateway first = new Gateway("a", "a:1");
         advance(Duration.ofSeconds(5));
         Gateway second = new Gateway("b", "b:1");
-        first.unableToWrite("alpha");
-        second.unableToWrite("alpha");
+        first.publisher.reportWritable(false);
+        second.publisher.reportWritable(false);
         assertStable();
 
-        second.serving();
+        second.publisher.reportWritable(true);
         advance(MOMENT);
-        assertThat(first.owned).containsOnlyKeys(first.slotOf("alpha"));
+        assertThat(first.owned).isEmpty();
     }
 
     @Test
     void ifAFitterGatewayDoesNotClaimTheSlots_theOwnerTakesThemBack_andPausesBeforeItTriesAgain() throws IOException {
-        Gateway first = new Gateway("a", "a:1").serving("alpha");
+        Gateway first = new Gateway("a", "a:1");
         advance(Duration.ofSeconds(5));
-        Gateway stuck = new Gateway("b", "b:1").serving("alpha");
+        Gateway stuck = new Gateway("b", "b:1");
         stuck.isClaiming = false;
-        first.unableToWrite("alpha");
+        first.publisher.reportWritable(false);
         advance(Duration.ofSeconds(2));
         assertThat(first.owned)
                 .as("a fitter gateway gets a lease TTL to claim the slots")

@@ -1,7 +1,5 @@
 package io.rollcall.server.cluster.ownership;
 
-import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.cluster.membership.Fitness;
 import io.rollcall.server.registry.AuditSink;
 import io.rollcall.server.registry.CommandOutcome;
 import io.rollcall.server.store.audit.TimeLimitedAuditSink;
@@ -10,13 +8,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 
 /** The defect, if any, that makes one gateway of the {@link ClusterSimulation} unfit to own the namespace. */
-final class SimulatedFitness {
+final class SimulatedDisk {
     enum Defect {
         NONE,
-        MISSING_NAMESPACE,
         FULL_DISK,
         HANGING_DISK
     }
@@ -44,12 +40,8 @@ final class SimulatedFitness {
         return defect == Defect.NONE;
     }
 
-    boolean hasNamespace() {
-        return defect != Defect.MISSING_NAMESPACE;
-    }
-
-    Fitness report(NamespaceName namespace) {
-        return new Fitness(hasNamespace() ? Set.of(namespace.value()) : Set.of(), Set.of(), !hasWriteFailed, null);
+    boolean seemsWritable() {
+        return !hasWriteFailed;
     }
 
     /** Puts the audit log of a new process on the simulated disk. The writes of the previous process are lost. */
