@@ -38,7 +38,6 @@
         <dl class="facts">
             <dt>Credential lifetime</dt><dd>${Formats.duration(settings.credentialLifetime())}</dd>
             <dt>Discovery</dt><dd>Requires ${settings.certificateOnlyDiscovery() ? "only a certificate" : "a certificate and a token"}</dd>
-            <dt>Bootstrap policy</dt><dd>${settings.bootstrapPolicy()}</dd>
             <dt>Kubernetes rule</dt>
             <dd>@if(rule == null)<span class="muted">none</span>@else Nodes ${rule.nodeIds().toString()} for StatefulSet <code>${rule.namespace()}/${rule.statefulSet()}</code> with service account <code>${rule.serviceAccount()}</code>@if(!rule.issuer().isEmpty()) of <code>${rule.issuer()}</code>@endif@endif</dd>
         </dl>

@@ -8,7 +8,7 @@
 </div>
 <section class="card" aria-label="Quotas" data-testid="all-quotas">
     <table class="table stack">
-        <thead><tr><th scope="col">Resource</th><th scope="col">Setting</th><th scope="col" class="right">In use</th><th scope="col" class="right">Limit</th><th scope="col" class="right">Configured</th><th scope="col">Changed</th><th scope="col"><span class="sr">Change</span></th></tr></thead>
+        <thead><tr><th scope="col">Resource</th><th scope="col">Setting</th><th scope="col" class="right">In use</th><th scope="col" class="right">Limit</th></tr></thead>
         <tbody>
         @for(var quota : model.quotas())
         <tr data-quota="${quota.setting()}">
@@ -16,13 +16,10 @@
 <td data-label="Setting"><code>${quota.setting()}</code></td>
 <td data-label="In use" class="right num nowrap">@if(quota.used().isPresent())${Formats.amount(quota.used().getAsLong(), quota.isBytes())}@else<span class="muted">n/a (rate)</span>@endif</td>
 <td data-label="Limit" class="right num nowrap"><strong>${Formats.amount(quota.limit(), quota.isBytes())}</strong></td>
-<td data-label="Configured" class="right num nowrap">${Formats.amount(quota.configured(), quota.isBytes())}</td>
-<td data-label="Changed" class="wrap">@if(quota.change().isPresent())${Formats.timestamp(quota.change().get().at())} by ${quota.change().get().by()}: ${quota.change().get().reason()}@else<span class="muted">no</span>@endif</td>
-<td class="nowrap">@if(model.mayChange())<a class="button copy" href="${model.path(quota)}/change">Change…<span class="sr"> ${quota.setting()}</span></a>@if(quota.change().isPresent()) <a class="button copy" href="${model.path(quota)}/restore">Restore…<span class="sr"> ${quota.setting()}</span></a>@endif@endif</td>
         </tr>
         @endfor
         </tbody>
     </table>
-    @if(!model.mayChange())<p class="small">Only administrators of all namespaces can change quotas, because quotas divide the gateway's capacity among tenants.</p>@endif
+    @if(model.mayChange())<p class="actions"><a class="button" id="settings" href="/namespaces/${model.namespace()}/settings">Change…</a></p>@else<p class="small">Only administrators of all namespaces can change quotas, because quotas divide the gateway's capacity among tenants.</p>@endif
 </section>
 </div>

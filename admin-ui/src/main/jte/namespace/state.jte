@@ -8,6 +8,7 @@
     <h1 class="title">${summary.name()}@if(model.isManaged()) <span class="tag">managed</span>@endif</h1>
     <div class="actions">
         @if(model.isManaged())<a class="button" id="enrollment" href="/namespaces/${summary.name()}/enrollment">Enrollment</a>@endif
+        <a class="button" id="settings" href="/namespaces/${summary.name()}/settings">Settings</a>
         @if(model.mayReset() && (summary.term() > 0 || summary.leader().isPresent()))<a class="button" id="clear-leader" href="/namespaces/${summary.name()}/clear-leader">Clear leader…</a>@endif
       @template.part.action(href = "/namespaces/" + summary.name() + "/reset", name = "Reset bootstrap…", isAllowed = model.mayReset(), namespace = summary.name())
     </div>

@@ -7,7 +7,7 @@
     @if(quota.used().isPresent())
     !{long used = quota.used().getAsLong();}
     <dt title="${quota.setting()}">${quota.resource()}</dt>
-    <dd>${Formats.amount(used, quota.isBytes())} of ${Formats.amount(quota.limit(), quota.isBytes())}@if(quota.change().isPresent()) <span class="tag" title="Changed by an administrator. Configured value: ${Formats.amount(quota.configured(), quota.isBytes())}">changed</span>@endif</dd>
+    <dd>${Formats.amount(used, quota.isBytes())} of ${Formats.amount(quota.limit(), quota.isBytes())}</dd>
     <svg class="fill ${quota.percentUsed() == 100 ? "full" : quota.isNearlyFull() ? "near" : ""}" viewBox="0 0 100 1" preserveAspectRatio="none" aria-hidden="true"><rect width="100" height="1"/><rect width="${quota.percentUsed()}" height="1"/></svg>
     @endif
     @endfor

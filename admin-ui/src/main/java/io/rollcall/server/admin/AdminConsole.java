@@ -26,8 +26,9 @@ import io.rollcall.server.admin.actions.DeleteNamespacePage;
 import io.rollcall.server.admin.actions.DismissGatewayPage;
 import io.rollcall.server.admin.actions.EnrollmentPages;
 import io.rollcall.server.admin.actions.NamespaceSettingsPage;
-import io.rollcall.server.admin.actions.QuotaPages;
+import io.rollcall.server.admin.actions.OwnSettingsPage;
 import io.rollcall.server.admin.api.AccountApi;
+import io.rollcall.server.admin.api.ApplyApi;
 import io.rollcall.server.admin.api.ConsoleJson;
 import io.rollcall.server.admin.api.DeletionApi;
 import io.rollcall.server.admin.api.EventApi;
@@ -249,7 +250,7 @@ public final class AdminConsole implements AutoCloseable {
             new ActionPages(action).register(config.routes);
             new DeleteNamespacePage(action).register(config.routes);
             new BlockPages(action).register(config.routes);
-            new QuotaPages(action).register(config.routes);
+            new OwnSettingsPage(pages, actions).register(config.routes);
             new EventsPage(pages, clock).register(config.routes);
             new SecurityPage(pages, clock).register(config.routes);
             new ConnectPage(pages, actions, clock).register(config.routes);
@@ -260,6 +261,7 @@ public final class AdminConsole implements AutoCloseable {
             }
             new NamespaceApi(clock).register(config.routes);
             new ManagedNamespaceApi(actions, clock).register(config.routes);
+            new ApplyApi(actions).register(config.routes);
             new JoinTokenApi(actions, clock).register(config.routes);
             new IdentityApi(actions, clock).register(config.routes);
             new DeletionApi(actions).register(config.routes);

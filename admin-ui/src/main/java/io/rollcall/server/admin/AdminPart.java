@@ -152,7 +152,6 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                         nodes.sweeper()::massFailure, registry.storeHealth(), base.alarms(), diagnoses, views, clock),
                 new QuotaUsage(
                         tenants.quotas(),
-                        tenants.quotaOverrides(),
                         access.connections()::count,
                         nodes.feed()::watchers,
                         api.nodePort.admission()::usage),

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Prints the administration API's description of a managed namespace. */
+/** Prints the administration API's description of a namespace. */
 final class ManagedNamespaceFormat {
 
     private ManagedNamespaceFormat() {}
@@ -20,13 +20,31 @@ final class ManagedNamespaceFormat {
             output.json(Json.fields(namespace));
             return;
         }
+        List<List<String>> rows = new ArrayList<>();
+        if (namespace.has("cas")) {
+            addEnrollment(rows, namespace);
+        } else {
+            rows.add(List.of("type", type(namespace)));
+        }
+        namespace
+                .path("settings")
+                .forEachEntry((field, value) -> rows.add(List.of(field.replace('_', '-'), value.asText())));
+        output.table(List.of("namespace", text(namespace, "name")), rows);
+    }
+
+    static String type(JsonNode namespace) {
+        String ownCa = namespace.path("imported").asBoolean() ? "file-based" : "external";
+        return namespace.path("managed").asBoolean() ? "managed" : ownCa;
+    }
+
+    private static void addEnrollment(List<List<String>> rows, JsonNode namespace) {
         Duration lifetime =
                 Duration.ofSeconds(namespace.path("credential_lifetime").asLong());
-        List<List<String>> rows = new ArrayList<>();
+
         rows.add(List.of("created", time(namespace, "created_at") + " by " + text(namespace, "created_by")));
         rows.add(List.of("credential lifetime", Durations.format(lifetime)));
         rows.add(List.of("discovery credentials", text(namespace, "discovery_credentials")));
-        rows.add(List.of("bootstrap policy", text(namespace, "bootstrap_policy")));
+
         rows.add(List.of(
                 "identities",
                 text(namespace, "identities") + " enrolled, " + text(namespace, "identities_on_old_ca")
@@ -36,7 +54,6 @@ final class ManagedNamespaceFormat {
             rows.add(List.of("kubernetes", rule(namespace.path("kubernetes"))));
             rows.add(List.of("join token for pods", text(namespace, "kubernetes_join_token")));
         }
-        output.table(List.of("namespace", text(namespace, "name")), rows);
     }
 
     private static String schedule(JsonNode ca) {

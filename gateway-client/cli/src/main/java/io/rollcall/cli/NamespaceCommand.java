@@ -79,9 +79,7 @@ final class NamespaceCommand {
                     List.of("NAMESPACE", "TYPE", "ACTIVE", "SUSPECTED", "FAILED", "LEADER"),
                     namespace -> List.of(
                             text(namespace, "name"),
-                            namespace
-                                    .path("cause")
-                                    .asText(namespace.path("managed").asBoolean() ? "managed" : "file-based"),
+                            namespace.path("cause").asText(ManagedNamespaceFormat.type(namespace)),
                             text(namespace.path("nodes"), "active"),
                             text(namespace.path("nodes"), "suspected"),
                             text(namespace.path("nodes"), "failed"),
@@ -102,11 +100,7 @@ final class NamespaceCommand {
             if (details.hasNonNull("enrollment") && !output.isJson()) {
                 ManagedNamespaceFormat.print(output, details.path("enrollment"));
             } else {
-                output.print(
-                        Json.fields(details),
-                        "namespace " + namespace
-                                + " is file-based: the gateway's configuration file defines it, with the bootstrap policy "
-                                + text(details, "bootstrap_policy"));
+                ManagedNamespaceFormat.print(output, details);
             }
         }
     }
@@ -118,6 +112,7 @@ final class NamespaceCommand {
             footerHeading = Main.EXAMPLES,
             footer = {
                 "  rollcall namespace configure alpha --credential-lifetime 12h",
+                "  rollcall namespace configure alpha --set heartbeat-interval=5s --set node-timeout=30s",
                 "  rollcall namespace configure alpha --kubernetes none"
             })
     static final class Configure extends NamespacedCommand {

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The settings of a managed namespace, as options of {@code namespace create} and {@code namespace configure}. */
+/** The settings of a namespace, as options of {@code namespace create} and {@code namespace configure}. */
 final class NamespaceOptions {
 
     static final String KUBERNETES_EXAMPLE =
@@ -53,8 +53,16 @@ final class NamespaceOptions {
                             + " Initially the gateway's bootstrap-policy, which defaults to once.")
     private @Nullable String bootstrapPolicy;
 
+    @Option(
+            names = "--set",
+            paramLabel = "SETTING=VALUE",
+            description =
+                    "Sets heartbeat-interval, node-timeout or a quota, such as quota-nodes=500. The value 'default'"
+                            + " selects the gateway-wide value. Repeatable.")
+    private Map<String, String> settings = new LinkedHashMap<>();
+
     void warnIfRisky(Output output) {
-        if ("when-empty".equals(bootstrapPolicy)) {
+        if ("when-empty".equals(bootstrapPolicy) || settings.containsValue("when-empty")) {
             output.note(WHEN_EMPTY_RISK);
         }
     }
@@ -71,6 +79,7 @@ final class NamespaceOptions {
     /** Returns the API's fields for the options that were given. */
     Map<String, @Nullable Object> fields() {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        settings.forEach((name, value) -> fields.put(field(name), value));
         if (lifetime != null) {
             fields.put("credential_lifetime", lifetime);
         }

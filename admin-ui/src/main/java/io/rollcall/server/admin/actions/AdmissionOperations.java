@@ -5,17 +5,14 @@ import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.page.Operation.Done;
 import io.rollcall.server.admin.view.ActionRefusedException;
-import io.rollcall.server.admin.view.QuotaReport;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.AdmissionFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
-import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.CertificateBlock;
 import io.rollcall.server.tenant.state.MemberCertificate;
-import io.rollcall.server.tenant.state.QuotaChange;
 
-/** The operations of {@link AdmissionFacade}, which block certificates and override quotas. */
+/** The operations of {@link AdmissionFacade}, which block certificates. */
 public final class AdmissionOperations {
 
     private AdmissionOperations() {}
@@ -61,47 +58,5 @@ public final class AdmissionOperations {
 
     private static UserAction action(String name, MemberCertificate certificate) {
         return new UserAction(name, certificate.namespace(), certificate.node(), certificate.description());
-    }
-
-    /** Returns a namespace's quota. Responds with 404 if there is none that the viewer may see. */
-    public static QuotaReport quota(Viewer viewer, String namespace, String setting) {
-        return viewer.facade().reports().quotas(namespace).stream()
-                .filter(quota -> quota.setting().equals(setting))
-                .findFirst()
-                .orElseThrow(() -> new NotFoundResponse("Quota not found."));
-    }
-
-    /** @param value the new value in configuration syntax, such as {@code 500} or {@code 16MiB} */
-    public static Operation<Done> changeQuota(String namespace, QuotaReport quota, String value) {
-        String change = " from " + configSyntax(quota, quota.limit()) + " to " + value;
-        return Operation.withoutResult(
-                action("change-quota", namespace, quota, change),
-                Role.ADMINISTRATOR,
-                NamespaceName.GATEWAY,
-                (gateway, actor, reason) -> gateway.admission()
-                        .changeQuota(actor, namespace, quota.setting(), value, reason, quota.change()));
-    }
-
-    public static Operation<Done> restoreQuota(String namespace, QuotaReport quota) {
-        return Operation.withoutResult(
-                action("restore-quota", namespace, quota, " to " + configSyntax(quota, quota.configured())),
-                Role.ADMINISTRATOR,
-                NamespaceName.GATEWAY,
-                (gateway, actor, reason) -> gateway.admission().restoreQuota(actor, override(quota)));
-    }
-
-    private static UserAction action(String name, String namespace, QuotaReport quota, String change) {
-        return new UserAction(name, namespace, quota.setting() + " of " + namespace + change);
-    }
-
-    /** Formats a quota value as it is written in the configuration file, such as "500" or "1024B". */
-    private static String configSyntax(QuotaReport quota, long value) {
-        return value + (quota.isBytes() ? "B" : "");
-    }
-
-    private static QuotaChange override(QuotaReport quota) throws ActionRefusedException {
-        return quota.change()
-                .orElseThrow(() -> new ActionRefusedException(
-                        "Nothing was changed: the quota has no console override to remove."));
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.actions;
 
+import com.google.common.collect.Maps;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
@@ -11,6 +12,7 @@ import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.EnrollmentFacade.CreatedToken;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.config.OwnSettings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
@@ -18,8 +20,13 @@ import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.text.Durations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -28,22 +35,30 @@ public final class EnrollmentOperations {
 
     private EnrollmentOperations() {}
 
-    public static Operation<Done> createNamespace(String name, NamespaceSettings settings) {
+    public static Operation<Done> createNamespace(String name, NamespaceSettings settings, OwnSettings own) {
         return Operation.withoutResult(
-                new UserAction("create-namespace", name + ": " + describe(settings)),
+                new UserAction("create-namespace", name + ": " + describe(settings, own.values())),
                 Role.ADMINISTRATOR,
                 NamespaceName.GATEWAY,
-                (gateway, actor, reason) -> gateway.enrollment().createNamespace(actor, name, settings));
+                (gateway, actor, reason) -> gateway.enrollment().createNamespace(actor, name, settings, own));
     }
 
     /** @param previous the namespace as the user saw it */
-    public static Operation<Done> configureNamespace(ManagedNamespace previous, NamespaceSettings settings) {
-        String details = previous.name() + ": " + describe(settings) + " (was " + describe(previous.settings()) + ")";
+    public static Operation<Done> configureNamespace(
+            NamespaceRecord previous, OwnSettings changes, @Nullable NamespaceSettings issuing) {
+        String before = describe(
+                issuing == null
+                        ? null
+                        : Objects.requireNonNull(previous.issued()).settings(),
+                Maps.toMap(
+                        changes.values().keySet(),
+                        key -> previous.settings().values().getOrDefault(key, OwnSettings.DEFAULT)));
+        String details = previous.name() + ": " + describe(issuing, changes.values()) + " (was " + before + ")";
         return Operation.withoutResult(
                 new UserAction("configure-namespace", previous.name(), details),
                 Role.ADMINISTRATOR,
-                NamespaceName.GATEWAY,
-                (gateway, actor, reason) -> gateway.enrollment().configureNamespace(actor, previous, settings));
+                EnrollmentFacade.scope(previous, changes, issuing),
+                (gateway, actor, reason) -> gateway.enrollment().configureNamespace(actor, previous, changes, issuing));
     }
 
     /** See {@link EnrollmentFacade#rotateCa}. */
@@ -124,13 +139,16 @@ public final class EnrollmentOperations {
         return identity != null && identity.nodeId().isPresent() ? identity.name() : "";
     }
 
+    private static String describe(@Nullable NamespaceSettings issuing, Map<String, String> own) {
+        List<String> parts = new ArrayList<>(issuing == null ? List.of() : List.of(describe(issuing)));
+        own.forEach((setting, value) -> parts.add(setting + " " + value));
+        return String.join(", ", parts);
+    }
+
     private static String describe(NamespaceSettings settings) {
         KubernetesRule rule = settings.kubernetes();
         return "credential lifetime " + Durations.format(settings.credentialLifetime())
                 + (settings.certificateOnlyDiscovery() ? ", discovery without a token" : "")
-                + (settings.bootstrapPolicy().equals(NamespaceSettings.ONCE)
-                        ? ""
-                        : ", bootstrap policy " + settings.bootstrapPolicy())
                 + (rule == null ? "" : ", " + describe(rule));
     }
 

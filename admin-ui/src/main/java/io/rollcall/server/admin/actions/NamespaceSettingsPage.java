@@ -14,9 +14,13 @@ import io.rollcall.server.admin.page.QueryString;
 import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.NamespaceSettings;
+import java.util.Map;
 import java.util.function.Function;
 
 /** Serves the form that creates a managed namespace, and the same form for the settings of an existing one. */
@@ -36,8 +40,8 @@ public final class NamespaceSettingsPage {
 
     public void register(RoutesConfig routes) {
         routes.get(CREATE, ctx -> {
-            NamespaceSettings initial = Viewer.of(ctx).facade().enrollment().initialSettings();
-            show(ctx, "", SettingsFields.of(initial), "", "");
+            String policy = Viewer.of(ctx).facade().enrollment().defaults().get(Setting.BOOTSTRAP_POLICY);
+            show(ctx, "", SettingsFields.of(NamespaceSettings.DEFAULT, policy), "", "");
         });
         routes.post(CREATE, ctx -> {
             String name = Parameters.formValue(ctx, "name");
@@ -45,24 +49,26 @@ public final class NamespaceSettingsPage {
                     ctx,
                     name,
                     "",
-                    settings -> EnrollmentOperations.createNamespace(name, settings),
+                    settings -> EnrollmentOperations.createNamespace(
+                            name, settings, OwnSettingsPage.submitted(ctx, Map.of())),
                     "/connect" + new QueryString().with("namespace", name));
         });
         routes.get(CONFIGURE, ctx -> {
             ManagedNamespace namespace = Viewer.of(ctx).managedNamespace(ctx.pathParam("name"));
-            show(ctx, namespace.name(), SettingsFields.of(namespace.settings()), version(namespace), "");
+            show(ctx, namespace.name(), SettingsFields.of(namespace.settings(), ""), version(namespace), "");
         });
         routes.post(CONFIGURE, this::configure);
     }
 
     private void configure(Context ctx) {
+        NamespaceRecord record = Viewer.of(ctx).record(ctx.pathParam("name"));
         ManagedNamespace namespace = Viewer.of(ctx).managedNamespace(ctx.pathParam("name"));
         FormVersion.requireCurrent(ctx, version(namespace));
         submit(
                 ctx,
                 namespace.name(),
                 version(namespace),
-                settings -> EnrollmentOperations.configureNamespace(namespace, settings),
+                settings -> EnrollmentOperations.configureNamespace(record, OwnSettings.NONE, settings),
                 EnrollmentLinks.page(namespace.name()));
     }
 
@@ -78,16 +84,16 @@ public final class NamespaceSettingsPage {
             Function<NamespaceSettings, Operation<?>> operation,
             String nextPage) {
         SettingsFields fields = SettingsFields.submitted(ctx);
-        NamespaceSettings settings;
+        Operation<?> requested;
         try {
-            settings = fields.parse();
+            requested = operation.apply(fields.parse());
         } catch (IllegalArgumentException e) {
             ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
             show(ctx, name, fields, version, "Nothing was changed: " + e.getMessage() + ".");
             return;
         }
         try {
-            actions.perform(ctx, operation.apply(settings), "");
+            actions.perform(ctx, requested, "");
             ctx.redirect(nextPage, HttpStatus.SEE_OTHER);
         } catch (ActionRefusedException e) {
             ctx.status(HttpStatus.CONFLICT);

@@ -9,7 +9,7 @@ import io.rollcall.text.Durations;
 
 /**
  * The text of the form that creates or configures a managed namespace. The fields from {@code podNamespace} on are its
- * Kubernetes rule.
+ * Kubernetes rule. Only the form for a new namespace has the bootstrap policy.
  */
 public record SettingsFields(
         String lifetime,
@@ -23,25 +23,16 @@ public record SettingsFields(
         String jwks,
         String jwksCa) {
 
-    static SettingsFields of(NamespaceSettings settings) {
+    static SettingsFields of(NamespaceSettings settings, String bootstrapPolicy) {
         String lifetime = Durations.format(settings.credentialLifetime());
         KubernetesRule rule = settings.kubernetes();
         return rule == null
                 ? new SettingsFields(
-                        lifetime,
-                        settings.certificateOnlyDiscovery(),
-                        settings.bootstrapPolicy(),
-                        "",
-                        "",
-                        "",
-                        "",
-                        "",
-                        "",
-                        "")
+                        lifetime, settings.certificateOnlyDiscovery(), bootstrapPolicy, "", "", "", "", "", "", "")
                 : new SettingsFields(
                         lifetime,
                         settings.certificateOnlyDiscovery(),
-                        settings.bootstrapPolicy(),
+                        bootstrapPolicy,
                         rule.namespace(),
                         rule.serviceAccount(),
                         rule.statefulSet(),
@@ -83,7 +74,6 @@ public record SettingsFields(
                                 issuer,
                                 jwks,
                                 jwksCa)
-                        : null,
-                bootstrapPolicy);
+                        : null);
     }
 }

@@ -79,6 +79,15 @@ final class JsonBody {
         return object.path(field).isNull();
     }
 
+    boolean has(String field) {
+        return object.has(field);
+    }
+
+    /** Returns a nested object whose fields the caller validates. */
+    JsonNode requiredTree(String field) {
+        return value(field, JsonNode::isObject, "an object").orElseThrow(() -> missing(field));
+    }
+
     Optional<String> text(String field) {
         return value(field, JsonNode::isTextual, "a string").map(JsonNode::textValue);
     }

@@ -1,27 +1,35 @@
 package io.rollcall.server.admin.api;
 
+import com.google.common.collect.Streams;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.actions.EnrollmentOperations;
 import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.tenant.state.NodeIdRange;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
-/** Serves the routes that create and configure managed namespaces, and that rotate their CAs. */
+/** Serves the routes that create managed namespaces, rotate their CAs, and configure any namespace. */
 public final class ManagedNamespaceApi {
 
     private static final String LIFETIME = "credential_lifetime";
     private static final String DISCOVERY = "discovery_credentials";
     private static final String KUBERNETES = "kubernetes";
-    private static final String POLICY = "bootstrap_policy";
+    private static final List<String> ISSUING = List.of(LIFETIME, DISCOVERY, KUBERNETES);
 
     private final AuditedActions actions;
     private final Clock clock;
@@ -37,25 +45,53 @@ public final class ManagedNamespaceApi {
         routes.post("/api/v1/namespaces/{name}/rotate-ca", this::rotateCa);
     }
 
-    /** Returns the managed namespace in the request's path. Responds with 404 or, if files define it, with 409. */
+    /** Returns the managed namespace in the request's path. Responds with 404 or, for an external CA, with 409. */
     static ManagedNamespace requested(Context ctx) {
         return Viewer.of(ctx).managedNamespace(ctx.pathParam("name"));
     }
 
     private void create(Context ctx) throws ActionRefusedException {
-        JsonBody body = JsonBody.of(ctx, "name", LIFETIME, DISCOVERY, KUBERNETES, POLICY);
+        JsonBody body = body(ctx, "name");
         String name = body.parsed("name", RoleBindings::requireValidName).orElseThrow(() -> body.missing("name"));
-        NamespaceSettings initial = Viewer.of(ctx).facade().enrollment().initialSettings();
-        actions.perform(ctx, EnrollmentOperations.createNamespace(name, settings(body, initial)), "");
+
+        actions.perform(
+                ctx,
+                EnrollmentOperations.createNamespace(name, settings(body, NamespaceSettings.DEFAULT), own(body)),
+                "");
         respond(ctx.status(HttpStatus.CREATED), Viewer.of(ctx).managedNamespace(name));
     }
 
     private void configure(Context ctx) throws ActionRefusedException {
-        JsonBody body = JsonBody.of(ctx, LIFETIME, DISCOVERY, KUBERNETES, POLICY);
-        ManagedNamespace previous = requested(ctx);
+        JsonBody body = body(ctx, JsonBody.REASON);
+        NamespaceRecord previous = Viewer.of(ctx).record(ctx.pathParam("name"));
+        NamespaceSettings issuing = ISSUING.stream().anyMatch(body::has)
+                ? settings(body, requested(ctx).settings())
+                : null;
         actions.perform(
-                ctx, EnrollmentOperations.configureNamespace(previous, settings(body, previous.settings())), "");
-        respond(ctx, requested(ctx));
+                ctx, EnrollmentOperations.configureNamespace(previous, own(body), issuing), body.optionalReason());
+        if (previous.issued() == null) {
+            EnrollmentFacade facade = Viewer.of(ctx).facade().enrollment();
+            ctx.json(Map.of("name", previous.name(), "settings", NamespaceJson.settings(previous.name(), facade)));
+        } else {
+            respond(ctx, requested(ctx));
+        }
+    }
+
+    private static JsonBody body(Context ctx, String otherField) {
+        Stream<String> own = Setting.ofNamespaces().stream().map(Setting::field);
+        return JsonBody.of(
+                ctx,
+                Streams.concat(Stream.of(otherField), ISSUING.stream(), own).toArray(String[]::new));
+    }
+
+    private static OwnSettings own(JsonBody body) {
+        OwnSettings changes = OwnSettings.NONE;
+        for (Setting<?> setting : Setting.ofNamespaces()) {
+            OwnSettings others = changes;
+            changes = body.parsed(setting.field(), text -> others.with(setting, text))
+                    .orElse(others);
+        }
+        return changes;
     }
 
     private void rotateCa(Context ctx) throws ActionRefusedException {
@@ -88,9 +124,8 @@ public final class ManagedNamespaceApi {
                         "jwks_ca")
                 .map(fields -> body.validated(KUBERNETES, () -> rule(fields)))
                 .orElse(body.isNull(KUBERNETES) ? null : base.kubernetes());
-        String policy =
-                body.parsed(POLICY, base::withBootstrapPolicy).orElse(base).bootstrapPolicy();
-        return body.validated(LIFETIME, () -> new NamespaceSettings(lifetime, certificateOnly, rule, policy));
+
+        return body.validated(LIFETIME, () -> new NamespaceSettings(lifetime, certificateOnly, rule));
     }
 
     private static boolean isCertificateOnly(String credentials) {

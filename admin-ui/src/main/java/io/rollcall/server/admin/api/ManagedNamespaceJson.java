@@ -9,6 +9,7 @@ import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NamespaceSettings;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,7 @@ record ManagedNamespaceJson(
         Instant createdAt,
         long credentialLifetime,
         String discoveryCredentials,
-        String bootstrapPolicy,
+        Map<String, String> settings,
         @Nullable Rule kubernetes,
         @Nullable String kubernetesJoinToken,
         List<Ca> cas,
@@ -44,7 +45,7 @@ record ManagedNamespaceJson(
                 namespace.createdAt(),
                 settings.credentialLifetime().toSeconds(),
                 settings.certificateOnlyDiscovery() ? CERTIFICATE : BOTH,
-                settings.bootstrapPolicy(),
+                NamespaceJson.settings(namespace.name(), enrollment),
                 rule == null ? null : Rule.of(rule),
                 enrollment
                         .kubernetesJoinToken(namespace.name())

@@ -60,6 +60,7 @@ public final class NamespaceApi {
                     NamespaceJson.of(detail.summary(), enrollment(ctx)),
                     seconds(detail.heartbeatInterval()),
                     seconds(detail.nodeTimeout()),
+                    NamespaceJson.settings(detail.summary().name(), enrollment(ctx)),
                     Viewer.of(ctx).facade().reports().xds(detail.summary().name()),
                     enrollment(ctx)
                             .namespace(detail.summary().name())
@@ -169,6 +170,7 @@ public final class NamespaceApi {
             @JsonUnwrapped NamespaceJson namespace,
             double heartbeatInterval,
             double nodeTimeout,
+            Map<String, String> settings,
             XdsReport xds,
             @Nullable ManagedNamespaceJson enrollment) {}
 

@@ -10,14 +10,13 @@ import io.rollcall.server.admin.nodes.NodePage;
 import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.page.Operation.Done;
-import io.rollcall.server.admin.view.QuotaReport;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.MemberCertificate;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Serves the routes that remove nodes, clear the leader, reset the bootstrap state, block certificates, override quotas
+ * Serves the routes that remove nodes, clear the leader, reset the bootstrap state, block certificates
  * and dismiss gateways. Each has the path of its confirmation page, and requires a reason as that page does.
  */
 public final class OperationApi {
@@ -44,16 +43,7 @@ public final class OperationApi {
                 "member",
                 "serial");
         post(routes, "/api/v1/certificates/unblock", OperationApi::unblock, "member", "serial");
-        post(
-                routes,
-                "/api/v1/namespaces/{name}/quotas/{quota}/change",
-                (ctx, body) ->
-                        AdmissionOperations.changeQuota(ctx.pathParam("name"), quota(ctx), body.requiredText("value")),
-                "value");
-        post(
-                routes,
-                "/api/v1/namespaces/{name}/quotas/{quota}/restore",
-                (ctx, body) -> AdmissionOperations.restoreQuota(ctx.pathParam("name"), quota(ctx)));
+
         if (isClustered) {
             post(
                     routes,
@@ -109,9 +99,5 @@ public final class OperationApi {
         } catch (IllegalArgumentException e) {
             throw new BadRequestResponse(String.valueOf(e.getMessage())); // The message names the field.
         }
-    }
-
-    private static QuotaReport quota(Context ctx) {
-        return AdmissionOperations.quota(Viewer.of(ctx), ctx.pathParam("name"), ctx.pathParam("quota"));
     }
 }

@@ -3,7 +3,6 @@ package io.rollcall.server.admin.api;
 import io.javalin.config.RoutesConfig;
 import io.rollcall.server.admin.view.QuotaReport;
 import io.rollcall.server.admin.viewer.Viewer;
-import io.rollcall.server.tenant.state.QuotaChange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,21 +28,11 @@ public final class QuotaApi {
      * @param quota the name of the setting
      * @param used the amount in use, or null for a rate limit
      * @param value the limit in effect
-     * @param configured the limit from the configuration, which applies if {@code change} is null
      */
-    record Quota(
-            String quota,
-            @Nullable Long used,
-            long value,
-            long configured,
-            @Nullable QuotaChange change) {
+    record Quota(String quota, @Nullable Long used, long value) {
         static Quota of(QuotaReport usage) {
             return new Quota(
-                    usage.setting(),
-                    usage.used().isPresent() ? usage.used().getAsLong() : null,
-                    usage.limit(),
-                    usage.configured(),
-                    usage.change().orElse(null));
+                    usage.setting(), usage.used().isPresent() ? usage.used().getAsLong() : null, usage.limit());
         }
     }
 }

@@ -7,7 +7,6 @@ import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.NamespaceState;
-import io.rollcall.server.tenant.state.QuotaOverrides;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -16,21 +15,20 @@ import java.util.function.ToIntFunction;
 /**
  * Reports the quotas of each namespace and their current usage. For rate quotas, only the limit is reported.
  *
- * @param overrides the quota changes made by administrators
  * @param connections returns the number of open connections of a namespace
  * @param watchers returns the number of watchers of a namespace
  * @param calls returns how many calls are open in a namespace and how much memory they use
  */
 public record QuotaUsage(
         NamespaceQuotas quotas,
-        QuotaOverrides overrides,
+
         ToIntFunction<NamespaceName> connections,
         ToIntFunction<NamespaceName> watchers,
         Function<NamespaceName, OpenCalls.Usage> calls) {
 
     public List<QuotaReport> of(NamespaceName namespace, NamespaceState state) {
         OpenCalls.Usage use = calls.apply(namespace);
-        Rows rows = new Rows(namespace, quotas.effective(namespace), quotas.configured(namespace));
+        Rows rows = new Rows(quotas.effective(namespace));
         return List.of(
                 rows.count("live nodes", Setting.QUOTA_NODES, state.liveCount()),
                 rows.count(
@@ -49,16 +47,7 @@ public record QuotaUsage(
     }
 
     /** Builds the table rows for one namespace. */
-    private final class Rows {
-        private final NamespaceName namespace;
-        private final Settings effective;
-        private final Settings configured;
-
-        Rows(NamespaceName namespace, Settings effective, Settings configured) {
-            this.namespace = namespace;
-            this.effective = effective;
-            this.configured = configured;
-        }
+    private record Rows(Settings effective) {
 
         QuotaReport count(String label, Setting<Integer> setting, long used) {
             return row(label, setting, OptionalLong.of(used), false);
@@ -74,13 +63,7 @@ public record QuotaUsage(
 
         private QuotaReport row(String label, Setting<? extends Number> setting, OptionalLong used, boolean isBytes) {
             return new QuotaReport(
-                    label,
-                    setting.name(),
-                    used,
-                    effective.get(setting).longValue(),
-                    configured.get(setting).longValue(),
-                    isBytes,
-                    overrides.find(namespace.value(), setting.name()));
+                    label, setting.name(), used, effective.get(setting).longValue(), isBytes);
         }
     }
 }

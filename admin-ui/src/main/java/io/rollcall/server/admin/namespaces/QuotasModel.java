@@ -8,8 +8,4 @@ import java.util.List;
  *
  * @param mayChange whether the signed-in user may change quotas
  */
-public record QuotasModel(String namespace, List<QuotaReport> quotas, boolean mayChange) {
-    public String path(QuotaReport quota) {
-        return "/namespaces/" + namespace + "/quotas/" + quota.setting();
-    }
-}
+public record QuotasModel(String namespace, List<QuotaReport> quotas, boolean mayChange) {}

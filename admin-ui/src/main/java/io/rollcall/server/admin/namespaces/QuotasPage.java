@@ -6,7 +6,7 @@ import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.View;
 import io.rollcall.server.admin.viewer.Viewer;
 
-/** Serves {@code /namespaces/{name}/quotas}, which lists a namespace's quotas and any overrides. */
+/** Serves {@code /namespaces/{name}/quotas}, which lists a namespace's quotas and their usage. */
 public final class QuotasPage {
     private final Pages pages;
 

@@ -12,8 +12,10 @@ import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.records.WriteConflictException;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,6 +34,10 @@ public final class AuditedActions {
     /** The number of times that one user may perform one type of action within {@link #WINDOW}. */
     private static final int MAX_ACTIONS = 100;
 
+    /** This action has a higher limit, because one file may define a thousand namespaces. */
+    public static final String APPLY = "apply-namespace";
+
+    private static final int MAX_APPLIES = 5_000;
     private static final Duration WINDOW = Duration.ofMinutes(10);
 
     private final ConsoleAudit audit;
@@ -84,11 +90,16 @@ public final class AuditedActions {
 
     /** Refuses a request with 403, and records the refusal, unless the user can manage accounts. */
     public void requireAccountManager(Context ctx) {
-        if (!Viewer.of(ctx).access().canManageAccounts()) {
+        requireGatewayAdministrator(ctx, "manage accounts and API tokens");
+    }
+
+    /** Like {@link #requireRole}, for a request whose body has not been parsed yet. */
+    public void requireGatewayAdministrator(Context ctx, String activity) {
+        if (!Viewer.of(ctx).access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY)) {
             throw forbidden(
                     ctx,
                     new UserAction(ctx.method() + " " + ctx.path(), ""),
-                    "Only administrators of all namespaces can manage accounts and API tokens.");
+                    "Only administrators of all namespaces can " + activity + ".");
         }
     }
 
@@ -120,9 +131,10 @@ public final class AuditedActions {
     public <T, E extends Exception> T execute(Context ctx, String user, UserAction userAction, Action<T, E> action)
             throws E {
         String address = ctx.req().getRemoteAddr();
-        if (counts.get(userAction.name() + " " + user).incrementAndGet() > MAX_ACTIONS) {
+        int limit = userAction.name().equals(APPLY) ? MAX_APPLIES : MAX_ACTIONS;
+        if (counts.get(userAction.name() + " " + user).incrementAndGet() > limit) {
             audit.actionRefused(user, address, userAction, RefusalReason.TOO_MANY_ACTIONS);
-            throw new TooManyRequestsResponse("Nothing was changed: you have performed this action " + MAX_ACTIONS
+            throw new TooManyRequestsResponse("Nothing was changed: you have performed this action " + limit
                     + " times within " + WINDOW.toMinutes() + " minutes. Try again later.");
         }
         try {

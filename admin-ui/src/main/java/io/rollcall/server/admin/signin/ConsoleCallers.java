@@ -17,6 +17,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConsoleCallers(Sessions sessions, ApiTokens tokens, List<MonitoringEndpoint> monitoring)
         implements CallerIdentifier {
+    /** Holds the largest trust bundle, CRL and key set in base64. */
+    private static final int MAX_DEFINITION_BYTES = 9 << 20;
+
+    @Override
+    public int maxBodyBytes(Request request, Requester caller, int usual) {
+        boolean mayApply = request.getMethod().equals("PUT") && caller.equals(Requester.administrator(caller.user()));
+        return mayApply ? MAX_DEFINITION_BYTES : usual;
+    }
 
     @Override
     public Requester identify(Request request) {

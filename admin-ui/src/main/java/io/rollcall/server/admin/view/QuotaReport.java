@@ -1,7 +1,5 @@
 package io.rollcall.server.admin.view;
 
-import io.rollcall.server.tenant.state.QuotaChange;
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -11,18 +9,10 @@ import java.util.OptionalLong;
  * @param setting the name of the quota's setting
  * @param used the amount in use, or empty for a rate limit
  * @param limit the limit in effect
- * @param configured the limit from the configuration, which applies unless an administrator overrides it
  * @param isBytes whether the amounts are in bytes
- * @param change the administrator's override, or empty if the configured limit is in effect
  */
-public record QuotaReport(
-        String resource,
-        String setting,
-        OptionalLong used,
-        long limit,
-        long configured,
-        boolean isBytes,
-        Optional<QuotaChange> change) {
+public record QuotaReport(String resource, String setting, OptionalLong used, long limit, boolean isBytes) {
+
     private static final int NEARLY_FULL_PERCENT = 80;
 
     /** Returns the usage as a percentage of the limit, from 0 to 100. It is 0 for a rate limit. */

@@ -67,12 +67,7 @@ public final class AdminFacade {
 
     public AdmissionFacade admission() {
         return new AdmissionFacade(
-                backend.blocklist(),
-                backend.blockLock(),
-                backend.quotaUsage().overrides(),
-                backend.quotaUsage().quotas(),
-                backend.clock(),
-                access);
+                backend.blocklist(), backend.blockLock(), backend.quotaUsage().quotas(), backend.clock(), access);
     }
 
     public EnrollmentFacade enrollment() {

@@ -4,30 +4,26 @@ import static io.rollcall.server.admin.view.ActionRefusedException.unchanged;
 
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.admin.view.ActionRefusedException;
-import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.state.CertificateBlock;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
 import io.rollcall.server.tenant.state.MemberCertificate;
-import io.rollcall.server.tenant.state.QuotaChange;
-import io.rollcall.server.tenant.state.QuotaOverrides;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The part of {@link AdminFacade} that lets administrators block certificates and override the configured quotas.
+ * The part of {@link AdminFacade} that lets administrators block certificates.
  * When a method returns, the change is durable and in effect on this gateway. Other gateways that share the
  * {@link RecordStore} apply the change shortly afterward.
  *
- * <p>A tenant's administrator may block that tenant's certificates, but only an administrator of all namespaces may
- * change quotas.
+ * <p>A tenant's administrator may block that tenant's certificates.
  *
  * <p>A method throws an {@link IOException} if the change cannot be stored. In that case nothing has changed. The
- * exception is a {@link WriteConflictException} if another request changed the block, the override or the actor's
+ * exception is a {@link WriteConflictException} if another request changed the block or the actor's
  * account first.
  */
 public final class AdmissionFacade {
@@ -39,21 +35,17 @@ public final class AdmissionFacade {
 
     private final CertificateBlocklist blocks;
     private final Object blockLock;
-    private final QuotaOverrides overrides;
+
     private final NamespaceQuotas quotas;
     private final Clock clock;
     private final RoleBindings access;
 
     AdmissionFacade(
-            CertificateBlocklist blocks,
-            Object blockLock,
-            QuotaOverrides overrides,
-            NamespaceQuotas quotas,
-            Clock clock,
-            RoleBindings access) {
+            CertificateBlocklist blocks, Object blockLock, NamespaceQuotas quotas, Clock clock, RoleBindings access) {
+
         this.blocks = blocks;
         this.blockLock = blockLock;
-        this.overrides = overrides;
+
         this.quotas = quotas;
         this.clock = clock;
         this.access = access;
@@ -102,46 +94,9 @@ public final class AdmissionFacade {
         blocks.remove(block, actor.conditions());
     }
 
-    /**
-     * Overrides the configured value of a namespace's quota. The new value applies to all subsequent calls from nodes.
-     *
-     * @param quota the name of the setting, such as {@code quota-nodes}
-     * @param value the new value in configuration syntax, such as {@code 500} or {@code 16MiB}
-     * @param previous the override that the user intends to replace, or empty if the configured value is in effect
-     * @throws ActionRefusedException if the value is invalid for this setting; the error message is the same as for an
-     *     invalid value in the configuration file
-     */
-    public void changeQuota(
-            Actor actor, String namespace, String quota, String value, String reason, Optional<QuotaChange> previous)
-            throws IOException, ActionRefusedException {
-        access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
-        NamespaceName name = requireKnown(namespace);
-        Setting<?> setting = Setting.quotas().stream()
-                .filter(candidate -> candidate.name().equals(quota))
-                .findFirst()
-                .orElseThrow(() -> unchanged("there is no quota named " + quota));
-        try {
-            quotas.configured(name).withText(setting, value);
-        } catch (IllegalArgumentException e) {
-            throw unchanged(quota + ": '" + value + "' (" + e.getMessage() + ")");
+    private void requireKnown(String namespace) throws ActionRefusedException {
+        if (NamespaceName.parse(namespace).filter(quotas::isKnown).isEmpty()) {
+            throw unchanged("there is no namespace named " + namespace);
         }
-        overrides.put(
-                previous,
-                new QuotaChange(namespace, quota, value, actor.user(), clock.instant(), reason),
-                actor.conditions());
-    }
-
-    /**
-     * Removes an administrator's override of a quota, so that the value from the configuration applies again.
-     */
-    public void restoreQuota(Actor actor, QuotaChange override) throws IOException, ActionRefusedException {
-        access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
-        overrides.remove(override, actor.conditions());
-    }
-
-    private NamespaceName requireKnown(String namespace) throws ActionRefusedException {
-        return NamespaceName.parse(namespace)
-                .filter(quotas::isKnown)
-                .orElseThrow(() -> unchanged("there is no namespace named " + namespace));
     }
 }

@@ -2,10 +2,15 @@ package io.rollcall.server.admin.viewer;
 
 import io.rollcall.join.JoinToken;
 import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.base.config.NamespaceDefinition;
+import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.deletion.NamespaceDeleter;
 import io.rollcall.server.tenant.enroll.Enrollment;
+import io.rollcall.server.tenant.namespace.NamespaceEditor;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
@@ -14,16 +19,19 @@ import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.JoinTokens;
 import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.NamespaceSettings;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The part of {@link AdminFacade} for managed namespaces, their join tokens and their enrolled identities. When a
+ * The part of {@link AdminFacade} for namespaces, their join tokens and their enrolled identities. When a
  * method returns, its change is durable and in effect on this gateway. The queries never block.
  *
  * <p>A change throws {@link ActionRefusedException} if the namespace is not managed, or for the reasons that the method
@@ -50,12 +58,86 @@ public final class EnrollmentFacade {
         return enrollment.issuing().isPresent();
     }
 
-    /** Returns the settings that a new namespace gets unless its creator chooses others. */
-    public NamespaceSettings initialSettings() {
-        return enrollment.initialSettings();
+    /** Returns the settings that a namespace has unless it sets others. */
+    public Settings defaults() {
+        return enrollment.editor().defaults();
     }
 
-    /** Returns a managed namespace, or empty if the namespace does not exist or is defined by files. */
+    /** Returns the record of a served namespace. */
+    public Optional<NamespaceRecord> record(String name) {
+        return enrollment
+                .state()
+                .namespaces()
+                .records()
+                .find(name)
+                .filter(record -> access.canView(name) && record.isServed());
+    }
+
+    /** Returns whether the store has a served namespace, which another gateway may just have created. Blocks. */
+    public boolean exists(String name) throws IOException {
+        return access.canView(name)
+                && enrollment
+                        .state()
+                        .namespaces()
+                        .records()
+                        .findLatest(name)
+                        .filter(NamespaceRecord::isServed)
+                        .isPresent();
+    }
+
+    /** See {@link NamespaceEditor#apply}. Requires an administrator of all namespaces. */
+    public NamespaceEditor.Result applyNamespace(
+            Actor actor, NamespaceDefinition definition, boolean trustOnly, NamespaceEditor.Step last)
+            throws IOException, ActionRefusedException {
+        access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
+        try {
+            return enrollment
+                    .editor()
+                    .apply(actor.administrator(), definition, trustOnly, last, deleter::requireAvailable);
+        } catch (ChangeRefusedException | IllegalArgumentException e) {
+            throw ActionRefusedException.unchanged(e.getMessage());
+        }
+    }
+
+    /**
+     * Returns where a change requires the administrator role. Tenants cannot change their quotas, which divide the
+     * gateway's capacity, or their trust, because the gateway fetches the URL in a Kubernetes rule.
+     */
+    public static String scope(NamespaceRecord namespace, OwnSettings changes, @Nullable NamespaceSettings issuing) {
+        return issuing != null || Setting.quotas().stream().anyMatch(changes::has)
+                ? NamespaceName.GATEWAY
+                : namespace.name();
+    }
+
+    /**
+     * See {@link NamespaceEditor#configure}. Requires an administrator of the change's {@link #scope}.
+     *
+     * @param previous the namespace as the user saw it
+     */
+    public void configureNamespace(
+            Actor actor, NamespaceRecord previous, OwnSettings changes, @Nullable NamespaceSettings issuing)
+            throws IOException, ActionRefusedException {
+        access.require(Role.ADMINISTRATOR, scope(previous, changes, issuing));
+        try {
+            if (issuing != null) {
+                requireUsableRule(Objects.requireNonNull(previous.issued()).settings(), issuing);
+            }
+            enrollment.editor().configure(actor.administrator(), previous, changes, issuing);
+        } catch (ChangeRefusedException | IllegalArgumentException e) {
+            throw ActionRefusedException.unchanged(e.getMessage());
+        }
+        enrollment.applyChanges();
+    }
+
+    private void requireUsableRule(NamespaceSettings previous, NamespaceSettings settings)
+            throws ChangeRefusedException {
+        KubernetesRule rule = settings.kubernetes();
+        if (rule != null && !rule.equals(previous.kubernetes())) {
+            enrollment.requireUsable(rule);
+        }
+    }
+
+    /** Returns a managed namespace, or empty if the namespace does not exist or has an external CA. */
     public Optional<ManagedNamespace> namespace(String name) {
         return access.canView(name) ? enrollment.state().namespaces().find(name) : Optional.empty();
     }
@@ -65,16 +147,17 @@ public final class EnrollmentFacade {
      *
      * @throws ActionRefusedException if the name is invalid or in use, or the master key is missing or wrong
      */
-    public void createNamespace(Actor actor, String name, NamespaceSettings settings)
+    public void createNamespace(Actor actor, String name, NamespaceSettings settings, OwnSettings own)
             throws IOException, ActionRefusedException {
         access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
-        requireUsableRule(NamespaceSettings.DEFAULT, settings);
         try {
+            requireUsableRule(NamespaceSettings.DEFAULT, settings);
+            OwnSettings initial = OwnSettings.NONE.merge(own, defaults());
             enrollment
                     .state()
                     .namespaces()
-                    .create(actor.administrator(), parse(name), settings, deleter::requireUnused);
-        } catch (ChangeRefusedException e) {
+                    .create(actor.administrator(), parse(name), settings, initial, deleter::requireUnused);
+        } catch (ChangeRefusedException | IllegalArgumentException e) {
             throw ActionRefusedException.unchanged(e.getMessage());
         }
         enrollment.applyChanges();
@@ -89,7 +172,7 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * Deletes a managed namespace, or the data of a namespace that no gateway's configuration file defines. Requires an
+     * Deletes a namespace that the configuration file does not define, and its data. Requires an
      * administrator of all namespaces. Blocks for up to ten seconds.
      *
      * @return false if the deletion has started, and continues in the background
@@ -109,32 +192,6 @@ public final class EnrollmentFacade {
             return new NamespaceName(name);
         } catch (IllegalArgumentException e) {
             throw new ChangeRefusedException("the name is invalid (" + e.getMessage() + ")");
-        }
-    }
-
-    /**
-     * Replaces a namespace's settings. Requires an administrator of all namespaces, because the gateway fetches the URL
-     * in a Kubernetes rule.
-     *
-     * @param previous the namespace as the user saw it
-     */
-    public void configureNamespace(Actor actor, ManagedNamespace previous, NamespaceSettings settings)
-            throws IOException, ActionRefusedException {
-        access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
-        requireUsableRule(previous.settings(), settings);
-        enrollment.state().namespaces().configure(actor.administrator(), previous, settings);
-        enrollment.applyChanges();
-    }
-
-    private void requireUsableRule(NamespaceSettings previous, NamespaceSettings settings)
-            throws ActionRefusedException {
-        KubernetesRule rule = settings.kubernetes();
-        try {
-            if (rule != null && !rule.equals(previous.kubernetes())) {
-                enrollment.requireUsable(rule);
-            }
-        } catch (ChangeRefusedException e) {
-            throw ActionRefusedException.unchanged(e.getMessage());
         }
     }
 
@@ -280,8 +337,8 @@ public final class EnrollmentFacade {
                     .state()
                     .namespaces()
                     .findLatest(namespace)
-                    .orElseThrow(() -> new ChangeRefusedException(namespace + " is not a managed namespace; if it is"
-                            + " defined in the configuration file, its own CA issues and revokes its credentials")));
+                    .orElseThrow(() -> new ChangeRefusedException(namespace + " is not a managed namespace; if it has"
+                            + " its own CA, that CA issues and revokes its credentials")));
         } catch (ChangeRefusedException e) {
             throw ActionRefusedException.unchanged(e.getMessage());
         }

@@ -7,6 +7,7 @@ import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.NamespaceRecord;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -58,13 +59,17 @@ public record Viewer(
         return facade.summary(namespace).orElseThrow(Viewer::noSuchNamespace);
     }
 
-    /** Like {@link #namespace}, but responds with 409 if the configuration file defines the namespace. */
+    /** Like {@link #namespace}, but responds with 409 if the namespace has an external CA. */
     public ManagedNamespace managedNamespace(String namespace) {
         return facade.enrollment()
                 .namespace(namespace)
-                .orElseThrow(() -> new ConflictResponse(summary(namespace).name()
-                        + " is not a managed namespace. The gateway's configuration file defines it,"
-                        + " and its own CA issues its credentials."));
+                .orElseThrow(() -> new ConflictResponse(
+                        summary(namespace).name() + " is not a managed namespace. Its own CA issues its credentials."));
+    }
+
+    /** Like {@link #namespace}, but returns the stored record. */
+    public NamespaceRecord record(String namespace) {
+        return facade.enrollment().record(namespace).orElseThrow(Viewer::noSuchNamespace);
     }
 
     public static NotFoundResponse noSuchNamespace() {

@@ -65,8 +65,8 @@ paths:
       tags: [namespaces]
       summary: Delete a namespace
       description: >-
-        Deletes a managed namespace, or the data of a namespace that no gateway's configuration file defines. Closes
-        its connections, and removes its keys, nodes, certificate blocks, quota overrides and the roles in it. The audit
+        Deletes a namespace that the configuration file does not define. Closes
+        its connections, and removes its keys, nodes, certificate blocks and the roles in it. The audit
         records are kept. Requires an administrator of all namespaces.
       requestBody:
         required: true
@@ -79,18 +79,43 @@ paths:
           description: The deletion did not complete within ten seconds, and continues in the background.
           content: {application/json: {schema: {$ref: "#/components/schemas/DeletionResult"}}}
         default: {$ref: "#/components/responses/Error"}
+    put:
+      operationId: applyNamespace
+      tags: [namespaces]
+      summary: Create or update a namespace with an external CA
+      description: >-
+        Replaces the namespace's trust. Settings that the definition omits keep their values. Invalid trust, an older
+        CRL, and a managed or imported namespace are refused with 409. The body may have 9 MiB. Requires an
+        administrator of all namespaces.
+      parameters:
+        - {name: dry_run, in: query, schema: {type: boolean}, description: Validates and changes nothing.}
+        - {name: trust_only, in: query, schema: {type: boolean}, description: Changes no setting and creates nothing.}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NamespaceDefinition"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/ApplyResult"}}}
+        default: {$ref: "#/components/responses/Error"}
     patch:
       operationId: configureNamespace
-      tags: [enrollment]
-      summary: Change the settings of a managed namespace
-      description: Settings that the request omits keep their values. Requires an administrator of all namespaces.
+      tags: [namespaces]
+      summary: Change the settings of a namespace
+      description: >-
+        Settings that the request omits keep their values. An administrator of the namespace may change its timeouts
+        and bootstrap policy. Everything else requires an administrator of all namespaces. An imported namespace is
+        refused with 409.
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NamespaceSettings"}}}
       responses:
         "200":
           description: OK
-          content: {application/json: {schema: {$ref: "#/components/schemas/ManagedNamespace"}}}
+          content:
+            application/json:
+              schema:
+                anyOf: [{$ref: "#/components/schemas/ManagedNamespace"}, {$ref: "#/components/schemas/ExternalNamespace"}]
         default: {$ref: "#/components/responses/Error"}
 
   /namespaces/{name}/rotate-ca:
@@ -266,38 +291,6 @@ paths:
         "200":
           description: OK
           content: {application/json: {schema: {$ref: "#/components/schemas/QuotaList"}}}
-        default: {$ref: "#/components/responses/Error"}
-
-  /namespaces/{name}/quotas/{quota}/change:
-    parameters:
-      - $ref: "#/components/parameters/namespace"
-      - $ref: "#/components/parameters/quota"
-    post:
-      operationId: changeQuota
-      tags: [namespaces]
-      summary: Override the configured value of a quota
-      description: Requires an administrator of all namespaces.
-      requestBody:
-        required: true
-        content: {application/json: {schema: {$ref: "#/components/schemas/NewQuota"}}}
-      responses:
-        "204": {$ref: "#/components/responses/Done"}
-        default: {$ref: "#/components/responses/Error"}
-
-  /namespaces/{name}/quotas/{quota}/restore:
-    parameters:
-      - $ref: "#/components/parameters/namespace"
-      - $ref: "#/components/parameters/quota"
-    post:
-      operationId: restoreQuota
-      tags: [namespaces]
-      summary: Restore the configured value of a quota
-      description: Requires an administrator of all namespaces.
-      requestBody:
-        required: true
-        content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
-      responses:
-        "204": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Error"}
 
   /namespaces/{name}/events:
@@ -661,12 +654,6 @@ components:
   parameters:
     namespace: {name: name, in: path, required: true, schema: {type: string}}
     nodeId: {name: id, in: path, required: true, schema: {type: integer, minimum: 0}}
-    quota:
-      name: quota
-      in: path
-      required: true
-      schema: {type: string}
-      description: A setting, such as quota-nodes.
     joinTokenId: {name: id, in: path, required: true, schema: {type: string}}
     identityKind: {name: kind, in: path, required: true, schema: {type: string, enum: [node, operator, reader]}}
     identityId: {name: id, in: path, required: true, schema: {type: string}, description: A node id or a name.}
@@ -712,7 +699,7 @@ components:
         cluster could replace the old one, whose members are then refused. Initially the gateway's bootstrap-policy.
     NewNamespace:
       type: object
-      additionalProperties: false
+      additionalProperties: {$ref: "#/components/schemas/SettingValue"}
       required: [name]
       properties:
         name: {type: string, description: "1 to 63 lowercase letters, digits and hyphens."}
@@ -733,8 +720,9 @@ components:
           description: Replaces the whole rule. Null removes the rule.
     NamespaceSettings:
       type: object
-      additionalProperties: false
+      additionalProperties: {$ref: "#/components/schemas/SettingValue"}
       properties:
+        reason: {type: string, minLength: 1, maxLength: 200, description: The reason for the audit log.}
         credential_lifetime:
           type: integer
           minimum: 30
@@ -805,13 +793,38 @@ components:
           description: The current epoch, so that a repeated request cannot reset the namespace twice.
         force: {type: boolean, default: false, description: Whether to reset even though nodes are running.}
         reason: {type: string, minLength: 1, maxLength: 200}
-    NewQuota:
+    NamespaceDefinition:
       type: object
       additionalProperties: false
-      required: [value, reason]
+      required: [definition, files]
       properties:
-        value: {type: string, description: "The value as in the configuration file, such as 500 or 16MiB."}
-        reason: {type: string, minLength: 1, maxLength: 200}
+        definition: {type: object, additionalProperties: true, description: The namespace's section of the YAML file.}
+        files:
+          type: object
+          additionalProperties: {type: string}
+          description: The content of each file in base64, by its path as the definition writes it.
+    ApplyResult:
+      type: object
+      required: [name, result, changes]
+      properties:
+        name: {type: string}
+        result: {type: string, enum: [created, updated, unchanged]}
+        changes: {type: array, items: {type: string}, description: "Keys of the definition, such as crl or quotas.nodes."}
+    ExternalNamespace:
+      type: object
+      required: [name, settings]
+      properties:
+        name: {type: string}
+        settings: {$ref: "#/components/schemas/SettingValues"}
+    SettingValues:
+      type: object
+      additionalProperties: {type: string}
+      description: The timeouts, bootstrap policy and quotas in effect, in the syntax of the configuration file.
+    SettingValue:
+      type: string
+      description: >-
+        The value of heartbeat_interval, node_timeout or a quota, such as quota_nodes, in the syntax of the
+        configuration file. The value "default" selects the gateway-wide value. Other field names are refused.
     CertificateRequest:
       type: object
       additionalProperties: false
@@ -868,10 +881,11 @@ components:
           items: {$ref: "#/components/schemas/UnservedNamespace"}
     NamespaceSummary:
       type: object
-      required: [name, managed, revision, epoch, bootstrap, bootstrap_policy, term, leader, nodes, issues]
+      required: [name, managed, imported, revision, epoch, bootstrap, bootstrap_policy, term, leader, nodes, issues]
       properties:
         name: {type: string}
-        managed: {type: boolean, description: False if files define the namespace.}
+        managed: {type: boolean, description: False if the namespace has an external CA.}
+        imported: {type: boolean, description: Whether the configuration file defines the namespace.}
         revision: {type: integer, format: int64}
         epoch: {type: integer, format: int64}
         bootstrap: {type: string, enum: [open, granted, confirmed]}
@@ -883,10 +897,11 @@ components:
     Namespace:
       allOf: [{$ref: "#/components/schemas/NamespaceSummary"}]
       type: object
-      required: [heartbeat_interval, node_timeout, xds, enrollment]
+      required: [heartbeat_interval, node_timeout, settings, xds, enrollment]
       properties:
         heartbeat_interval: {type: number}
         node_timeout: {type: number}
+        settings: {$ref: "#/components/schemas/SettingValues"}
         xds: {$ref: "#/components/schemas/Xds"}
         enrollment:
           oneOf: [{$ref: "#/components/schemas/ManagedNamespace"}, {type: "null"}]
@@ -959,7 +974,7 @@ components:
         message: {type: string}
     ManagedNamespace:
       type: object
-      required: [name, created_by, created_at, credential_lifetime, discovery_credentials, bootstrap_policy, kubernetes,
+      required: [name, created_by, created_at, credential_lifetime, discovery_credentials, settings, kubernetes,
         kubernetes_join_token, cas, identities, identities_on_old_ca]
       properties:
         name: {type: string}
@@ -967,7 +982,7 @@ components:
         created_at: {type: string, format: date-time}
         credential_lifetime: {type: integer}
         discovery_credentials: {type: string, enum: [both, certificate]}
-        bootstrap_policy: {$ref: "#/components/schemas/BootstrapPolicy"}
+        settings: {$ref: "#/components/schemas/SettingValues"}
         kubernetes: {oneOf: [{$ref: "#/components/schemas/KubernetesRule"}, {type: "null"}]}
         kubernetes_join_token:
           type: [string, "null"]
@@ -1090,23 +1105,11 @@ components:
         quotas: {type: array, items: {$ref: "#/components/schemas/Quota"}}
     Quota:
       type: object
-      required: [quota, used, value, configured, change]
+      required: [quota, used, value]
       properties:
         quota: {type: string}
         used: {type: [integer, "null"], format: int64, description: Null for a rate limit.}
         value: {type: integer, format: int64, description: The limit in effect. Sizes are in bytes.}
-        configured: {type: integer, format: int64}
-        change: {oneOf: [{$ref: "#/components/schemas/QuotaOverride"}, {type: "null"}]}
-    QuotaOverride:
-      type: object
-      required: [namespace, quota, value, by, at, reason]
-      properties:
-        namespace: {type: string}
-        quota: {type: string}
-        value: {type: string}
-        by: {type: string}
-        at: {type: string, format: date-time}
-        reason: {type: string}
     TargetGroup:
       type: object
       required: [targets, labels]

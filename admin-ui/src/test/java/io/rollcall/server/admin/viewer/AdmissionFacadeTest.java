@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.admin.view.ActionRefusedException;
-import io.rollcall.server.base.config.Setting;
-import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.Caller.NodeCaller;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -19,16 +17,12 @@ import io.rollcall.server.store.sqlite.SqliteRecordStore;
 import io.rollcall.server.tenant.state.CertificateBlock;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
 import io.rollcall.server.tenant.state.MemberCertificate;
-import io.rollcall.server.tenant.state.QuotaChange;
-import io.rollcall.server.tenant.state.QuotaOverrides;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,7 +45,6 @@ class AdmissionFacadeTest {
     private final List<String> notifications = new ArrayList<>();
     private SqliteRecordStore store;
     private CertificateBlocklist blocks;
-    private QuotaOverrides overrides;
     private NamespaceQuotas quotas;
     private AdmissionFacade admission;
 
@@ -60,20 +53,13 @@ class AdmissionFacadeTest {
         store = SqliteRecordStore.open(dir);
         blocks = new CertificateBlocklist(store);
         blocks.onChange(namespace -> notifications.add(namespace + " " + blocks.contains(NODE, "1f2e")));
-        overrides = new QuotaOverrides(store);
-        quotas = new NamespaceQuotas(Map.of(ALPHA, nodes(20)), overrides);
-        overrides.onChange(namespace -> quotas.refresh());
-        admission = facade(blocks, overrides);
+        quotas = new NamespaceQuotas(Map.of(ALPHA, TestSettings.DEFAULTS));
+        admission = facade(blocks);
     }
 
-    private AdmissionFacade facade(CertificateBlocklist blocklist, QuotaOverrides quotaOverrides) {
+    private AdmissionFacade facade(CertificateBlocklist blocklist) {
         return new AdmissionFacade(
-                blocklist,
-                new Object(),
-                quotaOverrides,
-                quotas,
-                Clock.systemUTC(),
-                RoleBindings.everywhere(Role.ADMINISTRATOR));
+                blocklist, new Object(), quotas, Clock.systemUTC(), RoleBindings.everywhere(Role.ADMINISTRATOR));
     }
 
     @AfterEach
@@ -84,14 +70,6 @@ class AdmissionFacadeTest {
     private void restart() throws IOException {
         close();
         open();
-    }
-
-    private static Settings nodes(int max) {
-        return TestSettings.DEFAULTS.with(Setting.QUOTA_NODES, max);
-    }
-
-    private int maxNodes() {
-        return quotas.of(ALPHA).registry().nodes();
     }
 
     @Test
@@ -135,7 +113,7 @@ class AdmissionFacadeTest {
         assertRefused(
                 "there is no namespace named alhpa",
                 () -> admission.block(ANA, new MemberCertificate("alhpa/node/7", "1f"), "typo"));
-        AdmissionFacade diskless = facade(new CertificateBlocklist(new DisklessStore()), overrides);
+        AdmissionFacade diskless = facade(new CertificateBlocklist(new DisklessStore()));
         for (int serial = 1; serial <= AdmissionFacade.MAX_BLOCKS; serial++) {
             diskless.block(ANA, new MemberCertificate("alpha/node/7", Integer.toHexString(serial)), "many");
         }
@@ -161,61 +139,11 @@ class AdmissionFacadeTest {
         }
     }
 
-    /** Verifies that a quota override made in the console survives both a configuration reload and a restart. */
     @Test
-    void aQuotaOverride_survivesRestartsAndReloads_untilItIsRemoved() throws Exception {
-        admission.changeQuota(ANA, "alpha", "quota-nodes", "5", "a pilot", Optional.empty());
-        assertThat(maxNodes()).isEqualTo(5);
-        assertThat(quotas.of(ALPHA).readRate()).isEqualTo(500);
-        quotas.replace(Map.of(ALPHA, nodes(30)));
-        assertThat(maxNodes()).isEqualTo(5);
-        assertThat(quotas.configured(ALPHA).get(Setting.QUOTA_NODES)).isEqualTo(30);
-        restart();
-        assertThat(maxNodes()).isEqualTo(5);
-
-        QuotaChange override = overrides.find("alpha", "quota-nodes").orElseThrow();
-        admission.restoreQuota(ANA, override);
-        assertThat(maxNodes()).isEqualTo(20);
-        restart();
-        assertThat(maxNodes()).isEqualTo(20);
-        assertConflict(() -> admission.restoreQuota(ANA, override));
-    }
-
-    @Test
-    void anInvalidQuota_isRefusedWithTheSameMessageAsInTheConfiguration() throws Exception {
-        assertRefused(
-                "quota-nodes: '0' (expected a number from 1 to 10000000)",
-                () -> admission.changeQuota(ANA, "alpha", "quota-nodes", "0", "", Optional.empty()));
-        assertRefused(
-                "quota-buffered-bytes: '64' (expected a size such as 64KiB or 16MiB)",
-                () -> admission.changeQuota(ANA, "alpha", "quota-buffered-bytes", "64", "", Optional.empty()));
-        assertRefused(
-                "there is no quota named port",
-                () -> admission.changeQuota(ANA, "alpha", "port", "1", "", Optional.empty()));
-        assertThat(maxNodes()).isEqualTo(20);
-    }
-
-    @Test
-    void anInvalidStoredOverride_fallsBackToTheConfiguredValue() throws Exception {
-        overrides.put(
-                Optional.empty(),
-                new QuotaChange("alpha", "quota-nodes", "1000000000000", "ana", Instant.EPOCH, ""),
-                List.of());
-        overrides.put(
-                Optional.empty(),
-                new QuotaChange("alpha", "quota-read-rate", "7", "ana", Instant.EPOCH, ""),
-                List.of());
-        assertThat(maxNodes()).isEqualTo(20);
-        assertThat(quotas.of(ALPHA).readRate()).isEqualTo(7);
-    }
-
-    @Test
-    void aGatewayWithAStaleCache_cannotOverwriteABlockOrAnOverride() throws Exception {
-        AdmissionFacade stale = facade(new CertificateBlocklist(store), new QuotaOverrides(store));
+    void aGatewayWithAStaleCache_cannotOverwriteABlock() throws Exception {
+        AdmissionFacade stale = facade(new CertificateBlocklist(store));
         admission.block(ANA, CERTIFICATE, "stolen");
-        admission.changeQuota(ANA, "alpha", "quota-nodes", "5", "a pilot", Optional.empty());
         assertConflict(() -> stale.block(ANA, CERTIFICATE, "lost"));
-        assertConflict(() -> stale.changeQuota(ANA, "alpha", "quota-nodes", "9", "", Optional.empty()));
 
         CertificateBlock first = admission.blocks().get(0);
         admission.unblock(ANA, first);
@@ -223,14 +151,12 @@ class AdmissionFacadeTest {
         assertConflict(() -> stale.unblock(ANA, first));
         restart();
         assertThat(blocks.contains(NODE, "1f2e")).isTrue();
-        assertThat(maxNodes()).isEqualTo(5);
     }
 
     @Test
     void aUserWhoseAccountWasJustRemoved_changesNothing() {
         Actor removed = new Actor("bob", "", List.of(Change.check(Kind.ACCOUNT, "bob", "{}")));
         assertConflict(() -> admission.block(removed, CERTIFICATE, "too late"));
-        assertConflict(() -> admission.changeQuota(removed, "alpha", "quota-nodes", "5", "", Optional.empty()));
     }
 
     private static void assertConflict(Action action) {

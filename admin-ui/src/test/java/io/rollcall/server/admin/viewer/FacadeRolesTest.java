@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.CertificateBlock;
 import io.rollcall.server.tenant.state.MemberCertificate;
@@ -24,17 +26,12 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("NullAway")
 class FacadeRolesTest {
     private static final Set<String> GATEWAY_WIDE = Set.of(
-            "dismissGateway",
-            "changeQuota",
-            "restoreQuota",
-            "createNamespace",
-            "configureNamespace",
-            "deleteNamespace",
-            "rotateCa");
+            "dismissGateway", "applyNamespace", "createNamespace", "configureNamespace", "deleteNamespace", "rotateCa");
     private static final MemberCertificate CERTIFICATE = new MemberCertificate("alpha/node/7", "1f");
     private static final Map<Class<?>, Object> ARGUMENTS = Map.ofEntries(
             Map.entry(String.class, "alpha"),
             Map.entry(int.class, 7),
+            Map.entry(OwnSettings.class, OwnSettings.NONE.with(Setting.QUOTA_NODES, "5")),
             Map.entry(long.class, 1L),
             Map.entry(boolean.class, true),
             Map.entry(MemberCertificate.class, CERTIFICATE),
@@ -44,7 +41,7 @@ class FacadeRolesTest {
     void i1_everyChange_requiresItsRole() {
         checkChanges(Role.OPERATOR, access -> new RegistryFacade(null, access));
         checkChanges(Role.ADMINISTRATOR, access -> new AdminFacade.Factory(null).forRoles(access));
-        checkChanges(Role.ADMINISTRATOR, access -> new AdmissionFacade(null, null, null, null, null, access));
+        checkChanges(Role.ADMINISTRATOR, access -> new AdmissionFacade(null, null, null, null, access));
         checkChanges(Role.ADMINISTRATOR, access -> new EnrollmentFacade(null, null, null, access));
     }
 

@@ -98,7 +98,6 @@ public final class Gateway implements AutoCloseable {
         audit.onEvent(changes::reported);
         ReloadReports reports = new ReloadReports(alarms, audit.reloads());
 
-        // Managed namespaces are loaded first, because they take precedence over those in the configuration file.
         tenants = TenantPart.load(base, records, audit, store.freshness(), reports);
         NamespaceQuotas quotas = tenants.quotas();
         AccessPart access = AccessPart.start(
@@ -108,8 +107,7 @@ public final class Gateway implements AutoCloseable {
                 audit.access(),
                 audit.lastRefusals(),
                 audit::recordLockout,
-                store.freshness(),
-                reports);
+                store.freshness());
 
         adminListeners = new AdminPart.Listeners(changes, cluster, clock);
         List<RegistryListener> listeners =
@@ -130,7 +128,7 @@ public final class Gateway implements AutoCloseable {
         api = new ApiPart(base, nodes, access, gateways, tenants, serving);
         admin = lifecycle.register(new AdminPart(
                 base, nodes, access, gateways, tenants, deletion, api, adminListeners, dependencies.consoleTiming()));
-        reloader = reloadOrder.reloader(access, gateways, tenants, deletion, api, admin);
+        reloader = reloadOrder.reloader(gateways, tenants, deletion, api, admin);
         serve(deletion, serving);
     }
 
@@ -138,7 +136,7 @@ public final class Gateway implements AutoCloseable {
         Lifecycle lifecycle = base.lifecycle();
         api.start(admin.forwardedActions());
         int nodePort = api.nodePort.endpoint().port();
-        tenants.enrollment().start(nodePort, api.enrollPort.port(), base.threads());
+        tenants.enrollment().start(nodePort, api.enrollPort.port(), base.watchdog());
         base.watchdog().watch(lifecycle.register(reloader).start().heartbeat());
         lifecycle.register(deletion).start(admin.console()::removeRoles, base.threads());
         gateways.cluster().advertise(nodePort, admin.console().port());
@@ -159,7 +157,7 @@ public final class Gateway implements AutoCloseable {
     }
 
     public int managedNamespaceCount() {
-        return tenants.enrollment().state().namespaces().all().size();
+        return tenants.enrollment().state().namespaces().records().countCreated();
     }
 
     public String consoleUrl() {

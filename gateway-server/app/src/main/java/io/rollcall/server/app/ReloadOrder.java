@@ -1,6 +1,5 @@
 package io.rollcall.server.app;
 
-import io.rollcall.server.access.AccessPart;
 import io.rollcall.server.access.transport.CertificateReloader;
 import io.rollcall.server.admin.AdminPart;
 import io.rollcall.server.api.ApiPart;
@@ -38,24 +37,18 @@ final class ReloadOrder {
     }
 
     Reloader reloader(
-            AccessPart access,
-            ClusterPart gateways,
-            TenantPart tenants,
-            DeletionService deletion,
-            ApiPart api,
-            AdminPart admin) {
+            ClusterPart gateways, TenantPart tenants, DeletionService deletion, ApiPart api, AdminPart admin) {
         ReloadReports reports = gateways.reports();
         List<Reloadable> features = new ArrayList<>(List.of(
                 // This check comes first, so that a refusal changes nothing.
                 new RestartCheck(
                         base.config(), (changed, problems) -> checkStart(changed, gateways.cluster(), problems)),
                 changed -> LogLevel.set(changed.get(Setting.LOG_LEVEL)),
-                tenants,
                 new CertificateRenewal(ownCertificates, reports),
                 new CertificateReloader(base.config(), certificateFiles, installer(api, admin), reports),
                 tenants.enrollment(),
                 deletion,
-                access.reloader(),
+                tenants.imports(),
                 admin,
                 api.fileExpiry,
                 gateways.cluster()));

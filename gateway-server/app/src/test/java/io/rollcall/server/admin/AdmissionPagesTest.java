@@ -17,20 +17,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that administrators can block certificates and change quotas, and that other users can only view the blocked
- * certificates and the quotas.
+ * Tests that administrators can block certificates and that other users can only view the blocks.
  */
 class AdmissionPagesTest extends GatewayConsoleTest {
     private static final String BLOCK = "/certificates/block";
     private static final String UNBLOCK = "/certificates/unblock?member=alpha%2Fnode%2F2&serial=1f2e3d4c5b6a";
-    private static final String NODES_OF_ALPHA = "/namespaces/alpha/quotas/quota-nodes";
 
     private Browser admin;
-
-    @Override
-    Map<String, String> options() {
-        return Map.of("quota-nodes", "10");
-    }
 
     @BeforeEach
     void createTwoTenants() throws IOException {
@@ -118,52 +111,6 @@ class AdmissionPagesTest extends GatewayConsoleTest {
     }
 
     @Test
-    void changedQuota_isShownWithTheConfiguredValue_untilRestored() throws IOException {
-        assertThat(admin.get(NODES_OF_ALPHA + "/change").body())
-                .contains("The current limit is 10.", "are not affected");
-        HttpResponse<String> refused = change(admin, "many");
-        assertThat(refused.statusCode()).isEqualTo(409);
-        assertThat(refused.body()).contains("'many' (expected", "value=\"many\"");
-
-        assertThat(change(admin, "500").headers().firstValue("Location")).hasValue("/namespaces/alpha/quotas");
-        assertThat(fixture.audit.entries())
-                .last()
-                .asString()
-                .endsWith("change-quota quota-nodes of alpha from 10 to 500: growing");
-        assertThat(admin.get("/namespaces/alpha/quotas").body())
-                .contains("<strong>500</strong>", "by admin: growing", NODES_OF_ALPHA + "/restore");
-        assertThat(admin.get("/namespaces/alpha").body()).contains("2 of 500", "Configured value: 10");
-        JsonNode nodes = new ObjectMapper()
-                .readTree(admin.get("/api/v1/namespaces/alpha/quotas").body())
-                .get("quotas")
-                .get(0);
-        assertThat(nodes.get("value").asInt()).isEqualTo(500);
-        assertThat(nodes.get("configured").asInt()).isEqualTo(10);
-        assertThat(nodes.get("change").get("by").asText()).isEqualTo("admin");
-
-        assertThat(act(admin, NODES_OF_ALPHA + "/restore", "the pilot is over").statusCode())
-                .isEqualTo(303);
-        assertThat(admin.get("/namespaces/alpha").body()).contains("2 of 10").doesNotContain("Configured value:");
-    }
-
-    /** Verifies that a tenant cannot raise its own quotas, even with the administrator role in its namespace. */
-    @Test
-    void tenantAdministrator_canViewButNotChangeQuotas() throws IOException {
-        Browser tenantAdmin = fixture.signedIn("anna", "administrator", "alpha");
-        assertThat(tenantAdmin.get("/namespaces/alpha/quotas").body())
-                .contains("Only administrators of all namespaces can change quotas")
-                .doesNotContain("Change…");
-        assertThat(change(tenantAdmin, "500").body())
-                .contains("Nothing was changed: this action requires the administrator role in all namespaces.");
-        assertThat(act(tenantAdmin, NODES_OF_ALPHA + "/restore", "mine").statusCode())
-                .isEqualTo(403);
-        assertThat(fixture.records(RecordStore.Kind.QUOTA_CHANGE)).isEmpty();
-        assertThat(tenantAdmin.get("/namespaces/beta/quotas").statusCode()).isEqualTo(404);
-        assertThat(tenantAdmin.get("/api/v1/namespaces/beta/quotas").statusCode())
-                .isEqualTo(404);
-    }
-
-    @Test
     void serialNumbers_areNormalized() {
         MemberCertificate certificate = new MemberCertificate("alpha/operator/ana", "00:AF:01");
         assertThat(certificate).isEqualTo(new MemberCertificate("alpha/operator/ana", "af01"));
@@ -177,10 +124,6 @@ class AdmissionPagesTest extends GatewayConsoleTest {
 
     private static HttpResponse<String> block(Browser browser, String member, String serial, String reason) {
         return submit(browser, BLOCK, Map.of("member", member, "serial", serial, "reason", reason));
-    }
-
-    private static HttpResponse<String> change(Browser browser, String value) {
-        return submit(browser, NODES_OF_ALPHA + "/change", Map.of("value", value, "reason", "growing"));
     }
 
     private static HttpResponse<String> act(Browser browser, String path, String reason) {

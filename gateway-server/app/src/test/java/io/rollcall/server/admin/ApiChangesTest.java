@@ -73,7 +73,7 @@ class ApiChangesTest extends GatewayConsoleTest {
         String operator = fixture.createToken("ops", "operator", "alpha");
 
         assertRefused(post(viewer, REMOVE, REASON), 403, "requires the operator role in alpha");
-        assertRefused(post(operator, "/namespaces/alpha/quotas/quota-nodes/restore", REASON), 403, "all namespaces");
+        assertRefused(post(operator, "/namespaces", "{'name': 'more'}"), 403, "all namespaces");
         assertRefused(post(operator, "/tokens", NEW_TOKEN), 403, "Only administrators of all namespaces");
         assertRefused(
                 client.sendJson("DELETE", "/api/v1/accounts/admin", "", "Authorization", "Bearer " + admin),

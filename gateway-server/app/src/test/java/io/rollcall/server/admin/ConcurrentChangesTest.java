@@ -27,6 +27,11 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
 
     private Browser admin;
 
+    @Override
+    Map<String, String> options() {
+        return Map.of(GatewayFixture.APPLIED, "");
+    }
+
     @BeforeEach
     void signIn() throws IOException {
         admin = fixture.signedIn();
@@ -130,20 +135,30 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
 
     @Test
     void staleQuotaUnblockAndResetForms_areRefused() {
-        String quota = "/namespaces/alpha/quotas/quota-nodes/change";
+        String quota = "/namespaces/alpha/settings";
         String form = version(quota);
-        assertThat(post(admin, quota, "version", form, "value", "5", "reason", "r")
+        assertThat(post(admin, quota, "version", form, "quota_nodes", "5", "reason", "r")
                         .statusCode())
                 .isEqualTo(303);
         post(admin, "/certificates/block", "member", "alpha/node/1", "serial", "1f", "reason", "r");
 
         for (String path :
                 List.of(quota, "/certificates/unblock?member=alpha/node/1&serial=1f", "/namespaces/alpha/reset")) {
-            assertThat(post(admin, path, "version", form, "confirmed", "yes", "value", "9", "reason", "r")
+            assertThat(post(admin, path, "version", form, "confirmed", "yes", "quota_nodes", "9", "reason", "r")
                             .statusCode())
                     .as(path)
                     .isEqualTo(409);
-            assertThat(post(admin, path, "version", version(path), "confirmed", "yes", "value", "9", "reason", "r")
+            assertThat(post(
+                                    admin,
+                                    path,
+                                    "version",
+                                    version(path),
+                                    "confirmed",
+                                    "yes",
+                                    "quota_nodes",
+                                    "9",
+                                    "reason",
+                                    "r")
                             .statusCode())
                     .as(path)
                     .isEqualTo(303);

@@ -100,8 +100,7 @@ class ConsoleAuditTest extends GatewayConsoleTest {
                 "/certificates/unblock?member=alpha/node/2&serial=2e",
                 "/namespaces/alpha/nodes/1/remove",
                 "/namespaces/alpha/reset",
-                "/namespaces/alpha/quotas/quota-nodes/change",
-                "/namespaces/alpha/quotas/quota-nodes/restore",
+                "/namespaces/alpha/settings",
                 "/accounts/admin/password",
                 "/tokens")) {
             int earlier = fixture.audit.entries().size();

@@ -113,8 +113,6 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                         "raft",
                         "node_ids",
                         "0-7",
-                        "bootstrap_policy",
-                        "when-empty",
                         "issuer",
                         "https://localhost:1",
                         "jwks",
@@ -123,7 +121,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
 
         KubernetesRule rule = new KubernetesRule(
                 "prod", "sa", "raft", new NodeIdRange(0, 7), "https://localhost:1", "https://localhost:1/keys", "");
-        NamespaceSettings settings = new NamespaceSettings(Duration.ofMinutes(5), true, rule, "when-empty");
+        NamespaceSettings settings = new NamespaceSettings(Duration.ofMinutes(5), true, rule);
         assertThat(enrollment.namespace("beta").settings()).isEqualTo(NamespaceSettings.DEFAULT);
         assertThat(enrollment.namespace("alpha").settings()).isEqualTo(settings);
         assertResponse(
@@ -131,12 +129,11 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                 200,
                 "value=\"5m\"",
                 " checked",
-                "value=\"when-empty\" selected",
-                "Do not choose it for a cluster with disks",
                 "value=\"prod\"",
                 "value=\"sa\"",
                 "value=\"0-7\"",
                 "/keys\"");
+        assertResponse(admin.get("/create-namespace"), 200, "Do not choose it for a cluster with disks");
         assertResponse(admin.get(PAGE), 200, "--kubernetes-token FILE", "rollcall/alpha");
         assertThat(admin.get("/namespaces").body()).contains("href=\"" + PAGE).doesNotContain("/files/enrollment");
 

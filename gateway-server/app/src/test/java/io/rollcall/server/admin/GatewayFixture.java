@@ -66,6 +66,9 @@ import java.util.regex.Pattern;
 
 /** Runs a gateway with the memory store for a test of its console. The test can advance the console's clocks. */
 public final class GatewayFixture implements AutoCloseable {
+    /** An option with which the namespaces are applied instead of imported, so that the console can change them. */
+    public static final String APPLIED = "applied";
+
     private static final String PASSWORD = "the password of admin";
     private static final Pattern SECRET = Pattern.compile("data-testid=\"secret\">([^<]+)<");
     private static final Map<List<String>, DevCerts> CONFIGURATIONS = new HashMap<>();
@@ -78,7 +81,7 @@ public final class GatewayFixture implements AutoCloseable {
     final FakeRecordStore store;
     private final TestTicker ticker = new TestTicker();
     private final TestClock clock;
-    private final DevCerts certs;
+    public final DevCerts certs;
     private final LeaseTiming leaseTiming;
     private final List<ManagedChannel> channels = new ArrayList<>();
     private long incarnation;
@@ -118,9 +121,15 @@ public final class GatewayFixture implements AutoCloseable {
         settings.put("suspect-after", "10s");
         settings.putAll(options);
         certs = configuration(namespaces);
-        GatewayConfig config = ConfigReader.read(certs.configuration(), settings);
+        boolean isApplied =
+                settings.remove(APPLIED) != null || settings.get("store").equals("etcd");
+        GatewayConfig config =
+                ConfigReader.read(isApplied ? certs.dir().resolve("empty.yaml") : certs.configuration(), settings);
         leaseTiming = LeaseTiming.of(config.get(Setting.HEARTBEAT_INTERVAL), config.get(Setting.NODE_TIMEOUT));
         gateway = new TestGateway(config, store, new AdminConsole.Timing(timings, ticker, clock));
+        if (isApplied) {
+            gateway.apply(ConfigReader.read(certs.configuration(), Map.of()).namespaces());
+        }
         console = gateway.console;
         audit = new ConsoleRecords(gateway.audit, data);
     }
@@ -131,6 +140,9 @@ public final class GatewayFixture implements AutoCloseable {
             DevCerts certs = DevCerts.in(Files.createTempDirectory("console-test"));
             certs.issue(
                     namespaces.stream().map(name -> NodeRange.of(name, 1, 1)).toList());
+            Files.writeString(
+                    certs.dir().resolve("empty.yaml"),
+                    Files.readString(certs.configuration()).replaceAll("(?s)\nnamespaces:.*", "\nnamespaces: {}"));
             try (var files = Files.walk(certs.dir())) {
                 files.forEach(file -> file.toFile().deleteOnExit());
             }

@@ -74,9 +74,9 @@ class TenantIsolationTest extends GatewayConsoleTest {
         fixture.callWithUntrustedCertificate(FROM_FILE, NODE);
         fixture.submit(
                 "/certificates/block", Map.of("member", FROM_FILE + "/node/777", "serial", "777", "reason", MARKER));
-        fixture.submit("/namespaces/" + OTHER + "/quotas/quota-nodes/change", Map.of("value", "777", "reason", MARKER));
+        fixture.submit("/namespaces/" + OTHER + "/settings", Map.of("quota_nodes", "777"));
         // Tenant alpha may see this event, but not the address of the console user who caused it.
-        fixture.submit("/namespaces/alpha/quotas/quota-nodes/change", Map.of("value", "9", "reason", "growing"));
+        fixture.submit("/namespaces/alpha/settings", Map.of("quota_nodes", "9"));
         globalAdmin = fixture.signedIn();
         tenantAdmin = fixture.signedIn("anna", "administrator", "alpha");
     }
@@ -85,7 +85,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
     private void manageWithMarkers(String namespace, int id) throws IOException {
         enrollment.create(namespace);
         KubernetesRule rule = new KubernetesRule(MARKER, MARKER, MARKER, new NodeIdRange(2, 3), "", "", "");
-        enrollment.configure(namespace, new NamespaceSettings(Duration.ofHours(1), false, rule, "once"));
+        enrollment.configure(namespace, new NamespaceSettings(Duration.ofHours(1), false, rule));
         enrollment.enroll(
                 enrollment.addToken(namespace, Integer.toString(id), 2, Duration.ZERO), "node/" + id, Duration.ZERO);
     }
@@ -144,6 +144,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
         for (String path : List.of(
                 "/namespaces/%s",
                 "/namespaces/%s/enrollment",
+                "/namespaces/%s/settings",
                 "/connect?namespace=%s",
                 "/connect?namespace=%s&token=" + NODE,
                 "/api/v1/namespaces/%s",
@@ -168,6 +169,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
                 "/connect",
                 "/create-namespace",
                 "/namespaces/%s/configure",
+                "/namespaces/%s/settings",
                 "/namespaces/%s/rotate-ca",
                 "/namespaces/%s/clear-leader",
                 "/namespaces/%s/join-tokens/" + NODE + "/revoke",
@@ -257,7 +259,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
     @Test
     void i1_theEventFilter_doesNotSearchHiddenFields() {
         String search = "/api/v1/audit?namespace=alpha&text=" + ADMIN_ADDRESS;
-        assertThat(globalAdmin.get(search).body()).contains("change-quota");
+        assertThat(globalAdmin.get(search).body()).contains("configure-namespace");
         assertThat(tenantAdmin.get(search).body()).contains("\"events\":[]");
     }
 

@@ -9,6 +9,7 @@ import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.MasterKey;
+import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.tenant.state.NodeIdRange;
 import java.io.IOException;
@@ -46,7 +47,7 @@ public record TestEnrollment(GatewayFixture fixture) {
     }
 
     public void configure(String name, NamespaceSettings settings) {
-        put(Kind.MANAGED_NAMESPACE, name, namespace(name).withSettings(settings, Instant.now()));
+        put(Kind.NAMESPACE, name, record(name).with(namespace(name).withSettings(settings, Instant.now())));
     }
 
     /** Adds a second CA that started to sign a minute ago. */
@@ -55,21 +56,26 @@ public record TestEnrollment(GatewayFixture fixture) {
         ManagedNamespace namespace = namespace(name);
         Authority next = namespace.newest();
         put(
-                Kind.MANAGED_NAMESPACE,
+                Kind.NAMESPACE,
                 name,
-                namespace.withAuthorities(List.of(
-                        namespace.authorities().get(0),
-                        new Authority(
-                                next.generation(),
-                                next.certificate(),
-                                next.tokenKey(),
-                                next.encryptedKeys(),
-                                Instant.now().minusSeconds(60),
-                                null))));
+                record(name)
+                        .with(namespace.withAuthorities(List.of(
+                                namespace.authorities().get(0),
+                                new Authority(
+                                        next.generation(),
+                                        next.certificate(),
+                                        next.tokenKey(),
+                                        next.encryptedKeys(),
+                                        Instant.now().minusSeconds(60),
+                                        null)))));
     }
 
     public ManagedNamespace namespace(String name) {
-        return get(Kind.MANAGED_NAMESPACE, name, ManagedNamespace.class);
+        return record(name).issued();
+    }
+
+    NamespaceRecord record(String name) {
+        return get(Kind.NAMESPACE, name, NamespaceRecord.class);
     }
 
     List<JoinTokenRecord> tokens() {
@@ -81,7 +87,7 @@ public record TestEnrollment(GatewayFixture fixture) {
     /** Returns the stored namespaces, tokens and identities, for comparison with a later state. */
     List<Map<String, String>> snapshot() {
         return List.of(
-                fixture.records(Kind.MANAGED_NAMESPACE),
+                fixture.records(Kind.NAMESPACE),
                 fixture.records(Kind.JOIN_TOKEN),
                 fixture.records(Kind.ENROLLED_IDENTITY));
     }

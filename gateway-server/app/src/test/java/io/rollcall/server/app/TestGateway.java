@@ -5,6 +5,9 @@ import io.rollcall.server.admin.AdminConsole;
 import io.rollcall.server.admin.backend.NamespaceAttention;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.NamespaceConfig;
+import io.rollcall.server.base.config.NamespaceDefinition;
+import io.rollcall.server.base.config.OwnSettings;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.registry.NamespaceRegistry;
@@ -13,6 +16,9 @@ import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.ReportLeader;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.tenant.namespace.NamespaceEditor;
+import io.rollcall.server.tenant.state.Administrator;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.testing.FakeFreshness;
 import io.rollcall.server.testing.ForwardingStore;
 import io.rollcall.server.testing.TestTicker;
@@ -60,6 +66,26 @@ public final class TestGateway implements AutoCloseable {
         console = gateway.admin.console();
         // The options of the test JVM raise an alarm at startup.
         alarms.all().forEach(alarm -> alarms.clear(alarm.subject()));
+    }
+
+    /** Creates namespaces as {@code rollcall namespace apply} does, but without an audit record. */
+    public void apply(List<NamespaceConfig> namespaces) throws IOException {
+        try {
+            for (NamespaceConfig namespace : namespaces) {
+                gateway.tenants
+                        .enrollment()
+                        .editor()
+                        .apply(
+                                new Administrator("test", List.of()),
+                                new NamespaceDefinition(namespace.trustOnDisk(), OwnSettings.NONE),
+                                false,
+                                NamespaceEditor.Step.STORE,
+                                name -> List.of());
+            }
+        } catch (ChangeRefusedException e) {
+            throw new AssertionError(e);
+        }
+        gateway.tenants.imports().checkExpiry();
     }
 
     private RegistryStore withFreshness(RegistryStore store) {

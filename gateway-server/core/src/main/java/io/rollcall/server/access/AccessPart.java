@@ -11,11 +11,7 @@ import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.token.TokenCache;
 import io.rollcall.server.access.trust.ClientTrustManager;
 import io.rollcall.server.access.trust.TrustPolicies;
-import io.rollcall.server.access.trust.TrustPolicyLoader;
-import io.rollcall.server.access.trust.TrustPolicyReload;
 import io.rollcall.server.base.BasePart;
-import io.rollcall.server.base.reload.ReloadReports;
-import io.rollcall.server.base.reload.Reloadable;
 import io.rollcall.server.base.threads.SharedExecutors;
 import io.rollcall.server.registry.Freshness;
 import java.time.Clock;
@@ -27,13 +23,12 @@ import java.util.function.Consumer;
  * The components that authenticate callers.
  *
  * @param policies the rules by which each namespace accepts certificates and tokens
- * @param reloader replaces the policies when the configuration or a trust file changes
  * @param trustManager validates client certificates during TLS handshakes
  * @param authenticator verifies the credentials of connections and calls
  */
 public record AccessPart(
         TrustPolicies policies,
-        Reloadable reloader,
+
         ClientTrustManager trustManager,
         TokenCache tokens,
         Connections connections,
@@ -43,11 +38,10 @@ public record AccessPart(
     private static final Duration BEHIND_CHECK_INTERVAL = Duration.ofMillis(200);
 
     /**
-     * Loads the trust policies, and starts to close the connections whose credentials expire or are revoked.
+     * Starts to close the connections whose credentials expire or are revoked.
      *
      * @param listener receives new connections, accepted tokens and changed keys
      * @param freshness reports whether this gateway may have missed a revocation
-     * @throws IllegalArgumentException if the trust files cannot be used; the message names the file
      */
     public static AccessPart start(
             BasePart base,
@@ -56,13 +50,10 @@ public record AccessPart(
             IdentityListener listener,
             LastRefusals lastRefusals,
             Consumer<Lockout> onLockout,
-            Freshness freshness,
-            ReloadReports reports) {
+            Freshness freshness) {
         SharedExecutors threads = base.threads();
         Clock clock = base.clock();
-        TrustPolicyLoader loader =
-                new TrustPolicyLoader(policies, clock, reports.alarms(), listener, threads.timers, threads.fetchers);
-        Reloadable reloader = TrustPolicyReload.begin(base.config().identity(), loader, policies, reports, clock);
+
         ClientTrustManager trust = new ClientTrustManager(policies, clock);
         TokenCache tokens = new TokenCache();
         Connections connections =
@@ -84,7 +75,6 @@ public record AccessPart(
         threads.repeat(nodeCredentials::report, Duration.ofSeconds(1));
         return new AccessPart(
                 policies,
-                reloader,
                 trust,
                 tokens,
                 connections,

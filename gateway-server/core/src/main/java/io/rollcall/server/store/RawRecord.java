@@ -11,6 +11,18 @@ public record RawRecord(String kind, String key, String json) {
         return kind.equals(expected.name());
     }
 
+    /** Matches the text, so that a damaged record cannot fail a backup. Quotes within JSON strings are escaped. */
+    public boolean isManagedNamespace() {
+        return hasKind(RecordStore.Kind.NAMESPACE) && json.contains("\"issued\":{");
+    }
+
+    /** Turns an imported namespace into an ordinary one, because no file defines a gateway cluster's namespaces. */
+    public RawRecord forGatewayCluster() {
+        return hasKind(RecordStore.Kind.NAMESPACE)
+                ? new RawRecord(kind, key, json.replace("\"source\":\"FILE\"", "\"source\":\"API\""))
+                : this;
+    }
+
     /** Omits the value, which may contain a password hash. */
     @Override
     public String toString() {

@@ -1,12 +1,11 @@
 package io.rollcall.server.tenant;
 
-import com.google.common.collect.Maps;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.trust.TrustPolicies;
+import io.rollcall.server.access.trust.TrustPolicyLoader;
 import io.rollcall.server.base.BasePart;
-import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.reload.ReloadReports;
-import io.rollcall.server.base.reload.Reloadable;
+import io.rollcall.server.base.threads.SharedExecutors;
 import io.rollcall.server.cluster.Cluster;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.registry.Registry;
@@ -15,31 +14,26 @@ import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.tenant.deletion.DeletionService;
 import io.rollcall.server.tenant.enroll.Enrollment;
+import io.rollcall.server.tenant.namespace.NamespaceImport;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
-import io.rollcall.server.tenant.state.QuotaOverrides;
 import java.io.IOException;
+import java.util.Map;
 
 /** The tenants' stored records, and the trust policies and quotas that follow from them. */
 public record TenantPart(
         DamagedRecords records,
-        QuotaOverrides quotaOverrides,
+
         NamespaceQuotas quotas,
         CertificateBlocklist blocklist,
         TrustPolicies policies,
-        Enrollment enrollment)
-        implements Reloadable {
+        Enrollment enrollment,
+        NamespaceImport imports) {
     /** @throws IOException if the store or the master key cannot be read */
     public static TenantPart load(
             BasePart base, RecordStore store, Audit audit, Freshness freshness, ReloadReports reports)
             throws IOException {
         DamagedRecords records = new DamagedRecords(store);
-        QuotaOverrides overrides = new QuotaOverrides(records);
-        NamespaceQuotas quotas = new NamespaceQuotas(base.config().namespaceSettings(), overrides);
-        overrides.onChange(namespace -> {
-            quotas.refresh();
-            base.changed(namespace);
-        });
-        quotas.refresh(); // Another gateway may have changed an override before the listener was added.
+        NamespaceQuotas quotas = new NamespaceQuotas(Map.of());
 
         CertificateBlocklist blocklist = new CertificateBlocklist(records);
         TrustPolicies policies = new TrustPolicies(blocklist::contains);
@@ -48,9 +42,16 @@ public record TenantPart(
             base.changed(namespace);
         });
 
-        Enrollment enrollment = new Enrollment(base, records, freshness, policies, quotas, audit, reports);
+        SharedExecutors threads = base.threads();
+        TrustPolicyLoader loader = new TrustPolicyLoader(
+                policies, base.clock(), base.alarms(), audit.access(), threads.timers, threads.fetchers);
+        Enrollment enrollment = new Enrollment(base, records, freshness, loader, quotas, audit, reports);
         base.lifecycle().register(enrollment);
-        return new TenantPart(records, overrides, quotas, blocklist, policies, enrollment);
+        // The import comes first, so that no record is served that the file has replaced or removed since the last run.
+        NamespaceImport imports = new NamespaceImport(base.config(), enrollment.editor(), loader, reports);
+        enrollment.served().update();
+        imports.checkExpiry();
+        return new TenantPart(records, quotas, blocklist, policies, enrollment, imports);
     }
 
     /**
@@ -60,11 +61,6 @@ public record TenantPart(
      */
     public DeletionService attach(BasePart base, Registry registry, Cluster cluster) throws IOException {
         registry.refuseCallers(policies::isRevoked);
-        return new DeletionService(base, records, registry, cluster, enrollment, blocklist, quotaOverrides);
-    }
-
-    @Override
-    public void configure(GatewayConfig changed) {
-        quotas.replace(Maps.filterKeys(changed.namespaceSettings(), name -> !enrollment.isManaged(name)));
+        return new DeletionService(base, records, registry, cluster, enrollment, blocklist);
     }
 }

@@ -95,7 +95,7 @@ public final class TestNodePort implements AutoCloseable {
         config = ConfigReader.read(certs.configuration(), options);
         loader = new TrustPolicyLoader(
                 policies, clock, new Alarms(clock, subject -> {}), listener, background, background);
-        config.identity().namespaces().forEach(namespace -> loader.apply(config.identity(), namespace));
+        config.identity().namespaces().forEach(namespace -> loader.apply(config.identity(), namespace.trustOnDisk()));
         ClientTrustManager trust = new ClientTrustManager(policies, clock);
         Connections identified = new Connections(
                 policies,
@@ -156,7 +156,7 @@ public final class TestNodePort implements AutoCloseable {
 
     /** Reloads a namespace's trust bundle, CRL and signing keys from their files. */
     public void reload(String namespace) {
-        loader.apply(config.identity(), namespaceConfig(namespace));
+        loader.apply(config.identity(), namespaceConfig(namespace).trustOnDisk());
     }
 
     /** Adds a node's certificate to the blocklist, as if an administrator had blocked the certificate. */

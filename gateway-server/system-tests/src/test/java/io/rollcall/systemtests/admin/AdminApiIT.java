@@ -47,8 +47,8 @@ class AdminApiIT {
             "{'name': '{name}'}",
             "POST /namespaces/{name}/reset",
             "{'epoch': {epoch}, 'force': true, 'reason': 'a test'}",
-            "POST /namespaces/{name}/quotas/{quota}/change",
-            "{'value': '5', 'reason': 'a test'}",
+            "PATCH /namespaces/{name}",
+            "{'node_timeout': '3h'}",
             "POST /certificates/block",
             CERTIFICATE,
             "POST /certificates/unblock",
@@ -173,6 +173,7 @@ class AdminApiIT {
         }
         assertThat(tenant.succeeded)
                 .containsExactlyInAnyOrder(
+                        "PATCH /namespaces/{name}",
                         "POST /namespaces/{name}/join-tokens",
                         "POST /namespaces/{name}/join-tokens/{id}/revoke",
                         "POST /namespaces/{name}/identities/{kind}/{id}/revoke",
@@ -235,7 +236,6 @@ class AdminApiIT {
         String request = route.replace("{name}", namespace)
                 .replace("{id}", id)
                 .replace("{kind}", "node")
-                .replace("{quota}", "quota-nodes")
                 .replace("{user}", "admin")
                 .replace("{token}", "viewer");
         boolean hasReason = OpenApi.properties(OpenApi.requestSchema(route)).containsKey("reason");
@@ -331,10 +331,13 @@ class AdminApiIT {
     @Test
     void b4_theBootstrapPolicy_takesEffectImmediately_andIsNotInheritedAfterADeletion() throws Exception {
         AdminCli cli = AdminCli.create(dir, gateway.consoleUrl(), ca, TOKEN);
-        assertThat(cli.ok("namespace show alpha").out()).contains("file-based", "bootstrap policy once");
+        assertThat(cli.ok("namespace show alpha").out())
+                .contains("file-based")
+                .containsPattern("bootstrap-policy +once");
         cli.ok("namespace create cache --bootstrap-policy when-empty");
-        cli.ok("namespace configure cache --credential-lifetime 2h");
-        assertThat(cli.ok("namespace show cache").out()).containsPattern("bootstrap policy +when-empty");
+        cli.ok("namespace configure cache --credential-lifetime 2h --set node-timeout=3h");
+        assertThat(cli.ok("namespace show cache").out())
+                .containsPattern("(?s)node-timeout +3h.*bootstrap-policy +when-empty");
         assertThat(backend.activePolicy("cache")).isEqualTo("when-empty");
 
         assertThat(cli.ok("namespace configure cache --bootstrap-policy once").err())
@@ -344,7 +347,7 @@ class AdminApiIT {
                         .err())
                 .contains("Never use when-empty for a cluster with disks");
         assertThat(new AuditLines(gateway.dataDir()).text())
-                .contains("cache: credential lifetime 2h, bootstrap policy when-empty (was credential lifetime 2h)");
+                .contains("cache: bootstrap-policy when-empty (was bootstrap-policy once)");
 
         api.ok("DELETE /namespaces/cache", "{'confirm': 'cache'}");
         await().until(() -> cli.run("namespace create cache").exitCode() == 0);
@@ -362,7 +365,7 @@ class AdminApiIT {
         cli.assertFails("namespace create " + name, 1, "Nothing was changed");
         cli.assertFails("namespace create Upper", 2, "name: ", "lower-case");
         cli.assertFails(
-                "namespace create odd --bootstrap-policy always", 2, "bootstrap_policy: ", "once or when-empty");
+                "namespace create odd --bootstrap-policy always", 2, "bootstrap_policy: ", "[once, when-empty]");
         cli.assertFails("namespace create brief --credential-lifetime 1s", 2, "30s to 7d");
         cli.assertFails(
                 "namespace create pods --kubernetes namespace=db",

@@ -8,8 +8,10 @@ import io.rollcall.server.admin.TestNode;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import java.net.http.HttpClient;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -131,7 +133,7 @@ class OpenApiIT {
         String reason = "{'reason': 'a test'}";
         String certificate = "{'member': 'alpha/node/7', 'serial': '1F:2E', 'reason': 'stolen'}";
         api.ok("POST /certificates/block", certificate);
-        api.ok("POST /namespaces/alpha/quotas/quota-nodes/change", "{'value': '5', 'reason': 'a test'}");
+        api.ok("PATCH /namespaces/alpha", "{'quota_nodes': '5', 'reason': 'a test'}");
         api.ok("POST /accounts", "{'user': 'anna', 'role': 'viewer', 'namespaces': ['alpha']}");
         api.ok("POST /tokens", "{'name': 'job', 'role': 'operator', 'all_namespaces': true, 'days': 1}");
 
@@ -145,7 +147,12 @@ class OpenApiIT {
         }
 
         api.ok("POST /certificates/unblock", certificate);
-        api.ok("POST /namespaces/alpha/quotas/quota-nodes/restore", reason);
+        String ca = Base64.getEncoder()
+                .encodeToString(Files.readAllBytes(fixture.certs.dir().resolve("alpha/ca.pem")));
+        api.ok(
+                "PUT /namespaces/applied",
+                "{'definition': {'trust-bundle': 'ca', 'jwks': 'https://localhost:1/keys', 'issuer': 'a'}, 'files': {'ca': '"
+                        + ca + "'}}");
         api.ok("POST /namespaces/alpha/nodes/2/remove", reason);
         api.ok("POST /namespaces/alpha/clear-leader", "{'reason': 'a test'}");
         api.ok("POST /namespaces/alpha/reset", "{'epoch': 1, 'force': true, 'reason': 'a test'}");

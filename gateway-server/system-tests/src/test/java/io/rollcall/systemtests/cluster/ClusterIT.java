@@ -133,13 +133,11 @@ class ClusterIT {
                     .as("links and commands use the external URL")
                     .contains("href=\"https://b.example/\"", "https://b.example/api/v1/gateways");
 
-            Map<String, String> quota = Map.of("value", "2", "reason", "a test");
-            assertThat(firstConsole
-                            .submit("/namespaces/alpha/quotas/quota-nodes/change", quota)
-                            .statusCode())
+            Map<String, String> quota = Map.of("quota_nodes", "2");
+            assertThat(firstConsole.submit("/namespaces/alpha/settings", quota).statusCode())
                     .isEqualTo(303);
             await().untilAsserted(() -> assertThat(standbyConsole.page("/api/v1/namespaces/alpha/quotas"))
-                    .contains("\"value\":2,\"configured\":10000"));
+                    .contains("\"value\":2}"));
         }
     }
 

@@ -33,7 +33,7 @@ class AdviceIT {
     void theAdvice_followsTheCause(@TempDir Path dir) throws Exception {
         TenantFiles files = new TenantFiles(dir);
         try (InProcessGateway gateway = files.gateway(dir)
-                        .options("--suspect-after", "10m", "--node-timeout", "10m")
+                        .options("--suspect-after", "10m", "--node-timeout", "10m", "--quota-nodes", "4")
                         .start();
                 LongLivedClient revoked = new LongLivedClient(gateway, files.alpha.node(1), 1);
                 LongLivedClient blocked = new LongLivedClient(gateway, files.alpha.node(2), 2);
@@ -43,7 +43,6 @@ class AdviceIT {
                 MemberChannel overQuota = NodeCalls.node(gateway, 5)) {
             ConsoleHttp admin = signIn(gateway);
 
-            submit(admin, "/namespaces/alpha/quotas/quota-nodes/change", Map.of("value", "4"));
             assertThatThrownBy(() -> NodeCalls.register(overQuota, 5, 55)).isInstanceOf(StatusRuntimeException.class);
             awaitAdvice(admin, "alpha", 5, "raise quota-nodes");
 
@@ -129,7 +128,7 @@ class AdviceIT {
         try (EnrollingGateway enrolling = EnrollingGateway.start(GatewayBuilder.in(dir))) {
             InProcessGateway gateway = enrolling.gateway();
             ConsoleHttp admin = signIn(gateway);
-            String name = enrolling.newNamespace(new NamespaceSettings(Duration.ofMinutes(5), false, null, "once"));
+            String name = enrolling.newNamespace(new NamespaceSettings(Duration.ofMinutes(5), false, null));
             String page = "/namespaces/" + name + "/nodes/7";
             EnrollmentClient.Reply old = new EnrollmentClient(name).enroll(gateway, enrolling.token(name, "node/7"));
             try (MemberChannel channel = old.connect(gateway)) {

@@ -283,7 +283,7 @@ class ConsoleBrowserIT {
                 pages.add(ConsoleRoutes.path(route, "many", 1, event));
             }
         }
-        pages.addAll(List.of("/namespaces/many/quotas/quota-nodes/change", "/account", "/password", "/nothing"));
+        pages.addAll(List.of("/namespaces/many/settings", "/account", "/password", "/nothing"));
         return pages;
     }
 

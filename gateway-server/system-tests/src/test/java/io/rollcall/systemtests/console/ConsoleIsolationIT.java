@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.server.base.config.OwnSettings;
 import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -54,7 +55,10 @@ class ConsoleIsolationIT {
         register(gateway, "alpha", 1, "own");
         register(gateway, OTHER_NAMESPACE, OTHER_NODE_ID, "marked");
         EnrollingGateway enrolling = new EnrollingGateway(gateway);
-        enrolling.admin().createNamespace(EnrollingGateway.ADMIN, MANAGED_NAMESPACE, NamespaceSettings.DEFAULT);
+        enrolling
+                .admin()
+                .createNamespace(
+                        EnrollingGateway.ADMIN, MANAGED_NAMESPACE, NamespaceSettings.DEFAULT, OwnSettings.NONE);
         new EnrollmentClient(MANAGED_NAMESPACE)
                 .enroll(gateway, enrolling.token(MANAGED_NAMESPACE, "node/" + OTHER_NODE_ID));
         ConsoleHttp admin = new ConsoleHttp(gateway);

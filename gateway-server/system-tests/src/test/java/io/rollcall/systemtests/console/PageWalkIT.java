@@ -50,8 +50,7 @@ class PageWalkIT extends ChromiumIT {
             "/namespaces/vision-train/reset",
             "/namespaces/vision-train/clear-leader",
             "/namespaces/vision-train/quotas",
-            "/namespaces/vision-train/quotas/quota-nodes/change",
-            "/namespaces/vision-train/quotas/quota-nodes/restore",
+            "/namespaces/vision-train/settings",
             "/certificates/block?member=vision-train/node/11&serial=1f2e",
             "/certificates/unblock?member=vision-train/node/11&serial=77aa01",
             "/events",
@@ -213,8 +212,7 @@ class PageWalkIT extends ChromiumIT {
         fixture.submit(
                 "/certificates/block",
                 Map.of("member", name + "/node/11", "serial", "77aa01", "reason", "the disk was stolen"));
-        fixture.submit(
-                "/namespaces/" + name + "/quotas/quota-nodes/change", Map.of("value", "8", "reason", "pilot project"));
+        fixture.submit("/namespaces/" + name + "/settings", Map.of("quota_nodes", "8"));
     }
 
     /** Adds the namespace "managed" during a CA rotation, with join tokens and identities in every state. */
@@ -226,7 +224,7 @@ class PageWalkIT extends ChromiumIT {
         KubernetesRule rule = new KubernetesRule("prod", "raft", "raft", new NodeIdRange(10, 17), "", "", "");
         fixture.register(name, 3, nodes(1, 3, 0));
         TestEnrollment enrollment = new TestEnrollment(fixture);
-        enrollment.configure(name, new NamespaceSettings(Duration.ofHours(1), false, rule, "once"));
+        enrollment.configure(name, new NamespaceSettings(Duration.ofHours(1), false, rule));
         enrollment.startRotation(name);
         enrollment.addToken(name, "expired00000", 1, day);
         enrollment.put(enrollment.addToken(name, "revoked00000", 1, day).revoked(revocation));

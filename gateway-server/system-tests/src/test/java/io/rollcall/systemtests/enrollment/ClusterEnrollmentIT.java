@@ -10,9 +10,10 @@ import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.join.JoinToken;
+import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.testing.FakeFreshness;
 import io.rollcall.server.testing.ForwardingStore;
 import io.rollcall.server.testing.SharedEtcd;
@@ -117,8 +118,9 @@ class ClusterEnrollmentIT {
             admin.admin()
                     .configureNamespace(
                             ADMIN,
-                            admin.admin().namespace(namespace).orElseThrow(),
-                            NamespaceSettings.DEFAULT.withBootstrapPolicy("when-empty"));
+                            admin.admin().record(namespace).orElseThrow(),
+                            OwnSettings.NONE.with(Setting.BOOTSTRAP_POLICY, "when-empty"),
+                            null);
             try (MemberChannel node = key.renew(second, "node/1").connect(second)) {
                 await("the other gateway to apply the policy")
                         .until(() -> NodeCalls.bootstrapPolicy(node).equals("when-empty"));

@@ -4,6 +4,7 @@ import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
+import io.rollcall.server.base.config.OwnSettings;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
@@ -78,7 +79,7 @@ class DamagedRecordsIT {
         try (EnrollingGateway gateway = EnrollingGateway.start(builder)) {
             admin = DeletionAdmin.signIn(gateway.gateway());
             for (String name : Iterables.concat(DAMAGED, List.of("intact"))) {
-                gateway.admin().createNamespace(ADMIN, name, NamespaceSettings.DEFAULT);
+                gateway.admin().createNamespace(ADMIN, name, NamespaceSettings.DEFAULT, OwnSettings.NONE);
                 refs.put(name, gateway.admin().namespace(name).orElseThrow().ref());
                 nodes.put(name, new EnrollmentClient(name));
                 assertThat(nodes.get(name)
@@ -91,7 +92,7 @@ class DamagedRecordsIT {
             gateway.admin().revoke(ADMIN, "bad-revocation", IdentityName.node(2), "stolen");
         }
         for (String name : List.of("bad-ca", "bad-ca-field", "bad-definition")) {
-            damage.apply(Kind.MANAGED_NAMESPACE, name);
+            damage.apply(Kind.NAMESPACE, name);
         }
         damage.apply(Kind.ENROLLED_IDENTITY, refs.get("bad-revocation").key("node/2"));
 
@@ -112,7 +113,7 @@ class DamagedRecordsIT {
                         .contains("damaged");
 
                 assertThat(admin.tryDelete(name).status()).isLessThan(300);
-                gateway.admin().createNamespace(ADMIN, name, NamespaceSettings.DEFAULT);
+                gateway.admin().createNamespace(ADMIN, name, NamespaceSettings.DEFAULT, OwnSettings.NONE);
 
                 assertThat(new EnrollmentClient(name)
                                 .enroll(gateway.gateway(), gateway.token(name, 1))

@@ -289,7 +289,7 @@ class EnrollCommandIT {
     @CsvSource({"600, (clock_skew)", "200, are not valid until", "-200, expire at"})
     @Tag("long")
     void clockSkew_isReported_alsoIfTheGatewayToleratesIt(int seconds, String message) throws Exception {
-        token = admin.token(admin.newNamespace(new NamespaceSettings(Duration.ofSeconds(30), false, null, "once")), 1);
+        token = admin.token(admin.newNamespace(new NamespaceSettings(Duration.ofSeconds(30), false, null)), 1);
         gateway.clock().stepWallClock(Duration.ofSeconds(seconds));
         try {
             // A short timeout limits the retries. On a slow machine, it can also elapse before the reply.

@@ -143,7 +143,7 @@ class JavaEnrollmentIT {
     @Test
     void aClientWithOnlyAnIdleWatch_renewsAndReconnects_andCloseReleasesItsThreads() throws Exception {
         ClientResources resources = new ClientResources();
-        namespace = admin.newNamespace(new NamespaceSettings(Duration.ofSeconds(30), false, null, "once"));
+        namespace = admin.newNamespace(new NamespaceSettings(Duration.ofSeconds(30), false, null));
         enroll();
         List<String> events = new CopyOnWriteArrayList<>();
         try (Relay relay = new Relay(gateway.port());
@@ -242,7 +242,7 @@ class JavaEnrollmentIT {
 
     @Test
     void aClockThatIsAhead_stillRenewsBeforeTheExpiry() throws Exception {
-        namespace = admin.newNamespace(new NamespaceSettings(Duration.ofMinutes(6), false, null, "once"));
+        namespace = admin.newNamespace(new NamespaceSettings(Duration.ofMinutes(6), false, null));
         Duration skew = Duration.ofMinutes(4);
         gateway.clock().stepWallClock(skew.negated());
         try {

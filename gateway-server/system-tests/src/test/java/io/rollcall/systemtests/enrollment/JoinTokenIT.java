@@ -13,6 +13,7 @@ import io.rollcall.net.HostPort;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
 import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.base.config.OwnSettings;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.NamespaceSettings;
@@ -327,8 +328,9 @@ class JoinTokenIT {
         admin.admin()
                 .configureNamespace(
                         ADMIN,
-                        admin.admin().namespace(namespace).orElseThrow(),
-                        new NamespaceSettings(Duration.ofDays(1), false, null, "once"));
+                        admin.admin().record(namespace).orElseThrow(),
+                        OwnSettings.NONE,
+                        new NamespaceSettings(Duration.ofDays(1), false, null));
 
         gateway.clock().stepWallClock(Duration.ofMinutes(59));
         Reply withOldCa = key.renew(gateway, "node/1");
@@ -436,7 +438,7 @@ class JoinTokenIT {
                 "Alpha",
                 "characters from a-z");
         problems.forEach((name, message) -> assertThatThrownBy(
-                        () -> admin.admin().createNamespace(ADMIN, name, NamespaceSettings.DEFAULT))
+                        () -> admin.admin().createNamespace(ADMIN, name, NamespaceSettings.DEFAULT, OwnSettings.NONE))
                 .as(name)
                 .isInstanceOf(ActionRefusedException.class)
                 .hasMessageContaining(message));

@@ -54,7 +54,7 @@ class NamespaceDeletionIT {
             ApiClient oldUser = api.withNewToken("old", "administrator", "shop");
             api.ok("POST /accounts", "{'user': 'anna', 'role': 'viewer', 'namespaces': ['shop', 'beta']}");
 
-            api.ok("POST /namespaces/shop/quotas/quota-nodes/change", "{'value': '4711', 'reason': 'old secret'}");
+            api.ok("PATCH /namespaces/shop", "{'quota_nodes': '4711', 'reason': 'old secret'}");
             assertThat(oldUser.ok("GET /audit").toString()).contains("old secret");
 
             assertThat(oldUser.send("DELETE /namespaces/shop", "{'confirm': 'shop'}")
@@ -80,7 +80,7 @@ class NamespaceDeletionIT {
                 assertThat(oldUser.send("GET /namespaces/shop", "").status()).isEqualTo(404);
                 assertThat(api.ok("GET /accounts").toString()).contains("beta").doesNotContain("shop");
 
-                assertThat(api.ok("GET /namespaces/shop/quotas").toString()).doesNotContain("old secret");
+                assertThat(api.ok("GET /namespaces/shop/quotas").toString()).doesNotContain("4711");
                 assertThat(api.withNewToken("new", "viewer", "shop")
                                 .ok("GET /audit")
                                 .toString())
@@ -223,7 +223,7 @@ class NamespaceDeletionIT {
             runWithBackupFile("backup", builder);
             admin.delete("shop");
             new Tenant(gateway, "shop").close();
-            admin.api().ok("POST /namespaces/shop/quotas/quota-nodes/change", "{'value': '9', 'reason': 'a secret'}");
+            admin.api().ok("PATCH /namespaces/shop", "{'quota_nodes': '9', 'reason': 'a secret'}");
         }
 
         runWithBackupFile("restore", builder.options("--etcd-prefix=/" + UUID.randomUUID() + "/"));
@@ -231,7 +231,7 @@ class NamespaceDeletionIT {
         try (InProcessGateway gateway = builder.start()) {
             ApiClient api = admin.at(gateway).api();
             ApiClient tenant = api.withNewToken("restored", "viewer", "shop");
-            api.ok("POST /namespaces/shop/quotas/quota-nodes/change", "{'value': '8', 'reason': 'restored'}");
+            api.ok("PATCH /namespaces/shop", "{'quota_nodes': '8', 'reason': 'restored'}");
             assertThat(tenant.ok("GET /namespaces/shop/nodes").get("nodes")).hasSize(1);
             assertThat(tenant.ok("GET /audit").toString()).contains("restored").doesNotContain("a secret");
             assertThat(api.ok("GET /audit").toString()).contains("a secret");

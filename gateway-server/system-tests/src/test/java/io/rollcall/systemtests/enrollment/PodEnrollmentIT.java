@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.base.config.OwnSettings;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.NamespaceSettings;
@@ -83,13 +84,12 @@ class PodEnrollmentIT {
         return new NamespaceSettings(
                 Duration.ofHours(1),
                 false,
-                new KubernetesRule("shop", "frontend", "web", new NodeIdRange(10, 12), issuer, jwks, ca),
-                "once");
+                new KubernetesRule("shop", "frontend", "web", new NodeIdRange(10, 12), issuer, jwks, ca));
     }
 
     private void configure(NamespaceSettings settings) throws Exception {
         admin.admin()
-                .configureNamespace(ADMIN, admin.admin().namespace(namespace).orElseThrow(), settings);
+                .configureNamespace(ADMIN, admin.admin().record(namespace).orElseThrow(), OwnSettings.NONE, settings);
     }
 
     private EnrollmentClient newKey() {

@@ -199,7 +199,7 @@ class RenewalIT {
                     .get(i)
                     .redirect(HostPort.parse(gateways.get(i).enrollAddress(), 1).port());
         }
-        namespace = standby.newNamespace(new NamespaceSettings(Duration.ofSeconds(30), false, null, "once"));
+        namespace = standby.newNamespace(new NamespaceSettings(Duration.ofSeconds(30), false, null));
     }
 
     private ChildProcess startPython(Path interpreter, String program, String token, String name) throws Exception {

@@ -4,6 +4,7 @@ import io.rollcall.join.JoinToken;
 import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
+import io.rollcall.server.base.config.OwnSettings;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.MasterKey;
@@ -58,7 +59,7 @@ public record EnrollingGateway(InProcessGateway gateway) implements AutoCloseabl
 
     public String newNamespace(NamespaceSettings settings) throws IOException, ActionRefusedException {
         String name = "managed-" + NAMES.incrementAndGet();
-        admin().createNamespace(ADMIN, name, settings);
+        admin().createNamespace(ADMIN, name, settings, OwnSettings.NONE);
         return name;
     }
 

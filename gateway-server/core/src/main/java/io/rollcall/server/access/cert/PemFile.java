@@ -2,10 +2,8 @@ package io.rollcall.server.access.cert;
 
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
-import io.rollcall.server.base.system.FileFailure;
-import io.rollcall.server.base.system.SmallFile;
+import io.rollcall.server.base.system.InputFile;
 import io.rollcall.tls.ServerTrust;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -33,6 +31,10 @@ public final class PemFile {
      * @throws IllegalArgumentException if the file cannot be read or contains no certificate
      */
     public static List<X509Certificate> certificates(String purpose, Path file) {
+        return certificates(purpose, InputFile.onDisk(file));
+    }
+
+    static List<X509Certificate> certificates(String purpose, InputFile file) {
         return read(purpose, file, MAX_BYTES, Pem::certificates);
     }
 
@@ -44,6 +46,10 @@ public final class PemFile {
      * @throws IllegalArgumentException if the file cannot be read or contains no usable CA
      */
     public static ServerTrust serverTrust(String purpose, Path file) {
+        return serverTrust(purpose, InputFile.onDisk(file));
+    }
+
+    public static ServerTrust serverTrust(String purpose, InputFile file) {
         try {
             return ServerTrust.in(file.toString(), certificates(purpose, file));
         } catch (GeneralSecurityException e) {
@@ -56,7 +62,7 @@ public final class PemFile {
      *
      * @throws IllegalArgumentException if the file cannot be read or contains no CRL
      */
-    static List<X509CRL> revocationLists(String purpose, Path file) {
+    static List<X509CRL> revocationLists(String purpose, InputFile file) {
         return read(purpose, file, MAX_CRL_BYTES, Pem::revocationLists);
     }
 
@@ -67,27 +73,14 @@ public final class PemFile {
      * @throws IllegalArgumentException if the file contains no such key. The message never includes file content.
      */
     public static PrivateKey privateKey(String purpose, Path file) {
-        return read(purpose, file, MAX_BYTES, Pem::privateKey);
+        return read(purpose, InputFile.onDisk(file), MAX_BYTES, Pem::privateKey);
     }
 
-    private static <T> T read(String purpose, Path file, int maxBytes, Reader<T> reader) {
+    private static <T> T read(String purpose, InputFile file, int maxBytes, Reader<T> reader) {
         try {
-            byte[] content = SmallFile.bytes(file);
-            if (content.length > maxBytes) {
-                throw new IllegalArgumentException(purpose + ": " + file + " has " + content.length
-                        + " bytes (expected: at most " + maxBytes + "); remove the entries that are no longer needed");
-            }
-            return reader.read(content);
+            return reader.read(file.read(purpose, maxBytes));
         } catch (PemException e) {
             throw new IllegalArgumentException(purpose + ": " + file + " " + e.getMessage(), e);
-        } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    purpose + ": " + file + " "
-                            + FileFailure.describe(
-                                    "cannot be read",
-                                    e,
-                                    "check that the file exists and that the gateway's user can read it"),
-                    e);
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.rollcall.server.access.cert;
 
+import io.rollcall.server.base.system.InputFile;
 import java.math.BigInteger;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
@@ -66,7 +66,7 @@ public record RevocationList(
      * @throws IllegalArgumentException if the file exceeds a limit or contains an invalid CRL. The message identifies
      *     the CRL.
      */
-    static RevocationList load(String purpose, Path file, TrustBundle bundle, Instant now) {
+    static RevocationList load(String purpose, InputFile file, TrustBundle bundle, Instant now) {
         String source = purpose + ": " + file;
         List<X509CRL> all = PemFile.revocationLists(purpose, file);
         if (all.size() > MAX_CRLS) {

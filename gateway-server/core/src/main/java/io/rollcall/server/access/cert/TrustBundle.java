@@ -1,7 +1,7 @@
 package io.rollcall.server.access.cert;
 
+import io.rollcall.server.base.system.InputFile;
 import io.rollcall.server.base.system.StartRefusedException;
-import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Collections;
@@ -48,7 +48,7 @@ public final class TrustBundle {
      * @throws IllegalArgumentException if the file is not a valid bundle or exceeds a limit
      * @throws StartRefusedException if the file contains a development CA and {@code dev} is not set
      */
-    static TrustBundle load(String purpose, Path file, boolean dev) {
+    static TrustBundle load(String purpose, InputFile file, boolean dev) {
         String source = purpose + ": " + file;
         List<X509Certificate> authorities =
                 PemFile.certificates(purpose, file).stream().distinct().toList();

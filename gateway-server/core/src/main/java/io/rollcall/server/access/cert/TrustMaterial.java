@@ -1,11 +1,10 @@
 package io.rollcall.server.access.cert;
 
+import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.GatewayConfig;
-import io.rollcall.server.base.config.IdentityConfig;
-import io.rollcall.server.base.config.NamespaceConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
-import java.nio.file.Path;
+import io.rollcall.server.base.system.InputFile;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
@@ -22,9 +21,8 @@ import java.util.Optional;
  */
 public record TrustMaterial(TrustBundle bundle, RevocationList revocations) {
     /** Loads a namespace's trust bundle and CRLs from their files. */
-    public static TrustMaterial ofNamespace(IdentityConfig config, NamespaceConfig namespace, Instant now) {
-        TrustBundle bundle =
-                TrustBundle.load("trust bundle of " + namespace.name(), namespace.trustBundle(), config.dev());
+    public static TrustMaterial ofNamespace(boolean dev, ExternalTrust namespace, Instant now) {
+        TrustBundle bundle = TrustBundle.load("trust bundle of " + namespace.name(), namespace.trustBundle(), dev);
         return withCrls(bundle, "revocation list of " + namespace.name(), namespace.crl(), now);
     }
 
@@ -35,12 +33,12 @@ public record TrustMaterial(TrustBundle bundle, RevocationList revocations) {
 
     /** Loads {@code peer-ca}, which must be set, and {@code peer-crl}. */
     public static TrustMaterial ofPeers(GatewayConfig config, Instant now) {
-        TrustBundle bundle =
-                TrustBundle.load("peer-ca", config.get(Setting.PEER_CA).orElseThrow(), config.get(Setting.DEV));
-        return withCrls(bundle, "peer-crl", config.get(Setting.PEER_CRL), now);
+        TrustBundle bundle = TrustBundle.load(
+                "peer-ca", InputFile.onDisk(config.get(Setting.PEER_CA).orElseThrow()), config.get(Setting.DEV));
+        return withCrls(bundle, "peer-crl", config.get(Setting.PEER_CRL).map(InputFile::onDisk), now);
     }
 
-    private static TrustMaterial withCrls(TrustBundle bundle, String purpose, Optional<Path> crl, Instant now) {
+    private static TrustMaterial withCrls(TrustBundle bundle, String purpose, Optional<InputFile> crl, Instant now) {
         return new TrustMaterial(
                 bundle,
                 crl.map(file -> RevocationList.load(purpose, file, bundle, now)).orElse(RevocationList.NONE));

@@ -124,11 +124,13 @@ final class BufferingHandler extends Handler.Wrapper {
     private final class Dispatcher implements Runnable {
         private final Exchange exchange;
         private final PendingRequest pending;
-        private final BoundedByteBuffer body = new BoundedByteBuffer(maxBodyBytes);
+        private final BoundedByteBuffer body;
 
         Dispatcher(Exchange exchange, PendingRequest pending) {
             this.exchange = exchange;
             this.pending = pending;
+            this.body =
+                    new BoundedByteBuffer(callers.maxBodyBytes(exchange.request(), exchange.caller(), maxBodyBytes));
         }
 
         @Override

@@ -11,4 +11,9 @@ public interface CallerIdentifier {
      * headers have arrived. Must not block.
      */
     Requester identify(Request request);
+
+    /** Returns the maximum size of the request's body in bytes, which is the server's usual limit by default. */
+    default int maxBodyBytes(Request request, Requester caller, int usual) {
+        return usual;
+    }
 }

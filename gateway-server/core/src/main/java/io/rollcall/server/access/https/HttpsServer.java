@@ -63,7 +63,7 @@ public final class HttpsServer {
             Ticker ticker,
             HttpVersion maxVersion) {
         ConnectionLimiter connections = new ConnectionLimiter(limits, ticker);
-        config.http.maxRequestSize = maxBodyBytes;
+        config.http.maxRequestSize = Integer.MAX_VALUE; // BufferingHandler enforces the limit.
         config.jetty.threadPool = new QueuedThreadPool(MAX_THREADS, MIN_THREADS);
         config.jetty.modifyServer(server -> {
             RequestLimiter requests = new RequestLimiter(server.getThreadPool());

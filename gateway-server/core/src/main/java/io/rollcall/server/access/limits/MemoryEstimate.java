@@ -79,9 +79,9 @@ public record MemoryEstimate(long heapBytes, long directBytes, long nativeBytes)
     private static final int MIB = 1 << 20;
 
     /**
-     * Returns the estimate for the configured quotas. Overrides that were made in the console are not included.
+     * Returns the estimate for the configured quotas. Quotas that were set through the API are not included.
      *
-     * @param managed the number of managed namespaces, which have the default quotas
+     * @param managed the number of namespaces that the file does not define, for which the default quotas are assumed
      */
     public static MemoryEstimate of(GatewayConfig config, int managed) {
         List<Settings> namespaces = new ArrayList<>(config.namespaceSettings().values());

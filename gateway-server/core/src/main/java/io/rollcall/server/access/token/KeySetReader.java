@@ -6,12 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.nimbusds.jose.JWSAlgorithm;
 import io.rollcall.server.access.token.IgnoredKeys.Cause;
-import io.rollcall.server.base.system.FileFailure;
-import io.rollcall.server.base.system.SmallFile;
-import java.io.IOException;
-import java.net.URI;
+import io.rollcall.server.base.system.InputFile;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -42,24 +38,10 @@ public final class KeySetReader {
     }
 
     /** @throws IllegalArgumentException if the file cannot be read or is not a JWKS. The message names the file. */
-    public TokenKeys load(URI address) {
-        Path file = Path.of(address);
-        try {
-            byte[] content = SmallFile.bytes(file);
-            if (content.length > MAX_FILE_BYTES) {
-                throw new IllegalArgumentException("signing keys: " + file + " has " + content.length
-                        + " bytes (expected: at most " + MAX_FILE_BYTES + "); remove the keys that are no longer used");
-            }
-            return parse("signing keys in " + file, new String(content, StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    "signing keys: " + file + " "
-                            + FileFailure.describe(
-                                    "cannot be read",
-                                    e,
-                                    "check that the file exists and that the gateway's user can read it"),
-                    e);
-        }
+    public TokenKeys load(InputFile file) {
+        return parse(
+                "signing keys in " + file,
+                new String(file.read("signing keys", MAX_FILE_BYTES), StandardCharsets.UTF_8));
     }
 
     /**

@@ -16,6 +16,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -66,7 +67,7 @@ public final class RemoteJwks implements KeySource {
         }
     }
 
-    private record Fetched(String content, TokenKeys keys, long atNanos) {}
+    private record Fetched(@Nullable String content, TokenKeys keys, long atNanos) {}
 
     /**
      * Receives the result of each fetch that completes after {@code activate()} and before {@code stop()}. The listener
@@ -152,6 +153,25 @@ public final class RemoteJwks implements KeySource {
         return this;
     }
 
+    /** Uses the keys of a replaced source until the first fetch, but no longer than that source would have. */
+    public void inherit(KeySource replaced) {
+        lastGood = replaced instanceof RemoteJwks remote
+                ? Optional.ofNullable(remote.lastGood)
+                        .map(old -> new Fetched(null, old.keys, old.atNanos))
+                        .orElse(null)
+                : new Fetched(null, replaced.keys().keys(), dependencies.ticker.read());
+    }
+
+    public Endpoint endpoint() {
+        return endpoint;
+    }
+
+    /** Fetches the keys on the calling thread, and returns the error if that fails. */
+    public Optional<String> probe() {
+        fetch();
+        return Optional.ofNullable(lastError);
+    }
+
     /** Starts notifying the listener of fetch results. Until this method is called, results are not reported. */
     public synchronized void activate() {
         isActive = true;
@@ -197,11 +217,6 @@ public final class RemoteJwks implements KeySource {
             throw Refusal.KEYS_UNAVAILABLE.because("the namespace's signing keys are not available; try again later");
         }
         return new Keys(fetched.keys, TimeUnit.NANOSECONDS.toMillis(remainingNanos));
-    }
-
-    /** Returns whether at least one fetch has succeeded. */
-    public boolean isReady() {
-        return lastGood != null;
     }
 
     /** Returns the error of the last completed fetch, or null if that fetch succeeded or no fetch has completed yet. */
@@ -251,7 +266,7 @@ public final class RemoteJwks implements KeySource {
         try {
             String content = download();
             Fetched previous = lastGood;
-            TokenKeys keys = previous != null && previous.content.equals(content)
+            TokenKeys keys = previous != null && content.equals(previous.content)
                     ? previous.keys
                     : reader.parse("signing keys at " + address, content);
             lastGood = new Fetched(content, keys, startNanos);

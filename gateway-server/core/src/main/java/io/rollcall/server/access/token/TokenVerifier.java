@@ -8,7 +8,6 @@ import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.SignedJWT;
 import io.rollcall.server.access.cert.CertificateLimits;
 import io.rollcall.server.access.cert.Lifetime;
-import io.rollcall.server.base.config.NamespaceConfig;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
 import java.nio.charset.StandardCharsets;
@@ -56,14 +55,10 @@ public final class TokenVerifier {
     private final SignatureBudget budget = new SignatureBudget();
 
     /**
+     * @param issuer the value that a token's {@code iss} claim must have, or empty to skip this check
      * @param audience the value that a token's {@code aud} claim must include
      * @param maxLifetime the maximum time between a token's issue and its expiry
      */
-    public TokenVerifier(NamespaceConfig namespace, String audience, Duration maxLifetime, KeySource keys) {
-        this(namespace.issuer(), namespace.requireTokenBinding(), audience, maxLifetime, keys);
-    }
-
-    /** @param issuer the value that a token's {@code iss} claim must have, or empty to skip this check */
     public TokenVerifier(
             Optional<String> issuer, boolean requireBinding, String audience, Duration maxLifetime, KeySource keys) {
         this.issuer = issuer;

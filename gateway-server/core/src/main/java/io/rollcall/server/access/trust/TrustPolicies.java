@@ -71,15 +71,8 @@ public final class TrustPolicies {
 
     /**
      * Activates a policy, atomically replacing the namespace's previous policy.
-     *
-     * @throws IllegalArgumentException if a policy from files would replace that of a managed namespace
      */
     public synchronized void put(TrustPolicy loaded) {
-        if (isManaged(loaded.namespace()) && !loaded.isManaged()) {
-            throw new IllegalArgumentException("namespaces." + loaded.namespace() + " is ignored, because a managed"
-                    + " namespace has the same name; remove it from the configuration file, or delete the managed"
-                    + " namespace");
-        }
         onServed.accept(loaded.namespace());
         active.put(loaded.namespace(), loaded.withGeneration(generations.incrementAndGet()));
         onChange.run();
@@ -118,33 +111,15 @@ public final class TrustPolicies {
         return caller != null && (isBlocked(caller, identity.serial()) || lacksEnrollment(caller));
     }
 
-    /** Stops serving a namespace that was removed from the configuration file, unless it is a managed namespace. */
+    /** Stops serving a namespace. */
     synchronized void remove(NamespaceName namespace) {
-        if (!isManaged(namespace)) {
-            drop(namespace);
-        }
-    }
-
-    /** Stops serving a managed namespace. Has no effect on any other namespace. */
-    public synchronized void removeManaged(NamespaceName namespace) {
-        if (isManaged(namespace)) {
-            drop(namespace);
-        }
-    }
-
-    private boolean isManaged(NamespaceName namespace) {
-        TrustPolicy policy = active.get(namespace);
-        return policy != null && policy.isManaged();
-    }
-
-    private void drop(NamespaceName namespace) {
         active.remove(namespace);
         onDropped.accept(namespace);
         onChange.run();
     }
 
     /** Returns whether the namespace has an active trust policy. */
-    boolean serves(NamespaceName namespace) {
+    public boolean serves(NamespaceName namespace) {
         return active.containsKey(namespace);
     }
 

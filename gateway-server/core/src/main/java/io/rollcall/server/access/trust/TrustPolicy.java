@@ -4,8 +4,8 @@ import io.rollcall.server.access.cert.TrustMaterial;
 import io.rollcall.server.access.token.KeySource;
 import io.rollcall.server.access.token.TokenCache;
 import io.rollcall.server.access.token.TokenVerifier;
+import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.IdentityConfig;
-import io.rollcall.server.base.config.NamespaceConfig;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.RequiredCredentials;
 import java.util.Optional;
@@ -30,8 +30,13 @@ public record TrustPolicy(
         implements TokenCache.Policy {
 
     /** Builds a policy without activating it. */
-    static TrustPolicy of(IdentityConfig config, NamespaceConfig namespace, TrustMaterial material, KeySource keys) {
-        TokenVerifier tokens = new TokenVerifier(namespace, config.audience(), config.maxTokenLifetime(), keys);
+    static TrustPolicy of(IdentityConfig config, ExternalTrust namespace, TrustMaterial material, KeySource keys) {
+        TokenVerifier tokens = new TokenVerifier(
+                namespace.issuer(),
+                namespace.requireTokenBinding(),
+                config.audience(),
+                config.maxTokenLifetime(),
+                keys);
         return new TrustPolicy(
                 namespace.name(),
                 config.trustDomain(),
@@ -47,7 +52,7 @@ public record TrustPolicy(
                 namespace, trustDomain, material, tokens, allowsDiscoveryWithoutToken, enrolledKeys, generation);
     }
 
-    /** Returns whether the namespace is defined in the store instead of the configuration file. */
+    /** Returns whether the gateway issues the namespace's credentials. */
     public boolean isManaged() {
         return enrolledKeys.isPresent();
     }

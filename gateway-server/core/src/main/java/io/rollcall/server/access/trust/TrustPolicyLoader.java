@@ -1,5 +1,7 @@
 package io.rollcall.server.access.trust;
 
+import com.github.benmanes.caffeine.cache.AsyncCache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.cert.PemFile;
 import io.rollcall.server.access.cert.TrustMaterial;
@@ -10,24 +12,29 @@ import io.rollcall.server.access.token.TokenKeys;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.IdentityConfig;
-import io.rollcall.server.base.config.NamespaceConfig;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.Problems;
 import io.rollcall.tls.ServerTrust;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads and activates trust policies. A namespace's policy is replaced only if all of its files are valid. This class
- * is not thread-safe. It is used first by the startup thread and then by the reloader thread.
+ * Loads and activates trust policies. A namespace's policy is replaced only if all of its files are valid. Thread-safe.
  */
 public final class TrustPolicyLoader {
+    /** A stored CRL is never dated in the future, even if this gateway's clock is behind that of the writer. */
+    private static final Instant END_OF_TIME = Instant.ofEpochMilli(Long.MAX_VALUE);
 
     private final TrustPolicies policies;
     private final Clock clock;
@@ -36,12 +43,11 @@ public final class TrustPolicyLoader {
     private final ScheduledExecutorService scheduler;
     private final Executor fetchers;
     private final KeySetReporter reporter;
-    private final Map<NamespaceName, RemoteJwks> activeSources = new HashMap<>();
-    /**
-     * The JWKS fetchers that are not in use yet. A new fetcher is created when a namespace's JWKS URL or fetch settings
-     * change. The new fetcher must fetch keys successfully before it replaces the namespace's active fetcher.
-     */
-    private final Map<NamespaceName, RemoteJwks> candidates = new HashMap<>();
+    private final Map<NamespaceName, RemoteJwks> activeSources = new ConcurrentHashMap<>();
+
+    /** The results of the latest trial fetches, which an import collects at its next attempt. */
+    private final AsyncCache<RemoteJwks.Endpoint, Optional<String>> probes =
+            Caffeine.newBuilder().expireAfterWrite(Duration.ofMinutes(1)).buildAsync();
 
     /**
      * @param clock the clock against which the dates of certificates and CRLs are checked
@@ -66,47 +72,133 @@ public final class TrustPolicyLoader {
     }
 
     /**
-     * Applies a namespace's current configuration and files atomically. If the namespace has no active policy yet, the
-     * policy is activated without waiting for a remote JWKS, and tokens are refused with KEYS_UNAVAILABLE until the
-     * keys have been fetched.
+     * Checks the files of a namespace before they are stored. Activates nothing.
      *
-     * @return true if the policy was applied, or false if the first fetch from a new JWKS URL is still in progress and
-     *     the caller should retry soon
-     * @throws IllegalArgumentException if a file or setting is invalid. The message names the file and suggests a fix.
+     * @throws IllegalArgumentException if a file is invalid. The message names the file and suggests a fix.
      * @throws StartRefusedException if the bundle contains a development CA outside development mode
      */
-    public boolean apply(IdentityConfig config, NamespaceConfig namespace) {
-        TrustPolicy previous = policies.find(namespace.name());
-        Instant now = clock.instant();
-        // Load the trust bundle before the signing keys. A development CA in the bundle must abort startup. If the keys
-        // were loaded first and were invalid, the bundle would not be checked for such a CA.
-        TrustMaterial material = TrustMaterial.ofNamespace(config, namespace, now);
-        if (previous != null) {
-            material.requireCanReplace(previous.material(), now);
+    public TrustMaterial validate(IdentityConfig config, ExternalTrust trust) {
+        // The bundle comes first, because a development CA must abort startup even if the keys are invalid.
+        TrustMaterial material = TrustMaterial.ofNamespace(config.dev(), trust, clock.instant());
+        keys(config, trust);
+        return material;
+    }
+
+    /** Like {@link #validate}, but also checks the signing keys if the trust bundle cannot be used. */
+    public void check(IdentityConfig config, ExternalTrust trust, Problems problems) {
+        problems.check(() -> TrustMaterial.ofNamespace(config.dev(), trust, clock.instant()));
+        problems.check(() -> keys(config, trust));
+    }
+
+    /** Parses the CAs and CRLs of a record. The result does not depend on the time. */
+    public static TrustMaterial stored(ExternalTrust trust, boolean dev) {
+        return TrustMaterial.ofNamespace(dev, trust, END_OF_TIME);
+    }
+
+    /**
+     * Tries a key set URL that would replace the keys of a served namespace, so that a wrong URL is not stored (I3).
+     *
+     * @param mayWait whether to block until the fetch has ended
+     * @return false if the fetch is still in progress, and the caller should retry soon
+     * @throws IllegalArgumentException if the fetch failed
+     */
+    public boolean probeKeys(IdentityConfig config, ExternalTrust trust, boolean mayWait) {
+        RemoteJwks active = activeSources.get(trust.name());
+        if (!policies.serves(trust.name())
+                || !(keys(config, trust) instanceof RemoteJwks remote)
+                || (active != null && active.endpoint().equals(remote.endpoint()))) {
+            return true;
         }
-        KeySource keys = keys(config, namespace);
-        if (keys == null) {
+        CompletableFuture<Optional<String>> probe =
+                probes.get(remote.endpoint(), (same, unused) -> CompletableFuture.supplyAsync(remote::probe, fetchers));
+        if (!mayWait && !probe.isDone()) {
             return false;
         }
-        TrustPolicy loaded = TrustPolicy.of(config, namespace, material, keys);
-        activate(namespace.name(), keys);
-        policies.put(loaded);
-        reportKeys(namespace.name(), keys);
+        probes.asMap().remove(remote.endpoint(), probe);
+        probe.join().ifPresent(error -> {
+            throw new IllegalArgumentException(error + "; check the URL and the server's certificate");
+        });
         return true;
     }
 
     /**
-     * Reports the problems that would make the first {@link #apply} for a namespace fail. Unlike that method, this one
-     * also loads the signing keys if the trust bundle cannot be used. Activates nothing.
+     * Activates stored trust without waiting for a key set URL, which must not delay a CRL. Until the first fetch, the
+     * previous keys apply. If there are none, tokens are refused with KEYS_UNAVAILABLE.
+     *
+     * @throws IllegalArgumentException if this gateway cannot use the trust
      */
-    public void check(IdentityConfig config, NamespaceConfig namespace, Problems problems) {
-        problems.check(() -> TrustMaterial.ofNamespace(config, namespace, clock.instant()));
-        problems.check(() -> keys(config, namespace));
+    public synchronized void apply(IdentityConfig config, ExternalTrust trust) {
+        NamespaceName name = trust.name();
+        TrustMaterial material = stored(trust, config.dev());
+        KeySource keys = keys(config, trust);
+        boolean isNewSource = keys != activeSources.get(name);
+        TrustPolicy previous = policies.find(name);
+        if (isNewSource && previous != null && keys instanceof RemoteJwks remote) {
+            remote.inherit(previous.tokens().keys());
+        }
+        policies.put(TrustPolicy.of(config, trust, material, keys));
+        reportKeys(name, keys);
+        if (isNewSource) {
+            stop(activeSources.remove(name));
+            alarms.clear(Subject.of(AlarmType.TOKEN_KEYS, name));
+            if (keys instanceof RemoteJwks remote) {
+                remote.activate(); // Activate before starting, so that the listener receives the first fetch result.
+                activeSources.put(name, remote.start());
+            }
+        }
+    }
+
+    /** Returns the active source if it matches. A new source is not started. */
+    private KeySource keys(IdentityConfig config, ExternalTrust trust) {
+        NamespaceName name = trust.name();
+        if (trust.jwksUrl().isEmpty()) {
+            KeySource.Keys keys = KeySource.Keys.ofFile(new KeySetReader(trust.rsaAlgorithm()).load(trust.jwks()));
+            return () -> keys;
+        }
+        ServerTrust server = trust.jwksCa()
+                .map(file -> PemFile.serverTrust("jwks-ca of " + name, file))
+                .orElse(ServerTrust.JVM_DEFAULT);
+        RemoteJwks.Endpoint endpoint =
+                new RemoteJwks.Endpoint(trust.jwksUrl().get(), server.authorities(), trust.rsaAlgorithm());
+        RemoteJwks active = activeSources.get(name);
+        if (active != null && active.matches(endpoint, refreshPolicy(config))) {
+            return active;
+        }
+        RemoteJwks.Dependencies dependencies = new RemoteJwks.Dependencies(
+                RemoteJwks.Downloader.trusting(server), scheduler, fetchers, Ticker.systemTicker());
+        return new RemoteJwks(name, endpoint, refreshPolicy(config), dependencies, new FetchListener(name, config));
+    }
+
+    /**
+     * Raises or clears the alarms about expired CAs, outdated CRLs and a gateway that serves nothing.
+     *
+     * @param configured the namespaces in the configuration file
+     */
+    public synchronized void updateAlarms(Set<NamespaceName> configured) {
+        for (NamespaceName name : policies.served()) {
+            TrustPolicy policy = policies.find(name);
+            if (policy != null && !policy.isManaged()) {
+                new TrustAlarms(alarms, Optional.of(name)).update(policy.material(), clock.instant());
+            }
+        }
+        alarms.raiseIf(
+                policies.served().isEmpty(),
+                AlarmType.NO_NAMESPACE_SERVED,
+                "no namespace is served",
+                "all nodes are refused",
+                configured.isEmpty()
+                        ? "on a new gateway, create the first namespace with 'rollcall namespace create NAME';"
+                                + " otherwise, check the store and the configuration file"
+                        : "fix the problems that the other alarms report for these namespaces: " + configured);
+    }
+
+    public TrustPolicies policies() {
+        return policies;
     }
 
     /** Stops serving a namespace. */
-    public void drop(NamespaceName namespace) {
-        stop(candidates.remove(namespace));
+    public synchronized void drop(NamespaceName namespace) {
+        new TrustAlarms(alarms, Optional.of(namespace)).clear();
         stop(activeSources.remove(namespace));
         alarms.clear(Subject.of(AlarmType.TOKEN_KEYS, namespace));
         reporter.forget(namespace);
@@ -121,88 +213,8 @@ public final class TrustPolicyLoader {
     }
 
     /** Triggers a fetch of every remote JWKS without blocking. */
-    void fetchKeys() {
+    public void fetchKeys() {
         activeSources.values().forEach(RemoteJwks::fetchSoon);
-        candidates.values().forEach(RemoteJwks::fetchSoon);
-    }
-
-    private @Nullable KeySource keys(IdentityConfig config, NamespaceConfig namespace) {
-        if (!namespace.jwks().isFetched()) {
-            KeySetReader reader = new KeySetReader(namespace.jwks().rsaAlgorithm());
-            KeySource.Keys keys =
-                    KeySource.Keys.ofFile(reader.load(namespace.jwks().address()));
-            return () -> keys;
-        }
-        ServerTrust trust = trust(namespace);
-        RemoteJwks.Endpoint endpoint = endpoint(namespace, trust);
-        RemoteJwks current = activeSources.get(namespace.name());
-        if (current != null && current.matches(endpoint, refreshPolicy(config))) {
-            return current;
-        }
-        if (policies.find(namespace.name()) == null) {
-            return source(config, namespace, trust);
-        }
-        RemoteJwks candidate = candidates.get(namespace.name());
-        if (candidate == null || !candidate.matches(endpoint, refreshPolicy(config))) {
-            stop(candidate);
-            candidate = source(config, namespace, trust).start();
-            candidates.put(namespace.name(), candidate);
-        }
-        if (candidate.isReady()) {
-            return candidate;
-        }
-        String error = candidate.lastError();
-        if (error != null) {
-            throw new IllegalArgumentException(error + "; check the URL and the server's certificate");
-        }
-        return null;
-    }
-
-    /**
-     * Makes {@code keys} the namespace's source of signing keys, and stops fetching from any other JWKS source of that
-     * namespace.
-     */
-    private void activate(NamespaceName namespace, KeySource keys) {
-        RemoteJwks candidate = candidates.remove(namespace);
-        if (candidate != keys) {
-            stop(candidate);
-        }
-        RemoteJwks previous = activeSources.get(namespace);
-        if (previous != keys) {
-            stop(previous);
-            activeSources.remove(namespace);
-            alarms.clear(Subject.of(AlarmType.TOKEN_KEYS, namespace));
-        }
-        if (keys instanceof RemoteJwks remote) {
-            remote.activate(); // Activate before starting, so that the listener receives the first fetch result.
-            activeSources.put(namespace, remote.start());
-        }
-    }
-
-    private RemoteJwks source(IdentityConfig config, NamespaceConfig namespace, ServerTrust trust) {
-        RemoteJwks.Dependencies dependencies = new RemoteJwks.Dependencies(
-                RemoteJwks.Downloader.trusting(trust), scheduler, fetchers, Ticker.systemTicker());
-        return new RemoteJwks(
-                namespace.name(),
-                endpoint(namespace, trust),
-                refreshPolicy(config),
-                dependencies,
-                new FetchListener(namespace.name(), config));
-    }
-
-    private static ServerTrust trust(NamespaceConfig namespace) {
-        return namespace
-                .jwks()
-                .authorities()
-                .map(file -> PemFile.serverTrust("jwks-ca of " + namespace.name(), file))
-                .orElse(ServerTrust.JVM_DEFAULT);
-    }
-
-    private static RemoteJwks.Endpoint endpoint(NamespaceConfig namespace, ServerTrust trust) {
-        return new RemoteJwks.Endpoint(
-                namespace.jwks().address(),
-                trust.authorities(),
-                namespace.jwks().rsaAlgorithm());
     }
 
     private static RemoteJwks.RefreshPolicy refreshPolicy(IdentityConfig config) {

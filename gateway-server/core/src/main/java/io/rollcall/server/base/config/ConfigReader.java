@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +22,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigReader {
     private static final String NAMESPACES = "namespaces";
-    private static final String QUOTAS = "quotas";
-    private static final List<Setting<?>> TIMING = List.of(Setting.HEARTBEAT_INTERVAL, Setting.NODE_TIMEOUT);
 
     private final ConfigFile file;
     private final Map<String, String> options;
     private final ConfigErrors problems = new ConfigErrors();
     /** The values that were parsed successfully. */
     private final Map<Setting<?>, Object> values = new HashMap<>();
+
+    private final Map<NamespaceName, OwnSettings> ownSettings = new HashMap<>();
 
     private ConfigReader(ConfigFile file, Map<String, String> options) {
         this.file = file;
@@ -53,10 +52,8 @@ public final class ConfigReader {
         fitConnectionsToOpenFiles();
         checkConstraints();
         List<NamespaceConfig> namespaces = namespaces();
-        Settings settings = Settings.of(values);
-        Map<NamespaceName, Settings> namespaceSettings = namespaceSettings(namespaces, settings.perNamespace());
         problems.throwIfAny();
-        return new GatewayConfig(settings, namespaces, namespaceSettings);
+        return new GatewayConfig(Settings.of(values), namespaces, ownSettings);
     }
 
     /** Points the settings of the certificates that the gateway issues to the files in the data directory. */
@@ -253,86 +250,36 @@ public final class ConfigReader {
     private List<NamespaceConfig> namespaces() {
         List<NamespaceConfig> found = new ArrayList<>();
         JsonNode tree = file.root().path(NAMESPACES);
+        if (isOnEtcd()) {
+            if (!tree.isEmpty()) {
+                problems.add(
+                        "namespaces: not allowed if store is etcd (move this section to a separate file, and run 'rollcall namespace apply -f FILE')");
+            }
+            return found;
+        }
         // A gateway with a master key may have only managed namespaces.
         if (!tree.isObject() && !(tree.isMissingNode() && hasMasterKey())) {
             problems.add("namespaces: missing (expected: a map of namespace names, each with trust-bundle, jwks and"
                     + " issuer; use {} for no namespaces)");
         }
         for (Map.Entry<String, JsonNode> entry : tree.properties()) {
-            namespace(entry.getKey(), entry.getValue()).ifPresent(found::add);
+            NamespaceReader reader = new NamespaceReader(entry.getKey(), entry.getValue(), file.directory(), problems);
+            OwnSettings own = reader.settings();
+            reader.trust().ifPresent(namespace -> {
+                found.add(namespace);
+                addSettings(namespace.name(), own);
+            });
         }
         return found;
     }
 
-    private Optional<NamespaceConfig> namespace(String name, JsonNode tree) {
-        ConfigSection keys = new ConfigSection(tree, NAMESPACES + "." + name + ".", file.directory(), problems);
-        // Read these keys so that they are not reported as unknown. They are parsed later, in namespaceSettings().
-        keys.get(QUOTAS);
-        TIMING.forEach(setting -> keys.get(setting.name()));
-        keys.get(Setting.BOOTSTRAP_POLICY.name());
+    private void addSettings(NamespaceName name, OwnSettings own) {
         try {
-            return new NamespaceReader(keys).read(name);
-        } catch (IllegalArgumentException e) {
-            problems.add(NAMESPACES + "." + name + ": " + e.getMessage());
-            return Optional.empty();
-        }
-    }
-
-    private Map<NamespaceName, Settings> namespaceSettings(List<NamespaceConfig> namespaces, Settings defaults) {
-        Map<NamespaceName, Settings> found = new TreeMap<>();
-        for (NamespaceConfig namespace : namespaces) {
-            String sectionPrefix = NAMESPACES + "." + namespace.name() + ".";
-            String keyPrefix = sectionPrefix + QUOTAS + ".";
-            JsonNode section =
-                    file.root().path(NAMESPACES).path(namespace.name().value());
-            JsonNode overrides = section.path(QUOTAS);
-            ConfigSection.rejectUnknownKeys(
-                    overrides,
-                    keyPrefix,
-                    Setting.quotas().stream().<String>map(Setting::quotaKey).toList(),
-                    problems);
-            Settings values = withOverride(
-                    defaults, Setting.BOOTSTRAP_POLICY, Setting.BOOTSTRAP_POLICY.name(), section, sectionPrefix);
-            for (Setting<?> quota : Setting.quotas()) {
-                values = withOverride(values, quota, quota.quotaKey(), overrides, keyPrefix);
+            if (values.keySet().containsAll(Setting.ofNamespaces())) {
+                ownSettings.put(name, OwnSettings.NONE.merge(own, Settings.of(values)));
             }
-            found.put(
-                    namespace.name(),
-                    timing(section, sectionPrefix).map(values::with).orElse(values));
-        }
-        return found;
-    }
-
-    /** A section without timing inherits none from the file, because the gateway-wide values need a restart. */
-    private Optional<LeaseTiming> timing(JsonNode section, String keyPrefix) {
-        if (TIMING.stream().noneMatch(setting -> section.has(setting.name()))
-                || !values.keySet().containsAll(TIMING)) {
-            return Optional.empty();
-        }
-        Settings own = Settings.of(values);
-        for (Setting<?> setting : TIMING) {
-            own = withOverride(own, setting, setting.name(), section, keyPrefix);
-        }
-        try {
-            return Optional.of(
-                    LeaseTiming.forNamespace(own.get(Setting.HEARTBEAT_INTERVAL), own.get(Setting.NODE_TIMEOUT)));
         } catch (IllegalArgumentException e) {
-            problems.add(keyPrefix + e.getMessage());
-            return Optional.empty();
-        }
-    }
-
-    private Settings withOverride(
-            Settings defaults, Setting<?> setting, String key, JsonNode overrides, String keyPrefix) {
-        JsonNode value = overrides.path(key);
-        if (value.isMissingNode()) {
-            return defaults;
-        }
-        try {
-            return defaults.withText(setting, value.asText());
-        } catch (IllegalArgumentException e) {
-            problems.add(keyPrefix + key + ": '" + value.asText() + "' (" + e.getMessage() + ")");
-            return defaults;
+            problems.add(NAMESPACES + "." + name + "." + e.getMessage());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.base.config;
 
+import com.google.common.collect.Maps;
 import io.rollcall.net.Network;
 import io.rollcall.server.base.identity.NamespaceName;
 import java.nio.file.Path;
@@ -13,10 +14,10 @@ import java.util.stream.Stream;
  * The complete configuration of a gateway.
  *
  * @param settings the gateway-wide settings
- * @param namespaceSettings the quotas, bootstrap policy and lease timing of each namespace in the configuration file
+ * @param ownSettings the quotas, bootstrap policy and lease timing of each namespace in the configuration file
  */
 public record GatewayConfig(
-        Settings settings, List<NamespaceConfig> namespaces, Map<NamespaceName, Settings> namespaceSettings) {
+        Settings settings, List<NamespaceConfig> namespaces, Map<NamespaceName, OwnSettings> ownSettings) {
     /** The names of the files in the data directory that each hold an issued certificate together with its key. */
     public static final String ISSUED_SERVER_FILE = "issued-server.pem";
 
@@ -24,7 +25,7 @@ public record GatewayConfig(
 
     public GatewayConfig {
         namespaces = List.copyOf(namespaces);
-        namespaceSettings = Map.copyOf(namespaceSettings);
+        ownSettings = Map.copyOf(ownSettings);
     }
 
     /** Returns the value of a gateway-wide setting. */
@@ -79,6 +80,11 @@ public record GatewayConfig(
         return Stream.concat(Stream.of(get(Setting.TLS_KEY)), optional)
                 .distinct()
                 .toList();
+    }
+
+    /** Returns the settings of each namespace in the configuration file, including the inherited ones. */
+    public Map<NamespaceName, Settings> namespaceSettings() {
+        return Maps.transformValues(ownSettings, own -> own.over(namespaceDefaults()));
     }
 
     /** Returns the quotas and the bootstrap policy of a namespace that overrides none of them. */

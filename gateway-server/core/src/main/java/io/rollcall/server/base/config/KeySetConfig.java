@@ -4,7 +4,6 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The source of a namespace's token signing keys.
@@ -36,13 +35,5 @@ public record KeySetConfig(URI address, Optional<Path> authorities, String rsaAl
     /** Returns whether the key set is fetched over HTTPS rather than read from a file. */
     public boolean isFetched() {
         return HTTPS.equals(address.getScheme());
-    }
-
-    /**
-     * Returns the local files that this configuration refers to. For a local key set, returns the key set file. For a
-     * key set that is fetched over HTTPS, returns the CA file, if one is configured.
-     */
-    Stream<Path> files() {
-        return isFetched() ? authorities.stream() : Stream.of(Path.of(address));
     }
 }

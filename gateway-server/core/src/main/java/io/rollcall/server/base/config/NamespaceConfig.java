@@ -1,10 +1,14 @@
 package io.rollcall.server.base.config;
 
+import com.google.common.collect.Maps;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.system.InputFile;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.TreeMap;
 
 /**
  * The configuration of one namespace (tenant).
@@ -38,8 +42,36 @@ public record NamespaceConfig(
      * always reloaded together.
      */
     public List<Path> files() {
-        return Stream.of(Stream.of(trustBundle), crl.stream(), jwks.files())
-                .flatMap(files -> files)
-                .toList();
+        return List.copyOf(filesByKey().values());
+    }
+
+    private Map<String, Path> filesByKey() {
+        Map<String, Path> files = new LinkedHashMap<>(Map.of(ExternalTrust.BUNDLE, trustBundle));
+        crl.ifPresent(file -> files.put(ExternalTrust.CRL, file));
+        jwks.authorities().ifPresent(file -> files.put(ExternalTrust.JWKS_CA, file));
+        if (!jwks.isFetched()) {
+            files.put(ExternalTrust.JWKS, Path.of(jwks.address()));
+        }
+        return files;
+    }
+
+    /** Returns the trust with the files on this gateway's disk. */
+    public ExternalTrust trustOnDisk() {
+        return trust((key, path) -> InputFile.onDisk(path));
+    }
+
+    /** @param lookup returns the file for a key of the section and its path */
+    ExternalTrust trust(Maps.EntryTransformer<String, Path, InputFile> lookup) {
+        Map<String, String> options = new TreeMap<>();
+        issuer.ifPresent(value -> options.put(ExternalTrust.ISSUER, value));
+        options.put(ExternalTrust.RSA_ALGORITHM, jwks.rsaAlgorithm());
+        options.put(ExternalTrust.BINDING, String.valueOf(requireTokenBinding));
+        options.put(
+                ExternalTrust.DISCOVERY,
+                allowsCertificateOnlyDiscovery ? NamespaceReader.CERTIFICATE : NamespaceReader.BOTH);
+        if (jwks.isFetched()) {
+            options.put(ExternalTrust.JWKS, jwks.address().toString());
+        }
+        return new ExternalTrust(name, options, Map.copyOf(Maps.transformEntries(filesByKey(), lookup)));
     }
 }

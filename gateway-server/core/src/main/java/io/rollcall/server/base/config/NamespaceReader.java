@@ -1,48 +1,83 @@
 package io.rollcall.server.base.config;
 
+import static io.rollcall.server.base.config.ExternalTrust.BINDING;
+import static io.rollcall.server.base.config.ExternalTrust.BUNDLE;
+import static io.rollcall.server.base.config.ExternalTrust.CRL;
+import static io.rollcall.server.base.config.ExternalTrust.DISCOVERY;
+import static io.rollcall.server.base.config.ExternalTrust.ISSUER;
+import static io.rollcall.server.base.config.ExternalTrust.JWKS;
+import static io.rollcall.server.base.config.ExternalTrust.JWKS_CA;
+import static io.rollcall.server.base.config.ExternalTrust.RSA_ALGORITHM;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.server.base.identity.NamespaceName;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Builds a {@link NamespaceConfig} from one namespace's section of the configuration file. Each instance is used once,
  * by a single thread.
  */
 final class NamespaceReader {
-    private static final String ISSUER = "issuer";
-    private static final String JWKS = "jwks";
-    private static final String DISCOVERY_CREDENTIALS = "discovery-credentials";
-    private static final String BOTH = "both";
-    private static final String CERTIFICATE = "certificate";
+    static final String BOTH = "both";
+    static final String CERTIFICATE = "certificate";
 
+    private final String name;
     private final ConfigSection keys;
+    private final ConfigSection quotas;
+    private final ConfigErrors problems;
 
-    NamespaceReader(ConfigSection keys) {
-        this.keys = keys;
+    NamespaceReader(String name, JsonNode section, Path directory, ConfigErrors problems) {
+        this.name = name;
+        this.keys = new ConfigSection(section, "namespaces." + name + ".", directory, problems);
+        this.quotas = new ConfigSection(keys.get("quotas"), "namespaces." + name + ".quotas.", directory, problems);
+        this.problems = problems;
+    }
+
+    /** Returns the valid settings, and reports the others. Call this method first, so that their keys are known. */
+    OwnSettings settings() {
+        OwnSettings own = OwnSettings.NONE;
+        for (Setting<?> setting : Setting.ofNamespaces()) {
+            JsonNode value = setting.isQuota() ? quotas.get(setting.quotaKey()) : keys.get(setting.name());
+            try {
+                own = value.isMissingNode() ? own : own.with(setting, value.asText());
+            } catch (IllegalArgumentException e) {
+                keys.reportError(setting.sectionKey(), value.asText(), String.valueOf(e.getMessage()));
+            }
+        }
+        quotas.rejectUnknownKeys();
+        return own;
     }
 
     /**
      * Parses the namespace's section and reports every invalid configuration key. Returns empty if a required value is
      * missing or invalid.
-     *
-     * @throws IllegalArgumentException if the namespace name is invalid
      */
-    Optional<NamespaceConfig> read(String name) {
-        Optional<Path> bundle = keys.file("trust-bundle");
+    Optional<NamespaceConfig> trust() {
+        try {
+            return read();
+        } catch (IllegalArgumentException e) {
+            problems.add("namespaces." + name + ": " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private Optional<NamespaceConfig> read() {
+        Optional<Path> bundle = keys.file(BUNDLE);
         Optional<KeySetConfig> jwks = keySet();
-        Optional<Path> crl = keys.optionalFile("crl");
-        JsonNode binding = keys.get("require-token-binding");
+        Optional<Path> crl = keys.optionalFile(CRL);
+        JsonNode binding = keys.get(BINDING);
         if (!binding.isMissingNode() && !binding.isBoolean()) {
-            keys.reportError("require-token-binding", binding.asText(), "expected true or false");
+            keys.reportError(BINDING, binding.asText(), "expected true or false");
         }
         boolean requireBinding = binding.asBoolean(true);
         boolean isIssuerOmitted = !keys.has(ISSUER) && !requireBinding;
         Optional<String> issuer = isIssuerOmitted ? Optional.empty() : keys.required(ISSUER);
-        String discoveryCredentials = keys.get(DISCOVERY_CREDENTIALS).asText(BOTH);
+        String discoveryCredentials = keys.get(DISCOVERY).asText(BOTH);
         if (!discoveryCredentials.equals(BOTH) && !discoveryCredentials.equals(CERTIFICATE)) {
-            keys.reportError(DISCOVERY_CREDENTIALS, discoveryCredentials, "expected " + BOTH + " or " + CERTIFICATE);
+            keys.reportError(DISCOVERY, discoveryCredentials, "expected " + BOTH + " or " + CERTIFICATE);
         }
         keys.rejectUnknownKeys();
         NamespaceName valid = new NamespaceName(name);
@@ -61,16 +96,16 @@ final class NamespaceReader {
 
     private Optional<KeySetConfig> keySet() {
         Optional<URI> address = keys.required(JWKS).flatMap(this::address);
-        Optional<Path> authorities = keys.optionalFile("jwks-ca");
-        String rsaAlgorithm = keys.get("jwks-rsa-algorithm").asText(KeySetConfig.DEFAULT_RSA_ALGORITHM);
+        Optional<Path> authorities = keys.optionalFile(JWKS_CA);
+        String rsaAlgorithm = keys.get(RSA_ALGORITHM).asText(KeySetConfig.DEFAULT_RSA_ALGORITHM);
         if (authorities.isPresent()
                 && address.isPresent()
                 && !"https".equals(address.get().getScheme())) {
-            keys.reportError("jwks-ca", keys.get("jwks-ca").asText(), "allowed only if jwks is an https URL");
+            keys.reportError(JWKS_CA, keys.get(JWKS_CA).asText(), "allowed only if jwks is an https URL");
             return Optional.empty();
         }
         if (!KeySetConfig.RSA_ALGORITHMS.contains(rsaAlgorithm)) {
-            keys.reportError("jwks-rsa-algorithm", rsaAlgorithm, "expected one of " + KeySetConfig.RSA_ALGORITHMS);
+            keys.reportError(RSA_ALGORITHM, rsaAlgorithm, "expected one of " + KeySetConfig.RSA_ALGORITHMS);
             return Optional.empty();
         }
         return address.map(uri -> new KeySetConfig(uri, authorities, rsaAlgorithm));
@@ -92,5 +127,9 @@ final class NamespaceReader {
         }
         keys.reportError(JWKS, value, "expected a file or an https URL");
         return Optional.empty();
+    }
+
+    Set<String> knownKeys() {
+        return keys.knownKeys();
     }
 }

@@ -897,6 +897,21 @@ public final class Setting<T> {
         return name;
     }
 
+    /** Returns the settings that a namespace's section, its record, the API and the console's form accept. */
+    public static List<Setting<?>> ofNamespaces() {
+        return DECLARED.stream().filter(Setting::isPerNamespace).toList();
+    }
+
+    /** Returns the name of the setting's field in the API and in forms, such as {@code node_timeout}. */
+    public String field() {
+        return name.replace('-', '_');
+    }
+
+    /** Returns the key in a namespace's section, such as {@code node-timeout} or {@code quotas.nodes}. */
+    public String sectionKey() {
+        return isQuota() ? "quotas." + quotaKey() : name;
+    }
+
     /** Returns the key of this quota in a namespace's {@code quotas} section. */
     String quotaKey() {
         return name.substring(QUOTA_PREFIX.length());
@@ -904,10 +919,11 @@ public final class Setting<T> {
 
     /** Returns whether each namespace has its own value. */
     boolean isPerNamespace() {
-        return isQuota() || equals(BOOTSTRAP_POLICY);
+        return isQuota()
+                || List.of(HEARTBEAT_INTERVAL, NODE_TIMEOUT, BOOTSTRAP_POLICY).contains(this);
     }
 
-    boolean isQuota() {
+    public boolean isQuota() {
         return name.startsWith(QUOTA_PREFIX);
     }
 

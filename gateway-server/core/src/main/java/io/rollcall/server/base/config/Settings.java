@@ -1,6 +1,7 @@
 package io.rollcall.server.base.config;
 
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.text.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -58,6 +59,18 @@ public final class Settings {
         return with(setting, setting.parse(text, Path.of("")));
     }
 
+    /** Returns the value of one of {@link Setting#ofNamespaces} in configuration syntax. */
+    public String text(Setting<?> setting) {
+        return format(get(setting));
+    }
+
+    static String format(Object value) {
+        if (value instanceof Duration duration) {
+            return Durations.format(duration);
+        }
+        return value instanceof Long size ? Sizes.format(size) : value.toString();
+    }
+
     /** Returns empty for the settings of a namespace that uses the gateway-wide timing. */
     public Optional<LeaseTiming> leaseTiming() {
         return values[Setting.NODE_TIMEOUT.index()] == null
@@ -65,7 +78,6 @@ public final class Settings {
                 : Optional.of(LeaseTiming.of(get(Setting.HEARTBEAT_INTERVAL), get(Setting.NODE_TIMEOUT)));
     }
 
-    /** Returns a namespace's settings with its own timing, which {@link LeaseTiming#forNamespace} validates. */
     public Settings with(LeaseTiming timing) {
         return with(Setting.HEARTBEAT_INTERVAL, timing.heartbeatInterval())
                 .with(Setting.NODE_TIMEOUT, timing.nodeTimeout());
@@ -86,7 +98,7 @@ public final class Settings {
     Settings perNamespace() {
         @Nullable Object[] filtered = values.clone();
         for (Setting<?> setting : Setting.all()) {
-            if (!setting.isPerNamespace()) {
+            if (!setting.isPerNamespace() || !setting.isReloadable()) {
                 filtered[setting.index()] = null;
             }
         }

@@ -19,4 +19,13 @@ final class Sizes {
         }
         return Long.parseLong(matcher.group(1)) * BYTES.getOrDefault(matcher.group(2), 1L);
     }
+
+    /** Uses the largest unit that needs no fraction. */
+    static String format(long bytes) {
+        return BYTES.entrySet().stream()
+                .filter(unit -> bytes > 0 && bytes % unit.getValue() == 0)
+                .max(Map.Entry.comparingByValue())
+                .map(unit -> bytes / unit.getValue() + unit.getKey())
+                .orElse("0B");
+    }
 }

@@ -30,9 +30,10 @@ record BackupContent(Instant time, StoreContent store) {
         parts.add(count(records, RecordStore.Kind.ACCOUNT, "account"));
         parts.add(count(records, RecordStore.Kind.API_TOKEN, "API token"));
         parts.add(count(records, RecordStore.Kind.CERTIFICATE_BLOCK, "certificate block"));
-        parts.add(count(records, RecordStore.Kind.QUOTA_CHANGE, "quota override"));
+
         if (hasManagedNamespaces()) {
-            parts.add(count(records, RecordStore.Kind.MANAGED_NAMESPACE, "managed namespace"));
+            parts.add(
+                    count(records.stream().filter(RawRecord::isManagedNamespace).count(), "managed namespace"));
             parts.add(count(records, RecordStore.Kind.ENROLLED_IDENTITY, "enrolled key"));
             parts.add(count(records, RecordStore.Kind.JOIN_TOKEN, "join token"));
         }
@@ -40,7 +41,7 @@ record BackupContent(Instant time, StoreContent store) {
     }
 
     boolean hasManagedNamespaces() {
-        return store.records().stream().anyMatch(record -> record.hasKind(RecordStore.Kind.MANAGED_NAMESPACE));
+        return store.records().stream().anyMatch(RawRecord::isManagedNamespace);
     }
 
     private static String count(List<RawRecord> records, RecordStore.Kind kind, String noun) {

@@ -153,7 +153,7 @@ public final class Backups implements Closeable {
     private String describeRestore(BackupContent backup, String registryId) {
         String report = """
                 Restored the backup of %1$s into %2$s: %3$s
-                Everything after %1$s is undone, including revocations, certificate blocks, uses of join tokens,
+                Everything after %1$s is undone, including revocations, CRLs, certificate blocks, uses of join tokens,
                 password changes and deletions. To find what you must repeat, read the audit log of each old gateway:
                   rollcall-gateway audit export OLD_DATA_DIR --since %1$s
                 If that directory has moved from SQLite to etcd, specify OLD_DATA_DIR/registry.db instead.

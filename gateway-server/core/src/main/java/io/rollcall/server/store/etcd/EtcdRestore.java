@@ -109,7 +109,7 @@ public final class EtcdRestore {
             puts.add(Requests.put(keys.commit(name), Commit.write(name, state, List.of(), StoredFormat.newest()), 0));
         }
         for (RawRecord record : content.records()) {
-            puts.add(EtcdRecordStore.put(keys, record));
+            puts.add(EtcdRecordStore.put(keys, record.forGatewayCluster()));
         }
         return puts;
     }

@@ -7,8 +7,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores everything except for the registry and the audit log: the tenants' CAs and enrolled keys, accounts, tokens,
- * sessions, certificate blocks and quota overrides.
+ * Stores everything except for the registry and the audit log: namespaces, enrolled keys, accounts, tokens,
+ * sessions and certificate blocks.
  * The gateway implements this interface on top of its storage engine.
  *
  * <p>Each record has a kind, a key and a JSON value:
@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  *   IMPORTED_TOKEN      SHA-256 of the token ─▶ the time of the import, which outlasts the token
  *   SESSION             SHA-256 of the id    ─▶ {"user": "anna", …}
  *   CERTIFICATE_BLOCK   alpha/node/3/1f2e3d  ─▶ {"by": "anna", "reason": "stolen", …}
- *   QUOTA_CHANGE        alpha/quota-nodes    ─▶ {"value": "500", "by": "anna", …}
+ *   TRUST_CHUNK         alpha/SHA-256        ─▶ {"content": part of a large CRL, …}
  *   COOKIE_KEY          oidc                 ─▶ {"secret": …}
- *   MANAGED_NAMESPACE   alpha                ─▶ {"id": "k3…", "authorities": …}
+ *   NAMESPACE           alpha                ─▶ {"id": "k3…", "settings": …, "issued": …}
  *   JOIN_TOKEN          alpha/k3…/TOKEN-ID   ─▶ {"secret_hash": …, "uses": 1, …}
  *   ENROLLED_IDENTITY   alpha/k3…/node/3     ─▶ {"key": FINGERPRINT, …}
  *   ENROLLED_KEY        alpha/k3…/FINGERPRINT ─▶ {"identity": …, "join_token": TOKEN-ID}
@@ -51,9 +51,9 @@ public interface RecordStore {
         IMPORTED_TOKEN,
         SESSION,
         CERTIFICATE_BLOCK,
-        QUOTA_CHANGE,
+        TRUST_CHUNK,
         COOKIE_KEY,
-        MANAGED_NAMESPACE,
+        NAMESPACE,
         JOIN_TOKEN,
         ENROLLED_IDENTITY,
         ENROLLED_KEY,
@@ -65,8 +65,8 @@ public interface RecordStore {
         public boolean belongsToNamespace() {
             return switch (this) {
                 case CERTIFICATE_BLOCK,
-                        QUOTA_CHANGE,
-                        MANAGED_NAMESPACE,
+                        TRUST_CHUNK,
+                        NAMESPACE,
                         JOIN_TOKEN,
                         ENROLLED_IDENTITY,
                         ENROLLED_KEY,

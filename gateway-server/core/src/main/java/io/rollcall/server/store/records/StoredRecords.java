@@ -74,7 +74,7 @@ public final class StoredRecords<T> {
             Caffeine.newBuilder().maximumSize(1_000).<String, Boolean>build().asMap());
 
     /** @param json the value in the store, which is older than {@code value} or null if a best-effort write failed */
-    private record Cached<T>(T value, @Nullable String json) {}
+    private record Cached<T>(T value, @Nullable String json, boolean isStored) {}
 
     /**
      * Receives each change after it is visible, and before {@link #replace} returns. The listener may run on any
@@ -106,7 +106,8 @@ public final class StoredRecords<T> {
                     store.all(kind, this::onStoreChange).entrySet()) {
                 try {
                     byKey.put(
-                            stored.getKey(), new Cached<>(JSON.readValue(stored.getValue(), type), stored.getValue()));
+                            stored.getKey(),
+                            new Cached<>(JSON.readValue(stored.getValue(), type), stored.getValue(), true));
                 } catch (JsonProcessingException e) {
                     if (store.quarantine(kind, stored.getKey(), stored.getValue())) {
                         continue;
@@ -195,7 +196,7 @@ public final class StoredRecords<T> {
                 throw new WriteConflictException();
             }
             aheadOfNotifications.add(key);
-            cache(key, value, json);
+            cache(key, value, json, true);
         }
     }
 
@@ -222,7 +223,7 @@ public final class StoredRecords<T> {
                         "Cannot store a change to a {} record, so it will be lost when the gateway restarts: {}",
                         kind,
                         e.getMessage());
-                cache(key, value, cachedJson(key));
+                cache(key, value, cachedJson(key), false);
             }
             return true;
         }
@@ -253,6 +254,16 @@ public final class StoredRecords<T> {
         }
     }
 
+    /** Stores the records that {@link #replaceBestEffort} could only cache. */
+    public void flush() throws IOException {
+        for (Map.Entry<String, Cached<T>> entry : byKey.entrySet()) {
+            Cached<T> cached = entry.getValue();
+            if (!cached.isStored()) {
+                replace(entry.getKey(), cached.value(), cached.value(), List.of());
+            }
+        }
+    }
+
     private Object lockOf(String key) {
         return locks[Math.floorMod(key.hashCode(), locks.length)];
     }
@@ -263,12 +274,12 @@ public final class StoredRecords<T> {
     }
 
     private void load(String key, @Nullable String json) throws JsonProcessingException {
-        cache(key, json == null ? null : JSON.readValue(json, type), json);
+        cache(key, json == null ? null : JSON.readValue(json, type), json, true);
     }
 
-    private void cache(String key, @Nullable T value, @Nullable String json) {
+    private void cache(String key, @Nullable T value, @Nullable String json, boolean isStored) {
         if (value != null) {
-            Cached<T> before = byKey.put(key, new Cached<>(value, json));
+            Cached<T> before = byKey.put(key, new Cached<>(value, json, isStored));
             listener.changed(value, before == null ? null : before.value(), value);
             return;
         }

@@ -10,7 +10,8 @@ import io.rollcall.server.registry.Registry;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.tenant.enroll.Enrollment;
 import io.rollcall.server.tenant.state.CertificateBlocklist;
-import io.rollcall.server.tenant.state.QuotaOverrides;
+import io.rollcall.server.tenant.state.NamespaceRecord;
+import io.rollcall.server.tenant.state.Namespaces;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,21 +42,23 @@ public final class DeletionService implements Reloadable, AutoCloseable {
             Registry registry,
             Cluster cluster,
             Enrollment enrollment,
-            CertificateBlocklist blocklist,
-            QuotaOverrides quotaOverrides)
+            CertificateBlocklist blocklist)
             throws IOException {
         deletions = new Deletions(records, registry, cluster.audit(), base.alarms(), base.onChange(), base.clock());
+        Namespaces namespaces = enrollment.state().namespaces().records();
         nameUses = new NameUses(
-                base.config(), registry, () -> Stream.concat(blocklist.namespaces(), quotaOverrides.namespaces()));
-        deleter = new NamespaceDeleter(deletions, enrollment.state().namespaces(), nameUses, records, base.clock());
+                base.config(),
+                registry,
+                () -> Stream.concat(
+                        blocklist.namespaces(), namespaces.all().stream().map(NamespaceRecord::name)));
+        deleter = new NamespaceDeleter(deletions, namespaces, nameUses, records, base.clock());
         worker = new DeletionWorker(deletions, registry, enrollment, cluster, base.clock());
         damage = new DamageAlarms(registry, base.alarms());
         kinds = List.of(
-                blocklist::removeAll,
-                quotaOverrides::removeAll,
-                (namespace, conditions) -> records.discardAll(new NamespaceName(namespace)));
+                blocklist::removeAll, (namespace, conditions) -> records.discardAll(new NamespaceName(namespace)));
+
         records.problems().forEach(registry::markRecordsDamaged);
-        enrollment.deferNewNamespacesWhile(nameUses::mayHaveMissedADeletion);
+        enrollment.served().deferNewWhile(nameUses::mayHaveMissedADeletion);
     }
 
     /**

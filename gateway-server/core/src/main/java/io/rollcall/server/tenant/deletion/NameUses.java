@@ -16,16 +16,16 @@ final class NameUses {
     private volatile Set<NamespaceName> configured;
 
     /**
-     * @param withRecords supplies the namespaces that have certificate blocks or quota overrides
+     * @param withRecords supplies the namespaces that have a record or certificate blocks
      */
     NameUses(GatewayConfig config, Registry registry, Supplier<Stream<String>> withRecords) {
         this.registry = registry;
         this.withRecords = withRecords;
-        this.configured = config.namespaceSettings().keySet();
+        this.configured = config.ownSettings().keySet();
     }
 
     void configure(GatewayConfig changed) {
-        configured = changed.namespaceSettings().keySet();
+        configured = changed.ownSettings().keySet();
     }
 
     boolean isConfigured(NamespaceName name) {

@@ -6,9 +6,10 @@ import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.tenant.state.Administrator;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
-import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.ManagedNamespaces;
 import io.rollcall.server.tenant.state.NamespaceDeletion;
+import io.rollcall.server.tenant.state.NamespaceRecord;
+import io.rollcall.server.tenant.state.Namespaces;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ public final class NamespaceDeleter {
     private static final long WAIT_SECONDS = 10;
 
     private final Deletions deletions;
-    private final ManagedNamespaces managed;
+    private final Namespaces namespaces;
     private final NameUses uses;
     private final DamagedRecords damaged;
     private final Clock clock;
@@ -41,10 +42,9 @@ public final class NamespaceDeleter {
     /** @param nodes the number of stored nodes, or 0 if they cannot be read */
     public record Unserved(NamespaceName name, Cause cause, int nodes) {}
 
-    NamespaceDeleter(
-            Deletions deletions, ManagedNamespaces managed, NameUses uses, DamagedRecords damaged, Clock clock) {
+    NamespaceDeleter(Deletions deletions, Namespaces namespaces, NameUses uses, DamagedRecords damaged, Clock clock) {
         this.deletions = deletions;
-        this.managed = managed;
+        this.namespaces = namespaces;
         this.uses = uses;
         this.damaged = damaged;
         this.clock = clock;
@@ -61,7 +61,11 @@ public final class NamespaceDeleter {
                 unserved.add(new Unserved(name, Cause.DELETING, nodes));
             } else if (uses.isDamaged(name)) {
                 unserved.add(new Unserved(name, Cause.DAMAGED, nodes));
-            } else if (managed.find(name.value()).isEmpty() && !uses.isConfigured(name)) {
+            } else if (namespaces
+                            .find(name.value())
+                            .filter(NamespaceRecord::isServed)
+                            .isEmpty()
+                    && !uses.isConfigured(name)) {
                 unserved.add(new Unserved(name, Cause.UNCONFIGURED, nodes));
             }
         });
@@ -77,7 +81,7 @@ public final class NamespaceDeleter {
     public boolean delete(Administrator by, NamespaceName name) throws IOException, ChangeRefusedException {
         if (!uses.isConfigured(name)) {
             // These records are replaced first. A damaged revocation is discarded only once the deletion is stored.
-            damaged.discard(name, EnumSet.of(Kind.MANAGED_NAMESPACE, Kind.NAMESPACE_DELETION));
+            damaged.discard(name, EnumSet.of(Kind.NAMESPACE, Kind.NAMESPACE_DELETION));
         }
         NamespaceDeletion previous = deletions.refresh(name).orElse(null);
         if (previous == null || previous.isComplete()) {
@@ -90,22 +94,34 @@ public final class NamespaceDeleter {
     private void start(Administrator by, NamespaceName name, @Nullable NamespaceDeletion previous)
             throws IOException, ChangeRefusedException {
         NamespaceDeletion deletion = new NamespaceDeletion(name.value(), by.name(), clock.instant(), null);
-        Optional<ManagedNamespace> namespace = managed.findLatest(name.value());
+        Optional<NamespaceRecord> namespace = namespaces.findLatest(name.value());
+        if (namespace.map(NamespaceRecord::issued).isEmpty()) {
+            requireNotConfigured(name, "; remove it from the file first");
+        }
         if (namespace.isPresent()) {
-            managed.remove(namespace.get(), by.and(List.of(deletions.change(name, previous, deletion))));
+            namespaces.remove(namespace.get(), by.and(List.of(deletions.change(name, previous, deletion))));
             deletions.refresh(name);
             return;
         }
-        requireNotConfigured(name, "; remove it from the file first");
         if (!uses.withData().containsKey(name) && !deletions.pending().contains(name)) {
             throw new ChangeRefusedException("the namespace " + name + " has no data to delete");
         }
-        deletions.replace(
-                previous, deletion, by.and(List.of(Change.check(Kind.MANAGED_NAMESPACE, name.value(), null))));
+        deletions.replace(previous, deletion, by.and(List.of(Change.check(Kind.NAMESPACE, name.value(), null))));
     }
 
     /** Implements {@link ManagedNamespaces.NameCheck}. */
     public List<Change> requireUnused(NamespaceName name) throws IOException, ChangeRefusedException {
+        List<Change> conditions = requireAvailable(name);
+        if (uses.withData().containsKey(name)) {
+            throw new ChangeRefusedException(
+                    "an earlier namespace named " + name + " still has data; choose another name, or"
+                            + " delete that data with 'rollcall namespace delete " + name + "'");
+        }
+        return conditions;
+    }
+
+    /** Like {@link #requireUnused}, but lets external trust adopt the data of a namespace that has left the file. */
+    public List<Change> requireAvailable(NamespaceName name) throws IOException, ChangeRefusedException {
         requireNotConfigured(name, "; choose another name");
         deletions.refresh(name);
         boolean hasEnded = awaitEnd(name);
@@ -113,11 +129,6 @@ public final class NamespaceDeleter {
         if (!hasEnded || (last != null && !last.isComplete())) {
             throw new ChangeRefusedException(
                     "an earlier namespace named " + name + " is still being deleted; try again later");
-        }
-        if (uses.withData().containsKey(name)) {
-            throw new ChangeRefusedException(
-                    "an earlier namespace named " + name + " still has data; choose another name, or"
-                            + " delete that data with 'rollcall namespace delete " + name + "'");
         }
         return List.of(deletions.change(name, last, last));
     }

@@ -2,7 +2,7 @@ package io.rollcall.server.tenant.enroll;
 
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.access.token.RemoteJwks.RefreshPolicy;
-import io.rollcall.server.access.trust.TrustPolicies;
+import io.rollcall.server.access.trust.TrustPolicyLoader;
 import io.rollcall.server.base.BasePart;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.IdentityConfig;
@@ -13,13 +13,16 @@ import io.rollcall.server.base.reload.ReloadReports;
 import io.rollcall.server.base.reload.Reloadable;
 import io.rollcall.server.base.reload.WatchedFiles;
 import io.rollcall.server.base.system.Problems;
-import io.rollcall.server.base.threads.SharedExecutors;
 import io.rollcall.server.base.threads.SharedTimer;
+import io.rollcall.server.base.threads.Watchdog;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.audit.Audit;
+import io.rollcall.server.store.records.StoredRecords;
 import io.rollcall.server.tenant.kubernetes.KubernetesKeys;
 import io.rollcall.server.tenant.kubernetes.LocalCluster;
+import io.rollcall.server.tenant.namespace.NamespaceEditor;
+import io.rollcall.server.tenant.namespace.ServedNamespaces;
 import io.rollcall.server.tenant.state.Authorities;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.EnrollmentState;
@@ -29,13 +32,13 @@ import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.ManagedNamespaces;
 import io.rollcall.server.tenant.state.MasterKey;
-import io.rollcall.server.tenant.state.NamespaceSettings;
+import io.rollcall.server.tenant.state.NamespaceRecord;
+import io.rollcall.server.tenant.state.Namespaces;
 import io.rollcall.server.tenant.state.RenewalLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +46,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -51,17 +53,21 @@ import java.util.function.Supplier;
  * gateway with a master key issues credentials. Thread-safe.
  */
 public final class Enrollment implements Reloadable, AutoCloseable {
-    private static final Duration UPDATE_INTERVAL = Duration.ofSeconds(1);
+
     private static final long PRUNE_INTERVAL_SECONDS = 10;
 
     private final EnrollmentState state;
-    private final ManagedPolicies managedPolicies;
+    private final ServedNamespaces served;
+    private final NamespaceEditor editor;
     private final KubernetesKeys kubernetesKeys;
     private final Optional<Issuing> issuing;
     private final RequestCounts counts = new RequestCounts();
 
     /** Runs the background writes, which may wait for the store. */
     private final SharedTimer writer = new SharedTimer("enrollment-records");
+
+    /** Applies changed records. Parsing a large CRL takes too long for the shared timer thread. */
+    private final SharedTimer updater = new SharedTimer("namespace-updates");
 
     private volatile GatewayConfig config;
     private volatile Runnable onNamespaceChange = () -> {};
@@ -70,7 +76,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     public record Issuing(Enroller enroller, PublicEndpoint endpoint) {}
 
     /**
-     * Loads the stored records, and activates the trust policies of the managed namespaces.
+     * Loads the stored records. None is served before {@link ServedNamespaces#update} is called.
      *
      * @throws IOException if the store or the master key cannot be read
      */
@@ -78,7 +84,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
             BasePart base,
             DamagedRecords store,
             Freshness freshness,
-            TrustPolicies policies,
+            TrustPolicyLoader loader,
             NamespaceQuotas quotas,
             Audit audit,
             ReloadReports reports)
@@ -93,19 +99,22 @@ public final class Enrollment implements Reloadable, AutoCloseable {
                 : Optional.of(new Authorities(MasterKey.load(keyFile.get()), clock));
 
         Consumer<String> changed = name -> base.changed(new NamespaceName(name));
-        ManagedNamespaces namespaces = new ManagedNamespaces(
-                store,
-                authorities,
-                () -> config.get(Setting.TRUST_DOMAIN),
-                changed.andThen(name -> onNamespaceChange.run()),
-                random,
-                clock);
+        StoredRecords.Listener<NamespaceRecord> onRecord = (record, before, after) -> {
+            if (before != null && before.issued() != null) {
+                authorities.ifPresent(Authorities::clearCache);
+            }
+            changed.accept(record.name());
+            onNamespaceChange.run();
+        };
+        Namespaces records = new Namespaces(store, onRecord, clock);
+        ManagedNamespaces namespaces =
+                new ManagedNamespaces(records, authorities, () -> config.get(Setting.TRUST_DOMAIN), random, clock);
         JoinTokens tokens = new JoinTokens(store, changed, random, clock);
         Identities identities = new Identities(
-                store, tokens, changed, name -> policies.advanceGeneration(new NamespaceName(name)), clock);
+                store, tokens, changed, name -> loader.policies().advanceGeneration(new NamespaceName(name)), clock);
         state = new EnrollmentState(namespaces, tokens, identities, new RenewalLog(identities), store);
-        managedPolicies = new ManagedPolicies(state, policies, quotas, () -> config, reports.alarms(), clock);
-        managedPolicies.update();
+        served = new ServedNamespaces(state, loader, quotas, () -> config, reports.alarms(), clock);
+        editor = new NamespaceEditor(records, served, loader, () -> config, random, clock);
 
         kubernetesKeys = new KubernetesKeys(
                 LocalCluster.ofThisProcess(),
@@ -120,7 +129,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
                         new CredentialIssuer(keys, state.renewals(), identity, random, clock),
                         new EnrollmentLimits(quotas::of, base.ticker()),
                         new EnrollmentAudit(audit, identity, counts, clock),
-                        managedPolicies::isServed,
+                        served::isServed,
                         freshness,
                         clock),
                 new PublicEndpoint(() -> config, reports)));
@@ -132,11 +141,12 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     }
 
     /** Starts to follow changes. Call this method once the registry and the ports are open. */
-    public void start(int nodePort, int enrollPort, SharedExecutors threads) {
+    public void start(int nodePort, int enrollPort, Watchdog watchdog) {
         issuing.ifPresent(parts -> parts.endpoint().listeningOn(nodePort, enrollPort));
         applyChanges();
-        onNamespaceChange = () -> threads.timers.execute(this::applyChanges);
-        threads.repeat(this::applyChanges, UPDATE_INTERVAL);
+        onNamespaceChange = () -> updater.execute(this::applyChanges);
+        updater.scheduleWithFixedDelay(this::applyChanges, 1, 1, TimeUnit.SECONDS);
+        watchdog.watch(updater.heartbeat());
         writer.scheduleWithFixedDelay(state.renewals()::flush, 1, 1, TimeUnit.SECONDS);
         writer.scheduleWithFixedDelay(state::prune, PRUNE_INTERVAL_SECONDS, PRUNE_INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
@@ -145,13 +155,12 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         return state;
     }
 
-    /** Returns the default settings of a new namespace. Later changes of {@code bootstrap-policy} do not affect it. */
-    public NamespaceSettings initialSettings() {
-        return NamespaceSettings.DEFAULT.withBootstrapPolicy(config.get(Setting.BOOTSTRAP_POLICY));
+    public NamespaceEditor editor() {
+        return editor;
     }
 
-    public boolean isManaged(NamespaceName name) {
-        return state.namespaces().find(name.value()).isPresent();
+    public ServedNamespaces served() {
+        return served;
     }
 
     public RequestCounts counts() {
@@ -172,7 +181,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
 
     /** Applies a change to a managed namespace now, so that it is in effect when the administrator gets the reply. */
     public synchronized void applyChanges() {
-        managedPolicies.update();
+        served.update();
         if (issuing.isPresent()) {
             Map<String, KubernetesRule> rules = new HashMap<>();
             for (ManagedNamespace namespace : state.namespaces().all()) {
@@ -197,12 +206,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     /** Like {@link #applyChanges}, but first reads the namespace's record from the store. */
     public void refresh(NamespaceName name) throws IOException {
         state.namespaces().findLatest(name.value());
-        managedPolicies.update();
-    }
-
-    /** Postpones serving a new managed namespace for as long as the condition, which must not block, holds. */
-    public void deferNewNamespacesWhile(Predicate<NamespaceName> condition) {
-        managedPolicies.deferNewWhile(condition);
+        served.update();
     }
 
     @Override
@@ -214,7 +218,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
             config = new GatewayConfig(
                     changed.settings().with(Setting.PUBLIC_ADDRESSES, config.get(Setting.PUBLIC_ADDRESSES)),
                     changed.namespaces(),
-                    changed.namespaceSettings());
+                    changed.ownSettings());
         }
         applyChanges();
     }
@@ -227,6 +231,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     @Override
     public void close() {
         onNamespaceChange = () -> {};
+        updater.shutdownNow();
         writer.shutdownNow();
     }
 }

@@ -1,7 +1,10 @@
 package io.rollcall.server.tenant.state;
 
 import io.rollcall.server.store.DamagedRecords;
+import java.io.IOException;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The stored records of enrollment, which every gateway has in memory. */
 public record EnrollmentState(
@@ -10,8 +13,15 @@ public record EnrollmentState(
         Identities identities,
         RenewalLog renewals,
         DamagedRecords damaged) {
+    private static final Logger log = LoggerFactory.getLogger(EnrollmentState.class);
+
     /** Deletes the records that no longer have an effect. Blocks while it writes to the store. */
     public void prune() {
+        try {
+            namespaces.records().maintain();
+        } catch (IOException e) {
+            log.debug("Cannot store imported namespaces or delete unused chunks; will retry: {}", e.getMessage());
+        }
         // A namespace whose own record is damaged would look as if it had been deleted.
         if (damaged.isEmpty()) {
             new RecordPruner(namespaces, tokens, identities, renewals).prune();

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A namespace that is defined in the store instead of the configuration file, and whose credentials the gateway
+ * The trust in the {@link NamespaceRecord} of a namespace whose credentials the gateway
  * issues. A CA rotation needs one write, because all of its steps are scheduled in advance:
  *
  * <pre>

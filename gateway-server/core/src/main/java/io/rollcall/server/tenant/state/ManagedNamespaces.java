@@ -1,11 +1,11 @@
 package io.rollcall.server.tenant.state;
 
+import io.rollcall.server.base.config.OwnSettings;
 import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
-import io.rollcall.server.store.records.RecordStore.Kind;
-import io.rollcall.server.store.records.StoredRecords;
+import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
+import io.rollcall.server.tenant.state.NamespaceRecord.Source;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -14,16 +14,16 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** Creates and configures managed namespaces, and rotates their CAs. Thread-safe. */
+/** Creates managed namespaces, and rotates their CAs. Thread-safe. */
 public final class ManagedNamespaces {
-    static final int MAX_NAMESPACES = 1_000;
     private static final int MAX_TRUSTED_CAS = 4;
 
-    private final StoredRecords<ManagedNamespace> records;
+    private final Namespaces records;
     private final Optional<Authorities> authorities;
     private final Supplier<String> trustDomain;
     private final SecureRandom random;
@@ -42,42 +42,39 @@ public final class ManagedNamespaces {
 
     /**
      * @param authorities empty if the gateway has no master key
-     * @param onChange receives the name of each changed namespace, and must not block
      */
     public ManagedNamespaces(
-            RecordStore store,
+            Namespaces records,
             Optional<Authorities> authorities,
             Supplier<String> trustDomain,
-            Consumer<String> onChange,
             SecureRandom random,
-            Clock clock)
-            throws IOException {
+            Clock clock) {
         this.authorities = authorities;
         this.trustDomain = trustDomain;
         this.random = random;
         this.clock = clock;
-        records =
-                new StoredRecords<>(store, Kind.MANAGED_NAMESPACE, ManagedNamespace.class, (record, before, after) -> {
-                    if (before != null) {
-                        authorities.ifPresent(Authorities::clearCache);
-                    }
-                    onChange.accept(record.name());
-                });
+        this.records = records;
+    }
+
+    /** Returns the records of all namespaces, including those with external trust. */
+    public Namespaces records() {
+        return records;
     }
 
     public Optional<ManagedNamespace> find(String name) {
-        return records.get(name);
+        return records.find(name).map(NamespaceRecord::issued);
     }
 
     /** Like {@link #find}, but reads the store, so it includes a change that another gateway has just made. */
     public Optional<ManagedNamespace> findLatest(String name) throws IOException {
-        records.refresh(name);
-        return find(name);
+        return records.findLatest(name).map(NamespaceRecord::issued);
     }
 
     /** Returns all managed namespaces, in no particular order. */
     public Collection<ManagedNamespace> all() {
-        return records.all();
+        return records.all().stream()
+                .flatMap(record -> Stream.ofNullable(record.issued()))
+                .toList();
     }
 
     /** Returns whether this gateway's master key lets it issue the namespace's credentials. */
@@ -102,18 +99,18 @@ public final class ManagedNamespaces {
                 + " issue credentials; set master-key in its configuration, as 'rollcall-gateway init' does"));
     }
 
-    public void create(Administrator by, NamespaceName name, NamespaceSettings settings, NameCheck otherUses)
+    public void create(
+            Administrator by, NamespaceName name, NamespaceSettings settings, OwnSettings own, NameCheck otherUses)
             throws IOException, ChangeRefusedException {
         Authorities keys = requireMasterKey();
-        if (findLatest(name.value()).isPresent()) {
+        if (records.findLatest(name.value())
+                .filter(record -> record.source() == Source.API)
+                .isPresent()) {
             throw new ChangeRefusedException("the namespace " + name + " already exists");
         }
         List<Change> unusedName = otherUses.requireUnused(name);
         Collection<ManagedNamespace> existing = all();
-        if (existing.size() >= MAX_NAMESPACES) {
-            throw new ChangeRefusedException(
-                    "there are already " + MAX_NAMESPACES + " managed namespaces, which is the limit");
-        }
+        records.requireRoom();
         // The other gateways could not decrypt a CA that was encrypted with this gateway's key.
         if (!existing.isEmpty() && existing.stream().noneMatch(this::canIssue)) {
             throw new ChangeRefusedException("this gateway's master key does not decrypt the existing namespaces; give"
@@ -123,11 +120,15 @@ public final class ManagedNamespaces {
         Ref ref = new Ref(name.value(), RandomIds.next(random));
         List<Authority> first = List.of(keys.create(ref, 1, trustDomain.get(), now));
         ManagedNamespace created = new ManagedNamespace(ref.name(), ref.id(), by.name(), now, settings, first, now);
-        records.replace(created.name(), null, created, by.and(unusedName));
+        NamespaceRecord record = new NamespaceRecord(ref.name(), ref.id(), Source.API, own, created, null);
+        records.put(null, record, Map.of(), by.and(unusedName));
     }
 
-    public void configure(Administrator by, ManagedNamespace previous, NamespaceSettings settings) throws IOException {
-        records.replace(previous.name(), previous, previous.withSettings(settings, clock.instant()), by.conditions());
+    private void replace(ManagedNamespace previous, ManagedNamespace next, List<Change> conditions) throws IOException {
+        NamespaceRecord record = records.find(previous.name())
+                .filter(found -> previous.equals(found.issued()))
+                .orElseThrow(WriteConflictException::new);
+        records.put(record, record.with(next), Map.of(), conditions);
     }
 
     /**
@@ -155,13 +156,8 @@ public final class ManagedNamespaces {
         next.add(requireMasterKey()
                 .create(namespace.ref(), namespace.newest().generation() + 1, trustDomain.get(), signsFrom));
         ManagedNamespace rotated = namespace.withAuthorities(next);
-        records.replace(namespace.name(), namespace, rotated, by.conditions());
+        replace(namespace, rotated, by.conditions());
         return rotated;
-    }
-
-    /** Deletes a namespace's record, which holds its keys, in one transaction with the other changes. */
-    public void remove(ManagedNamespace namespace, List<Change> others) throws IOException {
-        records.replace(namespace.name(), namespace, null, others);
     }
 
     /** Deletes the keys of the CAs that are no longer trusted. */
@@ -169,7 +165,7 @@ public final class ManagedNamespaces {
         for (ManagedNamespace namespace : all()) {
             List<Authority> trusted = namespace.trusted(clock.instant());
             if (trusted.size() < namespace.authorities().size()) {
-                records.replace(namespace.name(), namespace, namespace.withAuthorities(trusted), List.of());
+                replace(namespace, namespace.withAuthorities(trusted), List.of());
             }
         }
     }

@@ -4,14 +4,14 @@ import java.security.SecureRandom;
 import java.util.stream.Collectors;
 
 /** Generates the ids of namespaces and join tokens. */
-final class RandomIds {
+public final class RandomIds {
     private static final int LENGTH = 12;
     private static final int RADIX = 36;
 
     private RandomIds() {}
 
     /** Returns 12 lowercase letters and digits, which is 62 bits. */
-    static String next(SecureRandom random) {
+    public static String next(SecureRandom random) {
         return random.ints(LENGTH, 0, RADIX)
                 .mapToObj(digit -> Integer.toString(digit, RADIX))
                 .collect(Collectors.joining());

@@ -17,6 +17,7 @@ import io.rollcall.server.access.trust.TestTrustPolicies;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.IdentityConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
+import io.rollcall.server.base.system.InputFile;
 import io.rollcall.server.testing.RsaKeys;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -219,7 +220,7 @@ class ClientChainTest {
     }
 
     private TrustBundle load(CertificateAuthority... authorities) throws Exception {
-        return TrustBundle.load("trust bundle of alpha", writeBundle(authorities), true);
+        return TrustBundle.load("trust bundle of alpha", InputFile.onDisk(writeBundle(authorities)), true);
     }
 
     private static CertificateAuthority[] generate(int count, CertificateSpec spec) {

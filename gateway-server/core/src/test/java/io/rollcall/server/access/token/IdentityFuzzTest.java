@@ -43,9 +43,13 @@ class IdentityFuzzTest {
         GatewayConfig config = ConfigReader.read(certs.configuration(), Map.of());
         NamespaceConfig namespace = config.identity().namespaces().get(0);
         KeySource.Keys keys = KeySource.Keys.ofFile(
-                new KeySetReader("RS256").load(namespace.jwks().address()));
+                new KeySetReader("RS256").load(namespace.trustOnDisk().jwks()));
         verifier = new TokenVerifier(
-                namespace, config.get(Setting.AUDIENCE), config.get(Setting.MAX_TOKEN_LIFETIME), () -> keys);
+                namespace.issuer(),
+                namespace.requireTokenBinding(),
+                config.get(Setting.AUDIENCE),
+                config.get(Setting.MAX_TOKEN_LIFETIME),
+                () -> keys);
         DevNamespace alpha = certs.namespace("alpha");
         var leaf = alpha.node(1).credential().certificate();
         presenter = new TokenPresenter(alpha.name().node(1), leaf);

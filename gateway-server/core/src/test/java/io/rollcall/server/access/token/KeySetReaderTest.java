@@ -13,6 +13,7 @@ import com.nimbusds.jose.jwk.gen.OctetSequenceKeyGenerator;
 import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.rollcall.server.access.token.IgnoredKeys.Cause;
+import io.rollcall.server.base.system.InputFile;
 import io.rollcall.server.testing.KeySets;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -310,7 +311,7 @@ class KeySetReaderTest {
     void anUnreadableFile_isNamedInTheError(@TempDir Path directory) {
         Path absent = directory.resolve("jwks.json");
 
-        assertThatThrownBy(() -> READER.load(absent.toUri()))
+        assertThatThrownBy(() -> READER.load(InputFile.onDisk(absent)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(absent + " cannot be read");
     }

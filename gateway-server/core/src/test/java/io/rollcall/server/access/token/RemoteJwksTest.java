@@ -184,7 +184,7 @@ class RemoteJwksTest {
         keys.fetchSoon();
         awaitIdle();
 
-        assertThat(keys.isReady()).isTrue();
+        assertThat(keys.keysOrNull()).isNotNull();
         assertThat(events).isEmpty();
     }
 

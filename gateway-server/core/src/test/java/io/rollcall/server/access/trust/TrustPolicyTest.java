@@ -9,11 +9,15 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.server.access.cert.RevocationList;
 import io.rollcall.server.access.cert.TrustMaterial;
 import io.rollcall.server.access.cert.ValidPath;
+import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.ConfigReader;
+import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.IdentityConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
+import io.rollcall.server.tenant.namespace.TestNamespaces;
 import io.rollcall.server.testing.BadFile;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -65,13 +69,17 @@ class TrustPolicyTest {
     private final TrustPolicies policies = new TrustPolicies((holder, serial) -> false);
     private final TrustPolicyLoader loader =
             TestTrustPolicies.loader(policies, clock, Executors.newSingleThreadScheduledExecutor());
+    private TestNamespaces namespaces;
     private TrustMaterial active;
 
     @BeforeEach
     void setUp() throws IOException {
         DevCerts certs = DevCerts.in(dir, clock);
         certs.issue(NodeRange.of("alpha", 1, 2));
-        config = ConfigReader.read(certs.configuration(), Map.of()).identity();
+        GatewayConfig gateway = ConfigReader.read(certs.configuration(), Map.of());
+        config = gateway.identity();
+        namespaces =
+                new TestNamespaces(new TestNamespaces.Store(), gateway, loader, new Alarms(clock, name -> {}), clock);
         crl = dir.resolve("alpha/crl.pem");
         NamespaceConfig plain = config.namespaces().get(0);
         namespace = new NamespaceConfig(
@@ -110,13 +118,18 @@ class TrustPolicyTest {
 
     /** Reloads the trust files. Then simulates a restart, which must accept whatever the reload accepted (I3). */
     private void load() {
-        assertThat(loader.apply(config, namespace)).isTrue();
+        namespaces.importFiles(namespace);
         active = TestTrustPolicies.of(config.withNamespaces(List.of(namespace)), clock)
                 .find(namespace.name())
                 .material();
         TrustMaterial reloaded = policies.find(namespace.name()).material();
         assertThat(reloaded.bundle().authorities()).isEqualTo(active.bundle().authorities());
-        assertThat(reloaded.revocations()).isEqualTo(active.revocations());
+        assertThat(reloaded.revocations())
+                .usingRecursiveComparison()
+                .usingOverriddenEquals()
+                .ignoringOverriddenEqualsForTypes(RevocationList.class)
+                .ignoringFields("source")
+                .isEqualTo(active.revocations());
     }
 
     private void assertTrusted(X509Certificate certificate) {
@@ -130,7 +143,7 @@ class TrustPolicyTest {
     }
 
     private void assertLoadFails(String message) {
-        assertThatThrownBy(() -> loader.apply(config, namespace))
+        assertThatThrownBy(() -> namespaces.importFiles(namespace))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message);
         active = policies.find(namespace.name()).material();
@@ -195,7 +208,7 @@ class TrustPolicyTest {
         der[der.length - 1] ^= 1;
         writeCrls("-----BEGIN X509 CRL-----\n" + Base64.getMimeEncoder().encodeToString(der)
                 + "\n-----END X509 CRL-----\n");
-        assertThatThrownBy(() -> TrustMaterial.ofNamespace(config, namespace, NOW))
+        assertThatThrownBy(() -> TrustMaterial.ofNamespace(true, namespace.trustOnDisk(), NOW))
                 .hasMessageContaining("names the key of a CA in the trust bundle, but");
     }
 

@@ -4,7 +4,7 @@ import static io.rollcall.server.testing.GeneratedDocs.header;
 import static io.rollcall.server.testing.GeneratedDocs.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.store.audit.AuditEvent.Kind;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.GeneratedDocs;
@@ -76,13 +76,11 @@ class SettingsReferenceTest {
     }
 
     private static Set<String> namespaceKeys() {
-        ConfigSection section =
-                new ConfigSection(JsonNodeFactory.instance.objectNode(), "", Path.of(""), new ConfigErrors());
-        assertThat(new NamespaceReader(section).read("alpha")).isEmpty();
-        Set<String> keys = new HashSet<>(section.knownKeys());
-        // Add these keys explicitly, because they are read by ConfigReader and not by NamespaceReader.
-        keys.addAll(List.of("quotas", "heartbeat-interval", "node-timeout"));
-        return keys;
+        NamespaceReader section =
+                new NamespaceReader("alpha", new ObjectMapper().createObjectNode(), Path.of(""), new ConfigErrors());
+        section.settings();
+        assertThat(section.trust()).isEmpty();
+        return section.knownKeys();
     }
 
     private static String defaultValue(Setting<?> setting) {

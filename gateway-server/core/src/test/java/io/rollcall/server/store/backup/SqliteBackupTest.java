@@ -85,7 +85,7 @@ class SqliteBackupTest {
         Path data = withOldState("data");
         Path file = dir.resolve("backup.zip");
         assertThat(backups(data).backUp(file))
-                .endsWith(": 1 namespace, 1 node, 1 account, 0 API tokens, 1 certificate block, 0 quota overrides");
+                .endsWith(": 1 namespace, 1 node, 1 account, 0 API tokens, 1 certificate block");
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
         State old = State.of(OLD);
         assertThat(State.of(BackupArchive.read(file).content()))

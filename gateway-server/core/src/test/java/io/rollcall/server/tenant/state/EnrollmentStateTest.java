@@ -3,6 +3,7 @@ package io.rollcall.server.tenant.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.server.base.config.OwnSettings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore.Kind;
@@ -15,6 +16,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -44,10 +46,9 @@ class EnrollmentStateTest {
         Identities identities = new Identities(store, tokens, name -> {}, name -> {}, clock);
         state = new EnrollmentState(
                 new ManagedNamespaces(
-                        store,
+                        new Namespaces(store, (record, before, after) -> {}, clock),
                         Optional.of(new Authorities(key, clock)),
                         () -> "example.org",
-                        name -> {},
                         random,
                         clock),
                 tokens,
@@ -62,7 +63,13 @@ class EnrollmentStateTest {
     }
 
     private ManagedNamespace create(String name) throws Exception {
-        state.namespaces().create(ADMIN, new NamespaceName(name), NamespaceSettings.DEFAULT, unused -> List.of());
+        state.namespaces()
+                .create(
+                        ADMIN,
+                        new NamespaceName(name),
+                        NamespaceSettings.DEFAULT,
+                        OwnSettings.NONE,
+                        unused -> List.of());
         return state.namespaces().find(name).orElseThrow();
     }
 
@@ -145,7 +152,7 @@ class EnrollmentStateTest {
         state.prune();
         assertThat(state.identities().findKey(alpha.ref(), "stolen")).isPresent();
 
-        state.namespaces().remove(alpha, List.of());
+        state.namespaces().records().remove(record(alpha), List.of());
         state.prune();
         assertThat(stored(Kind.ENROLLED_KEY)).isEmpty();
     }
@@ -154,7 +161,7 @@ class EnrollmentStateTest {
     void theRecordsOfADeletedNamespace_areDeleted_butNotThoseOfItsSuccessor() throws Exception {
         ManagedNamespace deleted = create("alpha");
         enroll(deleted, "old");
-        state.namespaces().remove(deleted, List.of());
+        state.namespaces().records().remove(record(deleted), List.of());
         ManagedNamespace successor = create("alpha");
         enroll(successor, "new");
 
@@ -171,8 +178,11 @@ class EnrollmentStateTest {
     @Test
     void aRotation_waitsForCredentialsOfAnEarlierLongerLifetime_andEndsWithDeletingTheOldKeys() throws Exception {
         Instant start = clock.instant();
+        NamespaceRecord alpha = record(create("alpha"));
+        NamespaceSettings shorter = new NamespaceSettings(Duration.ofMinutes(1), false, null);
         state.namespaces()
-                .configure(ADMIN, create("alpha"), new NamespaceSettings(Duration.ofMinutes(1), false, null, "once"));
+                .records()
+                .put(alpha, alpha.with(alpha.issued().withSettings(shorter, start)), Map.of(), List.of());
 
         ManagedNamespace rotated = state.namespaces()
                 .rotateCa(ADMIN, state.namespaces().find("alpha").orElseThrow(), false);
@@ -193,5 +203,9 @@ class EnrollmentStateTest {
         assertThat(state.identities()
                         .firstFree(alpha.ref(), NodeIdRange.DEFAULT, new NodeIdRange(2, Integer.MAX_VALUE)))
                 .isEmpty();
+    }
+
+    private NamespaceRecord record(ManagedNamespace namespace) {
+        return state.namespaces().records().find(namespace.name()).orElseThrow();
     }
 }

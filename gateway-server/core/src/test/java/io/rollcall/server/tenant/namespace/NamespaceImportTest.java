@@ -1,14 +1,18 @@
-package io.rollcall.server.access.trust;
+package io.rollcall.server.tenant.namespace;
 
 import static io.rollcall.server.testing.Eventually.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.devcerts.DevCerts;
+import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.server.access.auth.NoopIdentityListener;
+import io.rollcall.server.access.trust.TestTrustPolicies;
+import io.rollcall.server.access.trust.TrustPolicies;
+import io.rollcall.server.access.trust.TrustPolicyLoader;
 import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
@@ -18,11 +22,15 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.reload.ReloadReports;
 import io.rollcall.server.base.reload.TestReloader;
 import io.rollcall.server.base.system.StartRefusedException;
+import io.rollcall.server.registry.BootstrapPolicy;
+import io.rollcall.server.store.RawRecord;
+import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.testing.BadFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,7 +54,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests which namespaces are served, both at startup and after a change to a namespace's trust bundle, CRL or JWKS
  * file. The fixture has the namespaces alpha and beta, and only alpha has a CRL.
  */
-class TrustPolicyReloadTest {
+class NamespaceImportTest {
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
     private static final NamespaceName ALPHA = new NamespaceName("alpha");
     private static final NamespaceName BETA = new NamespaceName("beta");
@@ -68,6 +76,8 @@ class TrustPolicyReloadTest {
     private final TrustPolicies policies = new TrustPolicies((holder, serial) -> false);
     private final List<String> policyEvents = new ArrayList<>();
     private final ScheduledExecutorService background = Executors.newSingleThreadScheduledExecutor();
+    private final TestNamespaces.Store store = new TestNamespaces.Store();
+    private TestNamespaces namespaces;
     private @Nullable TestReloader reloader;
 
     @BeforeAll
@@ -107,8 +117,19 @@ class TrustPolicyReloadTest {
         ReloadReports reports = new ReloadReports(alarms, reloadListener);
         TrustPolicyLoader loader =
                 new TrustPolicyLoader(policies, clock, alarms, new NoopIdentityListener(), background, background);
-        TrustPolicyReload reload = TrustPolicyReload.begin(source.read().identity(), loader, policies, reports, clock);
-        reloader = new TestReloader(source, reports, reload);
+        namespaces = new TestNamespaces(store, source.read(), loader, alarms, clock);
+        NamespaceImport imports = new NamespaceImport(source.read(), namespaces.editor, loader, reports);
+        namespaces.served.update();
+        imports.checkExpiry();
+        reloader = new TestReloader(source, reports, namespaces, imports);
+    }
+
+    private void restart() {
+        reloader.close();
+        policies.served().forEach(name -> TestTrustPolicies.remove(policies, name));
+        alarms.all().forEach(alarm -> alarms.clear(alarm.subject()));
+        drainPolicyEvents();
+        start();
     }
 
     private static void restoreFiles() throws IOException {
@@ -188,10 +209,7 @@ class TrustPolicyReloadTest {
             assertThat(alarm.problem()).contains("CA alpha", "is not signed by a CA in the trust bundle");
         });
 
-        reloader.close();
-        policies.remove(ALPHA);
-        alarms.clear(afterReload.get(0).subject());
-        start();
+        restart();
         assertThat(policies.served()).contains(ALPHA);
         assertThat(alarms.all()).isEqualTo(afterReload);
     }
@@ -337,11 +355,15 @@ class TrustPolicyReloadTest {
     }
 
     @Test
-    void sighup_reloadsAllNamespaces_evenIfUnchanged() {
+    void sighup_importsAllNamespaces_andActivatesThoseThatChanged() throws IOException {
         start();
         drainPolicyEvents();
+        Files.writeString(jwks, "{\"keys\":[]}");
         reloader.hangUp();
-        assertThat(drainPolicyEvents()).containsExactly("serve alpha", "serve beta");
+        assertThat(drainPolicyEvents()).containsExactly("serve alpha");
+        assertThat(reloadListener.events)
+                .filteredOn("TRUST_POLICY applied"::equals)
+                .hasSize(2);
     }
 
     @Test
@@ -390,7 +412,66 @@ class TrustPolicyReloadTest {
         start();
         assertThat(policies.served()).isEmpty();
         policies.onServed(name -> {}, name -> {});
-        reloader.check();
+        namespaces.served.update();
         assertThat(policies.served()).containsExactly(ALPHA, BETA);
+    }
+
+    @Test
+    void i3_anOlderCrlAtStartup_isRefused_andTheStoredOneIsServed() throws IOException {
+        DevNamespace alpha = DevCerts.in(dir, clock).namespace("alpha");
+        X509Certificate node = alpha.node(1).credential().certificate();
+        Files.writeString(crl, alpha.issuer().numberedRevocationList(7, node));
+        start();
+        Files.writeString(crl, alpha.issuer().numberedRevocationList(6));
+        restart();
+        assertThat(policies.find(ALPHA).material().revocations().firstRevoked(List.of(node)))
+                .isPresent();
+        assertThat(alarm(AlarmType.TRUST_POLICY).orElseThrow().remedy()).contains("is older (number 6");
+    }
+
+    @Test
+    void aNamespaceThatLeftTheFileDuringARestart_isNeverServed_notEvenInAGatewayCluster() throws IOException {
+        start();
+        Files.writeString(yaml, validContents.get(yaml).replaceAll("(?s)  beta:\n.*", ""));
+        restart();
+        assertThat(drainPolicyEvents()).containsExactly("serve alpha");
+
+        store.rows.row(Kind.NAMESPACE).replaceAll((key, json) -> new RawRecord("NAMESPACE", key, json)
+                .forGatewayCluster()
+                .json());
+        Files.writeString(yaml, validContents.get(yaml).replaceAll("(?s)\nnamespaces:.*", "\nnamespaces: {}"));
+        restart();
+        assertThat(policies.served()).containsExactly(ALPHA);
+    }
+
+    @Test
+    void i2_aRevocationByFile_worksOnAFullDisk_andIsStoredLater() throws IOException {
+        start();
+        store.isFull = true;
+        Files.writeString(jwks, " ".repeat(200_000) + "{\"keys\":[]}");
+        reloader.check();
+        assertThat(policies.usableKeyCount(ALPHA)).isZero();
+
+        store.isFull = false;
+        namespaces.state.prune();
+        Files.delete(jwks);
+        restart();
+        assertThat(policies.served()).contains(ALPHA);
+        assertThat(policies.usableKeyCount(ALPHA)).isZero();
+    }
+
+    @Test
+    void gatewayWideSettings_reachANamespace_unlessItsSectionHasItsOwn() throws IOException {
+        start();
+        String shared = "quota-nodes: 7\nbootstrap-policy: when-empty\n" + validContents.get(yaml);
+        Files.writeString(yaml, shared.replace("  beta:\n", "  beta:\n    quotas: {nodes: 9}\n"));
+        reloader.check();
+        assertThat(namespaces.quotas.of(ALPHA).registry().nodes()).isEqualTo(7);
+        assertThat(namespaces.quotas.bootstrapPolicy(ALPHA)).isEqualTo(BootstrapPolicy.WHEN_EMPTY);
+        assertThat(namespaces.quotas.of(BETA).registry().nodes()).isEqualTo(9);
+
+        Files.writeString(yaml, shared);
+        reloader.check();
+        assertThat(namespaces.quotas.of(BETA).registry().nodes()).isEqualTo(7);
     }
 }

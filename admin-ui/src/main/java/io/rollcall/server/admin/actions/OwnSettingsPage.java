@@ -1,0 +1,116 @@
+package io.rollcall.server.admin.actions;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.page.FormVersion;
+import io.rollcall.server.admin.page.PageUser;
+import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.config.Settings;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.tenant.state.NamespaceRecord;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Serves the form for a namespace's timeouts, bootstrap policy and quotas, which has one field for each setting. */
+public final class OwnSettingsPage {
+    private static final String PATH = "/namespaces/{name}/settings";
+
+    private final Pages pages;
+    private final AuditedActions actions;
+
+    /**
+     * @param values the text of each field, by its name
+     * @param refusal the error message for a refused submission, or empty
+     */
+    public record Model(
+            NamespaceRecord namespace,
+            Map<String, String> values,
+            Settings defaults,
+            RoleBindings access,
+            String csrf,
+            String refusal) {
+        public boolean isImported() {
+            return namespace.source() == NamespaceRecord.Source.FILE;
+        }
+
+        public boolean mayChange(Setting<?> setting) {
+            return !isImported()
+                    && access.allows(Role.ADMINISTRATOR, setting.isQuota() ? NamespaceName.GATEWAY : namespace.name());
+        }
+    }
+
+    public OwnSettingsPage(Pages pages, AuditedActions actions) {
+        this.pages = pages;
+        this.actions = actions;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.get(PATH, ctx -> show(ctx, ""));
+        routes.post(PATH, this::submit);
+    }
+
+    /** Identifies the settings that a form replaces. */
+    public static String version(NamespaceRecord namespace) {
+        return namespace.id() + "-"
+                + Integer.toHexString(namespace.settings().toString().hashCode());
+    }
+
+    private void submit(Context ctx) {
+        NamespaceRecord namespace = Viewer.of(ctx).record(ctx.pathParam("name"));
+        FormVersion.requireCurrent(ctx, version(namespace));
+        try {
+            OwnSettings changes = submitted(ctx, namespace.settings().values());
+            actions.perform(ctx, EnrollmentOperations.configureNamespace(namespace, changes, null), "");
+            ctx.redirect("/namespaces/" + namespace.name(), HttpStatus.SEE_OTHER);
+        } catch (IllegalArgumentException e) {
+            show(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), "Nothing was changed: " + e.getMessage() + ".");
+        } catch (ActionRefusedException e) {
+            show(ctx.status(HttpStatus.CONFLICT), String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns the fields that differ from the current values. An empty field selects the gateway-wide value. */
+    static OwnSettings submitted(Context ctx, Map<String, String> current) {
+        OwnSettings changes = OwnSettings.NONE;
+        for (Setting<?> setting : Setting.ofNamespaces()) {
+            String text = value(ctx, setting, current);
+            try {
+                if (!text.equals(current.getOrDefault(setting.name(), ""))) {
+                    changes = changes.with(setting, text.isEmpty() ? OwnSettings.DEFAULT : text);
+                }
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(setting + ": invalid value (" + e.getMessage() + ")", e);
+            }
+        }
+        return changes;
+    }
+
+    private static String value(Context ctx, Setting<?> setting, Map<String, String> current) {
+        return ctx.formParam(setting.field()) == null
+                ? current.getOrDefault(setting.name(), "")
+                : Parameters.formValue(ctx, setting.field());
+    }
+
+    private void show(Context ctx, String refusal) {
+        Viewer viewer = Viewer.of(ctx);
+        NamespaceRecord namespace = viewer.record(ctx.pathParam("name"));
+        Map<String, String> values = Setting.ofNamespaces().stream()
+                .collect(Collectors.toMap(
+                        Setting::field,
+                        setting -> value(ctx, setting, namespace.settings().values())));
+        String csrf = PageUser.of(ctx).orElseThrow().csrf();
+        Model model =
+                new Model(namespace, values, viewer.facade().enrollment().defaults(), viewer.access(), csrf, refusal);
+        pages.renderStatic(
+                ctx, "Settings of " + namespace.name(), "ns:" + namespace.name(), "namespace/settings.jte", model);
+    }
+}

@@ -1,0 +1,93 @@
+package io.rollcall.server.admin.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.BadRequestResponse;
+import io.javalin.http.Context;
+import io.javalin.http.ServiceUnavailableResponse;
+import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.page.Operation;
+import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.config.ConfigException;
+import io.rollcall.server.base.config.NamespaceDefinition;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.tenant.namespace.NamespaceEditor.Result;
+import io.rollcall.server.tenant.namespace.NamespaceEditor.Step;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Serves the route of {@code rollcall namespace apply}, which creates or updates a namespace with an external CA. */
+public final class ApplyApi {
+    private final AuditedActions actions;
+
+    record Reply(String name, String result, List<String> changes) {}
+
+    public ApplyApi(AuditedActions actions) {
+        this.actions = actions;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.put("/api/v1/namespaces/{name}", ctx -> {
+            try {
+                Result result = apply(ctx, ctx.pathParam("name"));
+                String update = result.changes().isEmpty() ? "unchanged" : "updated";
+                ctx.json(new Reply(ctx.pathParam("name"), result.isNew() ? "created" : update, result.changes()));
+            } catch (ConfigException e) {
+                throw new BadRequestResponse(String.valueOf(e.getMessage()).replace("\n", "; "));
+            } catch (IOException e) {
+                throw new ServiceUnavailableResponse(
+                        "Nothing was changed: the store cannot be read: " + e.getMessage());
+            }
+        });
+    }
+
+    private Result apply(Context ctx, String name) throws IOException, ActionRefusedException {
+        actions.requireGatewayAdministrator(ctx, "apply namespaces");
+        // A misspelled parameter must not turn a dry run into a change.
+        ctx.queryParamMap().forEach((key, values) -> {
+            if (!key.matches("dry_run|trust_only") || !String.join(",", values).matches("true|false")) {
+                throw new BadRequestResponse(
+                        key + ": invalid parameter (expected: dry_run or trust_only, as true or false)");
+            }
+        });
+        boolean isDryRun = "true".equals(ctx.queryParam("dry_run"));
+        boolean trustOnly = "true".equals(ctx.queryParam("trust_only"));
+        NamespaceDefinition definition = definition(name, JsonBody.of(ctx, "definition", "files"));
+        EnrollmentFacade namespaces = Viewer.of(ctx).facade().enrollment();
+        if (trustOnly && !namespaces.exists(name)) {
+            throw Viewer.noSuchNamespace();
+        }
+        // A request that changes nothing is not audited, and does not count toward the limit on actions.
+        Result planned = namespaces.applyNamespace(
+                Viewer.actor(ctx), definition, trustOnly, isDryRun ? Step.VALIDATE : Step.COMPARE);
+        if (isDryRun || planned.changes().isEmpty()) {
+            return planned;
+        }
+        String details = name + ": " + String.join(", ", planned.changes());
+        Operation<Result> operation = new Operation<>(
+                new UserAction(AuditedActions.APPLY, name, details),
+                Role.ADMINISTRATOR,
+                NamespaceName.GATEWAY,
+                (gateway, actor, reason) ->
+                        gateway.enrollment().applyNamespace(actor, definition, trustOnly, Step.STORE));
+        return actions.perform(ctx, operation, "");
+    }
+
+    private static NamespaceDefinition definition(String name, JsonBody body) {
+        JsonNode section = body.requiredTree("definition");
+        Map<String, byte[]> files = new HashMap<>();
+        for (Map.Entry<String, JsonNode> file : body.requiredTree("files").properties()) {
+            String content = file.getValue().asText();
+            files.put(file.getKey(), body.validated("files", () -> Base64.getDecoder()
+                    .decode(content)));
+        }
+        return NamespaceDefinition.parse(name, section, files);
+    }
+}

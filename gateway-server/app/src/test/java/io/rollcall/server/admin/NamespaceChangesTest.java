@@ -1,0 +1,164 @@
+package io.rollcall.server.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.testing.BadFile;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.security.GeneralSecurityException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests how the API and the console change a namespace's record. The file defines alpha, and the tests apply shop. */
+class NamespaceChangesTest extends GatewayConsoleTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String FORM = "/namespaces/shop/settings";
+
+    private final ObjectNode request = JSON.createObjectNode();
+    private final ObjectNode definition = request.putObject("definition")
+            .put("trust-bundle", "ca.pem")
+            .put("jwks", "../keys")
+            .put("issuer", "shop");
+    private final ObjectNode files = request.putObject("files");
+    private Browser client;
+    private String admin;
+
+    @Override
+    Map<String, String> options() throws IOException, GeneralSecurityException {
+        return TestEnrollment.options(directory);
+    }
+
+    @BeforeEach
+    void createRequest() throws IOException {
+        files.put("ca.pem", Files.readAllBytes(fixture.certs.dir().resolve("alpha/ca.pem")));
+        files.put("../keys", Files.readAllBytes(fixture.certs.dir().resolve("alpha/jwks.json")));
+        admin = fixture.createToken("job", "administrator");
+        client = fixture.newBrowser();
+    }
+
+    @Test
+    void apply_isIdempotent_keepsOmittedSettings_andAuditsOnlyChanges() {
+        definition.putObject("quotas").put("nodes", 5);
+        assertThat(put("shop?dry_run=true")).contains("'result':'created'");
+        assertThat(put("shop?dryrun=true")).startsWith("400").contains("dryrun: invalid parameter");
+        assertThat(put("shop?trust_only=true")).startsWith("404");
+        assertThat(put("shop")).contains("'result':'created'");
+        assertThat(put("shop")).isEqualTo("200 {'name':'shop','result':'unchanged','changes':[]}");
+
+        definition.putObject("quotas").put("watchers", 6);
+        setCrl(1, 0);
+        assertThat(put("shop?trust_only=true")).contains("'result':'updated','changes':['crl']");
+        assertThat(put("shop")).contains("'changes':['quotas.watchers']");
+        assertThat(send(admin, "GET", "shop", "")).contains("'quota_nodes':'5'", "'quota_watchers':'6'");
+        assertThat(fixture.audit.entries())
+                .filteredOn(entry -> entry.contains("apply-namespace"))
+                .hasSize(3)
+                .last()
+                .asString()
+                .endsWith("shop: quotas.watchers");
+    }
+
+    @Test
+    void i3_aRefusedApply_namesItsCause_andChangesNoRecord() throws IOException {
+        new TestEnrollment(fixture).create("issued");
+        String tenant = fixture.createToken("tenant", "administrator", "shop");
+        setCrl(7, 20_000);
+        assertThat(put("shop")).startsWith("200");
+        Map<String, String> before = fixture.records(Kind.NAMESPACE);
+
+        assertThat(send(tenant, "PUT", "shop", request.toString())).startsWith("413");
+        setCrl(6, 0);
+        assertThat(send(tenant, "PUT", "shop", request.toString())).startsWith("403");
+        assertThat(put("shop")).startsWith("409").contains("is older (number 6");
+        assertThat(put("shop?dry_run=true")).contains("is older (number 6");
+        assertThat(put("issued")).startsWith("409").contains("Rollcall holds its CA");
+        assertThat(put("alpha")).startsWith("409").contains("edit that file");
+        assertThat(send(admin, "PATCH", "alpha", "{'quota_nodes': '5'}")).contains("edit that file");
+        files.put("ca.pem", BadFile.expiredCaPem().getBytes(UTF_8));
+        assertThat(put("other")).startsWith("409").contains("ca.pem", "expired on");
+        files.put("ca.pem", "");
+        assertThat(put("shop")).startsWith("409").contains("trust bundle of shop: ca.pem");
+        definition.put(
+                "trust-bundle", fixture.certs.dir().resolve("alpha/ca.pem").toString());
+        assertThat(put("shop")).startsWith("400").contains("the request does not contain");
+        definition.put("isuer", "shop");
+        assertThat(put("shop")).startsWith("400").contains("isuer: unknown key");
+        assertThat(fixture.records(Kind.NAMESPACE)).isEqualTo(before);
+    }
+
+    @Test
+    void aTenantsAdministrator_changesTimeoutsAndPolicyWithinBounds_butNeitherQuotasNorTrust() throws IOException {
+        put("shop");
+        new TestEnrollment(fixture).create("issued");
+        String tenant = fixture.createToken("tenant", "administrator", "shop", "issued");
+        String operator = fixture.createToken("ops", "operator");
+        String change = "{'heartbeat_interval': '2s', 'node_timeout': '7s', 'bootstrap_policy': 'when-empty'}";
+        for (String name : List.of("shop", "issued")) {
+            assertThat(send(operator, "PATCH", name, change)).startsWith("403");
+            assertThat(send(tenant, "PATCH", name, change)).startsWith("200");
+            assertThat(send(tenant, "PATCH", name, "{'node_timeout': '6s'}")).contains("(expected: 7s to 1d)");
+            assertThat(send(tenant, "PATCH", name, "{'heartbeat_interval': '999ms'}"))
+                    .contains("(expected: 1s to 1h)");
+            assertThat(send(tenant, "PATCH", name, "{'quota_nodes': 'default'}"))
+                    .startsWith("403");
+            assertThat(send(tenant, "GET", name, ""))
+                    .contains("'heartbeat_interval':2.0,'node_timeout':7.0", "'bootstrap_policy':'when-empty','term'");
+        }
+        assertThat(send(tenant, "PATCH", "issued", "{'kubernetes': null}")).startsWith("403");
+        assertThat(send(tenant, "PATCH", "alpha", change)).startsWith("404");
+        assertThat(fixture.audit.entries())
+                .anyMatch(
+                        entry -> entry.contains(
+                                "shop: bootstrap-policy when-empty, heartbeat-interval 2s, node-timeout 7s (was bootstrap-policy once,"));
+    }
+
+    @Test
+    void theForm_changesWhatTheUserMayChange_andAnEmptyFieldSelectsTheDefault() throws IOException {
+        put("shop");
+        Browser tenant = fixture.signedIn("anna", "administrator", "shop");
+        fixture.submit(FORM, Map.of("quota_nodes", "500"));
+        assertThat(tenant.get("/namespaces/shop/quotas").body())
+                .contains(">500</strong>", "Only administrators of all namespaces")
+                .doesNotContain("Change…");
+        assertThat(tenant.get(FORM).body()).contains("value=\"500\" disabled", "value=\"once\" maxlength");
+        assertThat(submit(tenant, "quota_nodes", "501")).startsWith("403").contains("role in all namespaces");
+        assertThat(submit(tenant, "node_timeout", "soon"))
+                .startsWith("422")
+                .contains("value='soon'", "node-timeout: invalid");
+        assertThat(submit(tenant, "node_timeout", "1m")).startsWith("303");
+        fixture.submit(FORM, Map.of("quota_nodes", ""));
+        assertThat(send(admin, "GET", "shop", "")).contains("'node_timeout':60.0", "'quota_nodes':'10000'");
+        assertThat(tenant.get("/namespaces/beta/quotas").statusCode()).isEqualTo(404);
+        assertThat(tenant.get("/api/v1/namespaces/beta/quotas").statusCode()).isEqualTo(404);
+    }
+
+    private void setCrl(int number, int blankLines) {
+        definition.put("crl", "crl.pem");
+        String crl = fixture.certs.namespace("alpha").issuer().numberedRevocationList(number);
+        files.put("crl.pem", (crl + "\n".repeat(blankLines)).getBytes(UTF_8));
+    }
+
+    private String put(String path) {
+        return send(admin, "PUT", path, request.toString());
+    }
+
+    private String send(String token, String method, String path, String body) {
+        return text(client.sendJson(
+                method, "/api/v1/namespaces/" + path, body.replace('\'', '"'), "Authorization", "Bearer " + token));
+    }
+
+    private static String submit(Browser browser, String field, String value) {
+        return text(browser.post(FORM, Map.of("csrf", browser.csrf(), field, value)));
+    }
+
+    private static String text(HttpResponse<String> response) {
+        return response.statusCode() + " " + response.body().replace('"', '\'');
+    }
+}

@@ -1,0 +1,224 @@
+package io.rollcall.server.tenant.namespace;
+
+import com.google.common.collect.Sets;
+import io.rollcall.issuer.PemText;
+import io.rollcall.server.access.cert.TrustMaterial;
+import io.rollcall.server.access.limits.NamespaceQuotas;
+import io.rollcall.server.access.token.KeySetReader;
+import io.rollcall.server.access.token.KeySource;
+import io.rollcall.server.access.token.TokenVerifier;
+import io.rollcall.server.access.trust.TrustPolicy;
+import io.rollcall.server.access.trust.TrustPolicyLoader;
+import io.rollcall.server.base.alarm.Alarm;
+import io.rollcall.server.base.alarm.Alarm.AlarmType;
+import io.rollcall.server.base.alarm.Alarm.Subject;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.IdentityConfig;
+import io.rollcall.server.base.config.KeySetConfig;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.reload.WatchedFiles.AlarmText;
+import io.rollcall.server.tenant.state.Authority;
+import io.rollcall.server.tenant.state.EnrollmentState;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.NamespaceRecord;
+import io.rollcall.server.tenant.state.NamespaceSettings;
+import io.rollcall.server.tenant.state.Namespaces;
+import io.rollcall.server.tenant.state.SigningKeys;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves the namespaces: keeps their trust policies and settings in step with the stored records. A trust
+ * policy needs only public keys, so a gateway without the master key still serves the nodes that other gateways have
+ * enrolled. Thread-safe.
+ */
+public final class ServedNamespaces {
+    private static final Logger log = LoggerFactory.getLogger(ServedNamespaces.class);
+
+    private final EnrollmentState state;
+    private final Namespaces records;
+    private final TrustPolicyLoader loader;
+    private final NamespaceQuotas quotas;
+    private final Supplier<GatewayConfig> config;
+    private final Alarms alarms;
+    private final Clock clock;
+    private final Map<String, Applied> applied = new ConcurrentHashMap<>();
+    private final Set<String> failing = new HashSet<>();
+    private boolean isKeyCheckDue;
+    private volatile Predicate<NamespaceName> isDeferred = name -> false;
+
+    /**
+     * Everything from which a namespace's policy and quotas were built. Time changes the list of trusted CAs, and a
+     * changed configuration file may have other default quotas.
+     */
+    private record Applied(NamespaceRecord namespace, List<Authority> trusted, GatewayConfig config) {
+        boolean hasSameExternalTrust(@Nullable Applied other) {
+            return other != null
+                    && Objects.equals(namespace.external(), other.namespace.external())
+                    && config.identity().hasSameTrustSettings(other.config.identity());
+        }
+    }
+
+    public ServedNamespaces(
+            EnrollmentState state,
+            TrustPolicyLoader loader,
+            NamespaceQuotas quotas,
+            Supplier<GatewayConfig> config,
+            Alarms alarms,
+            Clock clock) {
+        this.state = state;
+        this.records = state.namespaces().records();
+        this.loader = loader;
+        this.quotas = quotas;
+        this.config = config;
+        this.alarms = alarms;
+        this.clock = clock;
+    }
+
+    public boolean isServed(ManagedNamespace namespace) {
+        Applied current = applied.get(namespace.name());
+        return current != null && current.namespace().id().equals(namespace.id());
+    }
+
+    /** Postpones serving a new namespace for as long as the condition, which must not block, holds. */
+    public void deferNewWhile(Predicate<NamespaceName> condition) {
+        isDeferred = condition;
+    }
+
+    /** Applies all changes since the last call. May block while it parses a large CRL or reads its chunks. */
+    public synchronized void update() {
+        Set<String> names = new TreeSet<>(Sets.union(applied.keySet(), failing));
+        records.all().forEach(record -> names.add(record.name()));
+        names.forEach(name -> update(new NamespaceName(name)));
+        if (isKeyCheckDue) {
+            isKeyCheckDue = false;
+            checkMasterKey(config.get());
+        }
+    }
+
+    /** Applies one record. A record that cannot be used raises an alarm, and does not affect other namespaces. */
+    synchronized void update(NamespaceName name) {
+        NamespaceRecord record =
+                records.find(name.value()).filter(NamespaceRecord::isServed).orElse(null);
+        Applied before = applied.get(name.value());
+        if (before != null
+                && (record == null || !record.id().equals(before.namespace().id()))) {
+            applied.remove(name.value());
+            loader.drop(name);
+            isKeyCheckDue = true;
+            log.atInfo().addKeyValue("namespace", name).log("{} is no longer served", name);
+        }
+        try {
+            if (record != null && (applied.containsKey(name.value()) || !isDeferred.test(name))) {
+                apply(name, record);
+            }
+            if (failing.remove(name.value())) {
+                alarms.clear(Subject.of(AlarmType.TRUST_POLICY, name));
+            }
+        } catch (IOException | RuntimeException e) {
+            reportFailure(name, e);
+        }
+    }
+
+    private void apply(NamespaceName name, NamespaceRecord record) throws IOException {
+        ManagedNamespace issued = record.issued();
+        Applied before = applied.get(name.value());
+        Applied wanted =
+                new Applied(record, issued == null ? List.of() : issued.trusted(clock.instant()), config.get());
+        if (wanted.equals(before)) {
+            return;
+        }
+        quotas.replace(Map.of(name, record.settings().over(wanted.config().namespaceDefaults())));
+        if (issued != null) {
+            loader.policies().put(policy(name, issued, wanted));
+        } else if (!wanted.hasSameExternalTrust(before)) {
+            loader.apply(wanted.config().identity(), records.load(name, Objects.requireNonNull(record.external())));
+            log.atInfo().addKeyValue("namespace", name).log("{}: loaded the trust bundle, CRL and signing keys", name);
+        }
+        applied.put(name.value(), wanted);
+        isKeyCheckDue = true;
+    }
+
+    private void reportFailure(NamespaceName name, Exception failure) {
+        Subject subject = Subject.of(AlarmType.TRUST_POLICY, name);
+        if (failing.add(name.value())) {
+            log.atError().addKeyValue("namespace", name).setCause(failure).log("Cannot use the record of {}", name);
+        }
+        if (state.namespaces().find(name.value()).isPresent()) {
+            state.damaged().report(name, "its CAs cannot be parsed");
+        } else if (alarms.all().stream().map(Alarm::subject).noneMatch(subject::equals)) {
+            // An alarm of the import is kept, because it names the file.
+            AlarmText text = NamespaceImport.alarmText(loader.policies().serves(name));
+            alarms.raise(subject, text.problem(), text.consequence(), String.valueOf(failure.getMessage()));
+        }
+    }
+
+    private TrustPolicy policy(NamespaceName name, ManagedNamespace issued, Applied wanted) {
+        IdentityConfig identity = wanted.config().identity();
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (Authority authority : wanted.trusted()) {
+            try {
+                certificates.add(PemText.certificate(authority.certificate()));
+            } catch (GeneralSecurityException e) {
+                throw new IllegalArgumentException("the stored CA of " + name + " cannot be parsed", e);
+            }
+        }
+        String jwks = wanted.trusted().stream()
+                .map(Authority::tokenKey)
+                .collect(Collectors.joining(",", "{\"keys\":[", "]}"));
+        KeySource.Keys keys = KeySource.Keys.ofFile(
+                new KeySetReader(KeySetConfig.DEFAULT_RSA_ALGORITHM).parse("signing keys of " + name, jwks));
+        TokenVerifier tokens = new TokenVerifier(
+                Optional.of(SigningKeys.issuer(identity, name.value())),
+                true,
+                identity.audience(),
+                NamespaceSettings.MAX_CREDENTIAL_LIFETIME,
+                () -> keys);
+        return new TrustPolicy(
+                name,
+                identity.trustDomain(),
+                TrustMaterial.ofManaged(name, certificates),
+                tokens,
+                issued.settings().certificateOnlyDiscovery(),
+                Optional.of(state.identities().keysOf(issued.ref())),
+                0);
+    }
+
+    private void checkMasterKey(GatewayConfig current) {
+        List<String> affected = state.namespaces().all().stream()
+                .filter(namespace -> !state.namespaces().canIssue(namespace))
+                .map(ManagedNamespace::name)
+                .sorted()
+                .toList();
+        String names = affected.stream().limit(5).collect(Collectors.joining(", "))
+                + (affected.size() > 5 ? " and others" : "");
+        alarms.raiseIf(
+                !affected.isEmpty(),
+                AlarmType.MASTER_KEY,
+                current.get(Setting.MASTER_KEY).isPresent()
+                        ? "the master key does not decrypt the CAs of these managed namespaces: " + names
+                        : "master-key is not set, but these managed namespaces exist: " + names,
+                "their nodes cannot enroll or renew their credentials at this gateway",
+                "restart the gateway with the master key that created them; if that key is lost, install a new one and"
+                        + " run 'rollcall namespace rotate-ca NAME --immediately' for each namespace");
+    }
+}

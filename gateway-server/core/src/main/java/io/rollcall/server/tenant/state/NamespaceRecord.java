@@ -1,0 +1,81 @@
+package io.rollcall.server.tenant.state;
+
+import com.google.common.collect.Sets;
+import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.Setting;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that defines a namespace. This record is stored as JSON, so renaming a component changes the stored format.
+ *
+ * @param id a random value that distinguishes this namespace from deleted ones of the same name
+ * @param issued the trust of a namespace whose credentials the gateway issues, or null
+ * @param external the trust of a namespace with its own CA and token issuer, or null
+ */
+public record NamespaceRecord(
+        String name,
+        String id,
+        Source source,
+        OwnSettings settings,
+        @Nullable ManagedNamespace issued,
+        @Nullable StoredTrust external) {
+    /** Determines who may change the record. */
+    public enum Source {
+        API,
+        /** The configuration file of a single gateway. */
+        FILE,
+        /** The namespace has left the configuration file. It is not served, and keeps its data and its last CRL. */
+        RETIRED
+    }
+
+    public NamespaceRecord {
+        Stream.of(name, id, source, settings).forEach(Objects::requireNonNull);
+        if ((issued == null) == (external == null)) {
+            throw new IllegalArgumentException("a namespace needs either issued or external trust");
+        }
+    }
+
+    public boolean isServed() {
+        return source != Source.RETIRED;
+    }
+
+    public NamespaceRecord with(OwnSettings changed) {
+        return new NamespaceRecord(name, id, source, changed, issued, external);
+    }
+
+    public NamespaceRecord with(ManagedNamespace changed) {
+        return new NamespaceRecord(name, id, source, settings, changed, external);
+    }
+
+    public NamespaceRecord retired() {
+        return new NamespaceRecord(name, id, Source.RETIRED, settings, issued, external);
+    }
+
+    /** Returns the sorted keys of the namespace's section that differ from the previous record, or all if it is null. */
+    public List<String> changesSince(@Nullable NamespaceRecord previous) {
+        Map<String, Object> before = previous == null ? Map.of() : previous.section();
+        return Sets.symmetricDifference(before.entrySet(), section().entrySet()).stream()
+                .map(Map.Entry::getKey)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private Map<String, Object> section() {
+        Map<String, Object> section = new HashMap<>();
+        if (external != null) {
+            section.putAll(external.options());
+            section.putAll(external.files());
+        }
+        Setting.ofNamespaces().stream()
+                .filter(settings::has)
+                .forEach(setting ->
+                        section.put(setting.sectionKey(), settings.values().get(setting.name())));
+        return section;
+    }
+}

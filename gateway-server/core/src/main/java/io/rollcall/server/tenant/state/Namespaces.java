@@ -1,0 +1,156 @@
+package io.rollcall.server.tenant.state;
+
+import io.rollcall.server.base.config.ExternalTrust;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.system.InputFile;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.records.StoredRecords;
+import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.state.NamespaceRecord.Source;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the record of each namespace, and the chunks of its {@link StoredTrust}. Chunks are written first, and take
+ * effect only through the record. A record's write requires that its chunks exist, and a chunk's removal requires that
+ * the record is unchanged, so no record can name a missing chunk. Thread-safe.
+ */
+public final class Namespaces {
+    static final int MAX_NAMESPACES = 1_000;
+
+    /** An unused chunk is kept for this long after it was written, because its record may be about to follow. */
+    private static final Duration UPLOAD_TIME = Duration.ofMinutes(1);
+
+    private final StoredRecords<NamespaceRecord> records;
+    private final StoredRecords<Chunk> chunks;
+    private final Clock clock;
+
+    record Chunk(String namespace, String content, Instant storedAt) {}
+
+    public Namespaces(RecordStore store, StoredRecords.Listener<NamespaceRecord> listener, Clock clock)
+            throws IOException {
+        this.records = new StoredRecords<>(store, Kind.NAMESPACE, NamespaceRecord.class, listener);
+        this.chunks = new StoredRecords<>(store, Kind.TRUST_CHUNK, Chunk.class);
+        this.clock = clock;
+    }
+
+    public Optional<NamespaceRecord> find(String name) {
+        return records.get(name);
+    }
+
+    /** Like {@link #find}, but reads the store, so it includes a change that another gateway has just made. */
+    public Optional<NamespaceRecord> findLatest(String name) throws IOException {
+        records.refresh(name);
+        return find(name);
+    }
+
+    /** Returns all records, in no particular order. */
+    public Collection<NamespaceRecord> all() {
+        return records.all();
+    }
+
+    /** Returns the number of namespaces that were created through the API. */
+    public int countCreated() {
+        return records.matching(record -> record.source() == Source.API).size();
+    }
+
+    /** Gateways that create namespaces concurrently can exceed the limit slightly. */
+    public void requireRoom() throws ChangeRefusedException {
+        if (countCreated() >= MAX_NAMESPACES) {
+            throw new ChangeRefusedException("there are already " + MAX_NAMESPACES + " namespaces, which is the limit");
+        }
+    }
+
+    /**
+     * Creates or replaces a record; see {@link StoredRecords#replace}.
+     *
+     * @param contents the chunks that {@link StoredTrust#of} has produced, or none if the trust is unchanged
+     */
+    public void put(
+            @Nullable NamespaceRecord previous, NamespaceRecord next, Map<String, String> contents, List<Change> others)
+            throws IOException {
+        List<Change> conditions = new ArrayList<>(others);
+        for (Map.Entry<String, String> content : contents.entrySet()) {
+            String key = content.getKey();
+            chunks.refresh(key);
+            if (chunks.get(key).isEmpty()) {
+                write(
+                        next.source(),
+                        chunks,
+                        key,
+                        null,
+                        new Chunk(next.name(), content.getValue(), clock.instant()),
+                        others);
+            }
+            // A chunk that an import could only cache is stored by this change. Otherwise, it is just a condition.
+            Chunk chunk = chunks.get(key).orElseThrow(WriteConflictException::new);
+            conditions.add(chunks.change(key, chunk, chunk));
+        }
+        write(next.source(), records, next.name(), previous, next, conditions);
+    }
+
+    /** A revocation by file must work on a full disk. {@link #maintain} stores it later, or a restart imports it again. */
+    private static <T> void write(
+            Source source, StoredRecords<T> target, String key, @Nullable T previous, T next, List<Change> conditions)
+            throws IOException {
+        if (source == Source.API) {
+            target.replace(key, previous, next, conditions);
+        } else if (!target.replaceBestEffort(key, previous, next, conditions)) {
+            throw new WriteConflictException();
+        }
+    }
+
+    /** Deletes a record, and thus any private keys, in one transaction with the other changes. */
+    public void remove(NamespaceRecord namespace, List<Change> others) throws IOException {
+        records.replace(namespace.name(), namespace, null, others);
+    }
+
+    /**
+     * Assembles the files. Reads the store only if the watch on the chunks is behind that on the records.
+     *
+     * @throws WriteConflictException if a chunk is gone, which means that the record has been replaced
+     */
+    public ExternalTrust load(NamespaceName name, StoredTrust stored) throws IOException {
+        Map<String, InputFile> files = new HashMap<>();
+        for (Map.Entry<String, StoredTrust.Content> file : stored.files().entrySet()) {
+            StringBuilder text = new StringBuilder(file.getValue().start());
+            for (String key : file.getValue().chunks()) {
+                if (chunks.get(key).isEmpty()) {
+                    chunks.refresh(key);
+                }
+                text.append(
+                        chunks.get(key).orElseThrow(WriteConflictException::new).content());
+            }
+            byte[] content = Base64.getDecoder().decode(text.toString());
+            files.put(file.getKey(), new InputFile("the stored " + file.getKey(), () -> content));
+        }
+        return new ExternalTrust(name, stored.options(), files);
+    }
+
+    /** Stores the imports that found the store unwritable, and deletes the chunks that no record uses. */
+    void maintain() throws IOException {
+        chunks.flush();
+        records.flush();
+        Instant limit = clock.instant().minus(UPLOAD_TIME);
+        for (Map.Entry<String, Chunk> old :
+                chunks.matching(chunk -> chunk.storedAt().isBefore(limit)).entrySet()) {
+            String name = old.getValue().namespace();
+            NamespaceRecord owner = find(name).orElse(null);
+            if (owner == null || owner.external() == null || !owner.external().uses(old.getKey())) {
+                chunks.replace(old.getKey(), old.getValue(), null, List.of(records.change(name, owner, owner)));
+            }
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.rollcall.server.tenant.state;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.google.common.base.Splitter;
+import com.google.common.hash.Hashing;
+import io.rollcall.server.base.config.ExternalTrust;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+
+/**
+ * The stored form of {@link ExternalTrust}. A CRL may have 4 MiB, but an etcd request only 1.5 MiB. The record therefore
+ * holds only the start of each file, which is usually all of it, and names the chunks that hold the rest.
+ */
+public record StoredTrust(Map<String, String> options, Map<String, Content> files) {
+    private static final int PART_LENGTH = 128 << 10;
+
+    /** A PEM file may hold a CA's key beside its certificate. That key must not reach the store or a backup. */
+    private static final Pattern PRIVATE_KEY =
+            Pattern.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]*-----END [A-Z ]*PRIVATE KEY-----");
+
+    /**
+     * @param start the first part of the file's base64 encoding
+     * @param chunks the keys of the other parts, which are derived from their content
+     */
+    public record Content(String start, List<String> chunks) {}
+
+    /** @param chunks receives the key and the content of each chunk */
+    public static StoredTrust of(ExternalTrust trust, BiConsumer<String, String> chunks) {
+        Map<String, Content> files = new TreeMap<>();
+        trust.files().forEach((key, file) -> {
+            String text = new String(file.read(key, Integer.MAX_VALUE), ISO_8859_1);
+            byte[] content = PRIVATE_KEY.matcher(text).replaceAll("").getBytes(ISO_8859_1);
+            List<String> parts = Splitter.fixedLength(PART_LENGTH)
+                    .splitToList(Base64.getEncoder().encodeToString(content));
+            List<String> keys = new ArrayList<>();
+            for (String part : parts.subList(1, parts.size())) {
+                String chunk = trust.name() + "/" + Hashing.sha256().hashString(part, ISO_8859_1);
+                chunks.accept(chunk, part);
+                keys.add(chunk);
+            }
+            files.put(key, new Content(parts.get(0), keys));
+        });
+        return new StoredTrust(trust.options(), files);
+    }
+
+    boolean uses(String chunk) {
+        return files.values().stream().anyMatch(file -> file.chunks().contains(chunk));
+    }
+}

@@ -1,0 +1,216 @@
+package io.rollcall.server.tenant.namespace;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.rollcall.devcerts.DevCerts;
+import io.rollcall.devcerts.NodeRange;
+import io.rollcall.devcerts.testing.TestClock;
+import io.rollcall.issuer.CertificateAuthority;
+import io.rollcall.server.access.auth.NoopIdentityListener;
+import io.rollcall.server.access.trust.TrustPolicies;
+import io.rollcall.server.access.trust.TrustPolicyLoader;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.ConfigReader;
+import io.rollcall.server.base.config.ExternalTrust;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.NamespaceDefinition;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.tenant.state.Administrator;
+import io.rollcall.server.tenant.state.ChangeRefusedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests gateways that share a store, and that see each other's changes only when they read it. */
+class NamespaceEditorTest {
+    private static final NamespaceName ALPHA = new NamespaceName("alpha");
+
+    @TempDir
+    private Path dir;
+
+    private final TestClock clock = new TestClock(Instant.parse("2030-01-01T00:00:00Z"));
+    private final Alarms alarms = new Alarms(clock, namespace -> {});
+    private final TestNamespaces.Store store = new TestNamespaces.Store();
+    private final ScheduledExecutorService background = Executors.newSingleThreadScheduledExecutor();
+    private final ObjectNode section = new ObjectMapper()
+            .createObjectNode()
+            .put("trust-bundle", "ca")
+            .put("jwks", "keys")
+            .put("crl", "crl")
+            .put("issuer", "alpha");
+    private GatewayConfig config;
+    private CertificateAuthority ca;
+    private X509Certificate node;
+    private String bundle;
+    private byte[] keys;
+
+    /** The policies of the gateway that was started last. */
+    private TrustPolicies policies;
+
+    @BeforeEach
+    void createCa() throws IOException {
+        DevCerts certs = DevCerts.in(dir, clock);
+        certs.issue(NodeRange.of("alpha", 1, 1));
+        config = ConfigReader.read(certs.configuration(), Map.of());
+        ca = certs.namespace("alpha").issuer();
+        node = certs.namespace("alpha").node(1).credential().certificate();
+        bundle = ca.credential().certificatePem();
+        keys = Files.readAllBytes(dir.resolve("alpha/jwks.json"));
+    }
+
+    @AfterEach
+    void stop() {
+        background.shutdownNow();
+    }
+
+    private TestNamespaces start() {
+        policies = new TrustPolicies((holder, serial) -> false);
+        TrustPolicyLoader loader =
+                new TrustPolicyLoader(policies, clock, alarms, new NoopIdentityListener(), background, background);
+        TestNamespaces gateway = new TestNamespaces(store, config, loader, alarms, clock);
+        gateway.served.update();
+        return gateway;
+    }
+
+    private NamespaceDefinition definition(String crl) {
+        return NamespaceDefinition.parse(
+                "alpha", section, Map.of("ca", bundle.getBytes(UTF_8), "keys", keys, "crl", crl.getBytes(UTF_8)));
+    }
+
+    private void apply(TestNamespaces gateway, String crl) {
+        try {
+            gateway.editor.apply(
+                    new Administrator("ana", List.of()),
+                    definition(crl),
+                    false,
+                    NamespaceEditor.Step.STORE,
+                    name -> List.of());
+        } catch (IOException | ChangeRefusedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Returns a file that revokes the node, and that needs several chunks because of the text before the CRL. */
+    private String largeCrl(int number) {
+        return ("version " + number + "\n").repeat(30_000) + ca.numberedRevocationList(number, node);
+    }
+
+    private void assertRevoked() {
+        assertThat(policies.find(ALPHA).material().revocations().firstRevoked(List.of(node)))
+                .isPresent();
+    }
+
+    @Test
+    void i3_aCrlThatLosesTheRaceWithANewerOne_isRefused() {
+        TestNamespaces slow = start();
+        apply(slow, ca.numberedRevocationList(1));
+        store.race = () -> apply(start(), largeCrl(3));
+        assertThatThrownBy(() -> apply(slow, ca.numberedRevocationList(2))).hasMessageContaining("is older (number 2");
+        start();
+        assertRevoked();
+    }
+
+    @Test
+    void chunks_areDeletedOnceNoRecordUsesThem_butNotByAGatewayWithAnOutdatedRecord() throws IOException {
+        TestNamespaces gateway = start();
+        AtomicReference<TestNamespaces> outdated = new AtomicReference<>();
+        store.race = () -> outdated.set(start());
+        apply(gateway, largeCrl(1));
+        Set<String> first = Set.copyOf(store.rows.row(Kind.TRUST_CHUNK).keySet());
+        clock.advance(Duration.ofMinutes(2));
+        outdated.get().state.prune();
+        gateway.state.prune();
+        assertThat(store.rows.row(Kind.TRUST_CHUNK).keySet()).isNotEmpty().isEqualTo(first);
+
+        apply(gateway, largeCrl(2));
+        gateway.state.prune();
+        assertThat(store.rows.row(Kind.TRUST_CHUNK).keySet()).isNotEmpty().doesNotContainAnyElementsOf(first);
+
+        gateway.records.remove(gateway.records.find("alpha").orElseThrow(), List.of());
+        clock.advance(Duration.ofMinutes(2));
+        gateway.state.prune();
+        assertThat(store.rows.columnKeySet()).isEmpty();
+    }
+
+    @Test
+    void aSlowUploadWhoseChunksWereDeleted_writesThemAgain() {
+        store.race = () -> {
+            clock.advance(Duration.ofMinutes(2));
+            start().state.prune();
+            assertThat(store.rows.columnKeySet()).isEmpty();
+        };
+        apply(start(), largeCrl(1));
+        start();
+        assertRevoked();
+    }
+
+    @Test
+    void storedTrust_isServedWhateverTheClockShows() {
+        apply(start(), ca.revocationList(node));
+        for (int days : List.of(-1, 100_000)) {
+            clock.advance(Duration.ofDays(days));
+            start();
+            assertRevoked();
+        }
+    }
+
+    @Test
+    void aStoredDevelopmentCa_withoutDevMode_raisesAnAlarm_insteadOfStoppingTheStart() {
+        apply(start(), ca.revocationList());
+        GatewayConfig dev = config;
+        config = new GatewayConfig(dev.settings().with(Setting.DEV, false), List.of(), Map.of());
+        TestNamespaces gateway = start();
+        assertThat(policies.served()).isEmpty();
+        assertThat(alarms.all()).singleElement().asString().contains("is a development CA");
+        gateway.configure(dev);
+        assertThat(policies.served()).containsExactly(ALPHA);
+        assertThat(alarms.all()).isEmpty();
+    }
+
+    @Test
+    void i2_anUnreachableKeySetUrl_isRefused_butDoesNotDelayTheCrlIfAnotherGatewayStoredIt() throws IOException {
+        TestNamespaces other = start();
+        TestNamespaces gateway = start();
+        apply(gateway, ca.revocationList());
+        section.put("jwks", "https://localhost:1/keys");
+        assertThatThrownBy(() -> apply(gateway, ca.revocationList(node))).hasMessageContaining("could not be fetched");
+
+        apply(other, ca.revocationList(node)); // This gateway does not try the URL, because it serves nothing yet.
+        gateway.records.findLatest("alpha");
+        gateway.served.update();
+        assertRevoked();
+        assertThat(policies.usableKeyCount(ALPHA)).isEqualTo(1);
+    }
+
+    @Test
+    void aPrivateKeyInTheBundle_isNotStored() throws IOException {
+        bundle += Files.readString(dir.resolve("alpha/node-1/key.pem"));
+        TestNamespaces gateway = start();
+        apply(gateway, ca.revocationList());
+        ExternalTrust stored = gateway.records.load(
+                ALPHA, gateway.records.find("alpha").orElseThrow().external());
+        assertThat(stored.trustBundle().read("", 10_000))
+                .asString()
+                .contains("CERTIFICATE")
+                .doesNotContain("PRIVATE");
+    }
+}

@@ -1,0 +1,114 @@
+package io.rollcall.server.tenant.namespace;
+
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
+import io.rollcall.server.access.limits.NamespaceQuotas;
+import io.rollcall.server.access.trust.TrustPolicyLoader;
+import io.rollcall.server.base.alarm.Alarms;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.NamespaceConfig;
+import io.rollcall.server.base.config.NamespaceDefinition;
+import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.reload.Reloadable;
+import io.rollcall.server.store.DamagedRecords;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.tenant.state.EnrollmentState;
+import io.rollcall.server.tenant.state.Identities;
+import io.rollcall.server.tenant.state.JoinTokens;
+import io.rollcall.server.tenant.state.ManagedNamespaces;
+import io.rollcall.server.tenant.state.Namespaces;
+import io.rollcall.server.tenant.state.RenewalLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The parts of one gateway that store and serve namespaces. */
+public final class TestNamespaces implements Reloadable {
+    final Namespaces records;
+    final EnrollmentState state;
+    final ServedNamespaces served;
+    final NamespaceEditor editor;
+    final NamespaceQuotas quotas = new NamespaceQuotas(Map.of());
+    private GatewayConfig config;
+
+    public TestNamespaces(
+            RecordStore store, GatewayConfig initial, TrustPolicyLoader loader, Alarms alarms, Clock clock) {
+        config = initial;
+        SecureRandom random = new SecureRandom();
+        try {
+            records = new Namespaces(store, (record, before, after) -> {}, clock);
+            JoinTokens tokens = new JoinTokens(store, name -> {}, random, clock);
+            Identities identities = new Identities(store, tokens, name -> {}, name -> {}, clock);
+            ManagedNamespaces managed = new ManagedNamespaces(records, Optional.empty(), () -> "", random, clock);
+            state = new EnrollmentState(
+                    managed, tokens, identities, new RenewalLog(identities), new DamagedRecords(store));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        served = new ServedNamespaces(state, loader, quotas, () -> config, alarms, clock);
+        editor = new NamespaceEditor(records, served, loader, () -> config, random, clock);
+    }
+
+    public void importFiles(NamespaceConfig namespace) {
+        try {
+            editor.importSection(new NamespaceDefinition(namespace.trustOnDisk(), OwnSettings.NONE));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void configure(GatewayConfig changed) {
+        config = changed;
+        served.update();
+    }
+
+    /** Has etcd's limit on the size of a request, and notifies no listener. */
+    public static final class Store implements RecordStore {
+        final Table<Kind, String, String> rows = HashBasedTable.create();
+        boolean isFull;
+
+        /** Runs once, before the next write of a namespace's record. */
+        Runnable race = () -> {};
+
+        @Override
+        public Map<String, String> all(Kind kind, Listener listener) {
+            return Map.copyOf(rows.row(kind));
+        }
+
+        @Override
+        public @Nullable String get(Kind kind, String key) {
+            return rows.get(kind, key);
+        }
+
+        @Override
+        public boolean commit(List<Change> changes) throws IOException {
+            List<Change> writes = changes.stream().filter(Change::isWrite).toList();
+            if (writes.stream().anyMatch(change -> change.kind() == Kind.NAMESPACE)) {
+                Runnable once = race;
+                race = () -> {};
+                once.run();
+            }
+            if (!changes.stream()
+                    .allMatch(change -> Objects.equals(change.expected(), get(change.kind(), change.key())))) {
+                return false;
+            }
+            if (isFull
+                    || writes.stream()
+                                    .mapToInt(change ->
+                                            String.valueOf(change.replacement()).length())
+                                    .sum()
+                            > 1_500_000) {
+                throw new IOException("no space");
+            }
+            writes.forEach(change -> rows.row(change.kind()).compute(change.key(), (key, old) -> change.replacement()));
+            return true;
+        }
+    }
+}
