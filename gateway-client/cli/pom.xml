@@ -82,6 +82,10 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
+    </dependency>
     <!-- Discard the client library's log, because the command-line client prints its own messages. -->
     <dependency>
       <groupId>org.slf4j</groupId>

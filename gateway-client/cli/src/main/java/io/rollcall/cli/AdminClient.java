@@ -84,6 +84,10 @@ final class AdminClient {
         }
     }
 
+    boolean uses(AdminFile credentials) {
+        return file.equals(credentials);
+    }
+
     /** @param path the path below {@code /api/v1} */
     JsonNode get(String path) {
         return call(request(path).GET().build());

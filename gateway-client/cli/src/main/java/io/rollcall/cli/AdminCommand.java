@@ -25,19 +25,29 @@ abstract class AdminCommand implements Callable<Integer> {
     @Mixin
     Output output = new Output();
 
+    private @Nullable AdminClient client;
+
     abstract void run(AdminClient api);
 
     @Override
-    public final Integer call() {
+    public Integer call() throws Exception {
+        run(client());
+        return ExitCode.OK;
+    }
+
+    /** Reads the credentials on each call, because they may be replaced while a command runs. */
+    final AdminClient client() {
         boolean isNamed = admin != null && !admin.toString().isEmpty();
         AdminFile file = AdminFile.readFirst(isNamed ? List.of(admin) : AdminFile.defaultPaths(System.getenv()));
-        run(new AdminClient(file, failures -> {
-            if (failures == ATTEMPTS_BEFORE_NOTICE) {
-                output.note("Waiting for the gateway at " + file.url() + " to start...");
-            }
-            Thread.sleep(AdminClient.RETRY_DELAY.toMillis());
-        }));
-        return ExitCode.OK;
+        if (client == null || !client.uses(file)) {
+            client = new AdminClient(file, failures -> {
+                if (failures == ATTEMPTS_BEFORE_NOTICE) {
+                    output.note("Waiting for the gateway at " + file.url() + " to start...");
+                }
+                Thread.sleep(AdminClient.RETRY_DELAY.toMillis());
+            });
+        }
+        return client;
     }
 
     /** Returns the text that a suggested command needs in order to use the same credentials. */

@@ -14,9 +14,10 @@ import picocli.CommandLine.Option;
         name = "namespace",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
-        description = "Manages namespaces, whose credentials the gateway issues.",
+        description = "Manages namespaces.",
         subcommands = {
             NamespaceCommand.Create.class,
+            ApplyCommand.class,
             NamespaceCommand.ListAll.class,
             NamespaceCommand.Show.class,
             NamespaceCommand.Configure.class,

@@ -21,7 +21,7 @@ abstract class NamespacedCommand extends AdminCommand {
     }
 
     /** Refuses text that would change the meaning of the path. No valid name needs escaping. */
-    private static String segment(String text) {
+    static String segment(String text) {
         if (!text.matches("[\\w-][\\w.-]*")) {
             throw new IllegalArgumentException("'" + text + "' is not a valid name or id");
         }

@@ -77,6 +77,11 @@ final class Output {
         }
     }
 
+    /** Prints an error after which the command continues. */
+    void error(String message, int exitCode) {
+        new ErrorHandler(isJson ? "--json" : "").fail(command.commandLine(), message, exitCode);
+    }
+
     /** Prints a warning to standard error unless the age of the gateway's state is zero. */
     void warnIfStale(Duration age) {
         if (age.isZero()) {

@@ -1,0 +1,83 @@
+package io.rollcall.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.rollcall.process.StopSignal;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Implements {@code rollcall namespace apply}. */
+@Command(
+        name = "apply",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Creates or updates namespaces that have their own CA and token issuer.",
+            "Omitted settings keep their values, and no namespace is deleted. If a namespace is refused, the others are still applied, and the command fails."
+        },
+        footerHeading = Main.EXAMPLES,
+        footer = "  rollcall namespace apply -f namespaces.yaml --dry-run")
+final class ApplyCommand extends AdminCommand {
+    @Option(
+            names = {"-f", "--file"},
+            required = true,
+            paramLabel = "FILE",
+            description = "YAML file with the key 'namespaces'. Its paths are relative to its directory.")
+    private Path file = Path.of("");
+
+    @Option(names = "--dry-run", description = "Validates the namespaces, and only prints what would change.")
+    private boolean isDryRun;
+
+    @Option(
+            names = "--watch",
+            description = "Keeps running, and applies changed files. Updates only the trust of existing namespaces.")
+    private boolean isWatching;
+
+    private int exitCode = ExitCode.OK;
+
+    @Override
+    public Integer call() throws Exception {
+        if (isWatching) {
+            return StopSignal.run(this::watch);
+        }
+        super.call();
+        return exitCode;
+    }
+
+    @Override
+    void run(AdminClient api) {
+        NamespaceFile.read(file).forEachRequest(this::apply, error -> fail(error, ExitCode.USAGE));
+    }
+
+    private int watch() throws InterruptedException {
+        TrustWatch watch = new TrustWatch(this::apply, error -> fail(error, ExitCode.USAGE));
+        while (true) {
+            watch.poll(file);
+            Thread.sleep(TrustWatch.POLL_PERIOD.toMillis());
+        }
+    }
+
+    private int apply(String name, Map<String, ?> request) {
+        String query = "?dry_run=" + isDryRun + "&trust_only=" + isWatching;
+        try {
+            JsonNode reply = client().send("PUT", "/namespaces/" + NamespacedCommand.segment(name) + query, request);
+            List<String> changes =
+                    reply.path("changes").valueStream().map(JsonNode::asText).toList();
+            String result = text(reply, "result") + (changes.isEmpty() ? "" : ": " + String.join(", ", changes));
+            output.print(Json.fields(reply), "namespace " + name + " " + result + (isDryRun ? " (dry run)" : ""));
+            return ExitCode.OK;
+        } catch (AdminException e) {
+            if (!isWatching && (e.exitCode() == ExitCode.UNREACHABLE || e.exitCode() == ExitCode.CREDENTIALS)) {
+                throw e; // The remaining namespaces would fail in the same way, each after its own timeout.
+            }
+            return fail("namespace " + name + ": " + e.getMessage(), e.exitCode());
+        }
+    }
+
+    private int fail(String message, int code) {
+        output.error(message, code);
+        exitCode = code;
+        return code;
+    }
+}

@@ -1,0 +1,74 @@
+package io.rollcall.cli;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** The sections under {@code namespaces} in a YAML file. Only the gateway validates them. */
+record NamespaceFile(Path path, Map<String, JsonNode> sections) {
+    private static final List<String> FILE_KEYS = List.of("trust-bundle", "crl", "jwks", "jwks-ca");
+    private static final int MAX_FILE_MIB = 8;
+    private static final YAMLMapper YAML = YAMLMapper.builder()
+            .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+            .build();
+
+    /** @throws IllegalArgumentException if the file is unreadable or malformed */
+    static NamespaceFile read(Path path) {
+        try {
+            JsonNode sections = YAML.readTree(bytes(path)).path("namespaces");
+            if (!sections.isObject()) {
+                throw new IllegalArgumentException(path + ": namespaces: missing (expected: a map of namespace names)");
+            }
+            return new NamespaceFile(path, Json.fields(sections));
+        } catch (IOException e) {
+            // The parser's message quotes the file, which could be a secret that was named by mistake.
+            String line = e instanceof JacksonException syntax && syntax.getLocation() != null
+                    ? " in line " + syntax.getLocation().getLineNr()
+                    : "";
+            throw new IllegalArgumentException(path + ": invalid YAML or duplicate key" + line, e);
+        }
+    }
+
+    /** Passes each namespace's name and request body to {@code action}. A bad section does not stop the others. */
+    void forEachRequest(BiConsumer<String, Map<String, ?>> action, Consumer<String> onError) {
+        sections.forEach((name, section) -> {
+            try {
+                action.accept(name, request(section));
+            } catch (IllegalArgumentException e) {
+                onError.accept("namespace " + name + ": " + e.getMessage());
+            }
+        });
+    }
+
+    private Map<String, ?> request(JsonNode section) {
+        Map<String, byte[]> files = new TreeMap<>();
+        for (String key : FILE_KEYS) {
+            String name = section.path(key).asText("");
+            if (!name.isBlank() && !(key.equals("jwks") && name.contains("://"))) {
+                // Like the gateway, do not resolve links in the YAML file's path. Kubernetes replaces their targets.
+                files.put(name, bytes(path.toAbsolutePath().normalize().resolveSibling(name)));
+            }
+        }
+        return Map.of("definition", section, "files", files);
+    }
+
+    private static byte[] bytes(Path file) {
+        try {
+            if (Files.size(file) > MAX_FILE_MIB << 20 || !Files.isRegularFile(file)) {
+                throw new IllegalArgumentException(file + " is not a regular file of at most " + MAX_FILE_MIB + " MiB");
+            }
+            return Files.readAllBytes(file);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot read " + file + "; check that it exists and is readable", e);
+        }
+    }
+}

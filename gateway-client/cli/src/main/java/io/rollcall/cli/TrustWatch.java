@@ -1,0 +1,72 @@
+package io.rollcall.cli;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.ToIntBiFunction;
+
+/**
+ * Decides when {@code apply --watch} sends a namespace. Content is sent once two consecutive polls have read it, so
+ * that a half-written file, or a mix of old and new files, is skipped. Not thread-safe.
+ */
+final class TrustWatch {
+    static final Duration POLL_PERIOD = Duration.ofSeconds(1);
+    private static final int POLLS_AFTER_OUTAGE = 5;
+
+    /** A refusal is rarely temporary, and each attempt counts against the API token's rate limit. */
+    private static final int POLLS_AFTER_REFUSAL = 60;
+
+    /** @param duePoll the number of the poll that sends the content with this digest */
+    private record Version(UUID digest, long duePoll) {}
+
+    private final ToIntBiFunction<String, Map<String, ?>> sender;
+    private final Consumer<String> onReadError;
+    private final Map<String, Version> versions = new HashMap<>();
+    private final Set<String> reportedErrors = new HashSet<>();
+    private long polls;
+
+    /**
+     * @param sender applies a request to the named namespace, and returns an {@link ExitCode}
+     * @param onReadError receives a message once for as long as the error lasts
+     */
+    TrustWatch(ToIntBiFunction<String, Map<String, ?>> sender, Consumer<String> onReadError) {
+        this.sender = sender;
+        this.onReadError = onReadError;
+    }
+
+    void poll(Path path) {
+        polls++;
+        Set<String> errors = new HashSet<>();
+        try {
+            NamespaceFile file = NamespaceFile.read(path);
+            versions.keySet().retainAll(file.sections().keySet());
+            file.forEachRequest(this::sendIfDue, errors::add);
+        } catch (IllegalArgumentException e) {
+            errors.add(String.valueOf(e.getMessage()));
+        }
+        reportedErrors.retainAll(errors);
+        errors.stream().filter(reportedErrors::add).forEach(onReadError);
+    }
+
+    private void sendIfDue(String name, Map<String, ?> request) {
+        UUID digest = UUID.nameUUIDFromBytes(Json.line(request).getBytes(StandardCharsets.UTF_8));
+        Version known = versions.get(name);
+        if (known == null || !known.digest().equals(digest)) {
+            versions.put(name, new Version(digest, polls + 1));
+        } else if (polls >= known.duePoll()) {
+            long duePoll =
+                    switch (sender.applyAsInt(name, request)) {
+                        case ExitCode.OK -> Long.MAX_VALUE;
+                        case ExitCode.UNREACHABLE, ExitCode.CREDENTIALS -> polls + POLLS_AFTER_OUTAGE;
+                        default -> polls + POLLS_AFTER_REFUSAL;
+                    };
+            versions.put(name, new Version(digest, duePoll));
+        }
+    }
+}
