@@ -41,6 +41,7 @@ config:
   log-format: json
   # With enrollment, public-addresses defaults to the DNS name of the nodes' Service.
   # The tenants with their own CA. Relative paths name the keys of "files", as in {alpha: {trust-bundle: ca.pem, ...}}.
+  # With etcd, leave this value empty, and run "rollcall namespace apply" instead.
   namespaces: {}
 
 # The ConfigMaps and Secrets whose keys appear as files next to the configuration file, in the format of a projected

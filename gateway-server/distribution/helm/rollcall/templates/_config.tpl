@@ -57,7 +57,8 @@ store: sqlite
 
 {{/* The gateway's configuration file. */}}
 {{- define "rollcall.config" -}}
-{{ merge (include "rollcall.chartSettings" . | fromYaml) .Values.config | toYaml }}
+{{- $config := ternary .Values.config (omit .Values.config "namespaces") (empty .Values.etcd.endpoints) -}}
+{{ merge (include "rollcall.chartSettings" . | fromYaml) $config | toYaml }}
 {{- end }}
 
 {{/* A checksum of the settings that a running gateway cannot reload. */}}

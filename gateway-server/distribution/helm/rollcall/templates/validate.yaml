@@ -19,6 +19,9 @@
 {{- end -}}
 
 {{- if .Values.etcd.endpoints -}}
+  {{- if $config.namespaces -}}
+    {{- $errors = append $errors "config.namespaces is not allowed with etcd.endpoints. Move the namespaces to a file, and run 'rollcall namespace apply -f FILE'." -}}
+  {{- end -}}
   {{- if and .Values.tlsSecret (not .Values.peerTlsSecret) -}}
     {{- $errors = append $errors "etcd.endpoints with tlsSecret requires peerTlsSecret, with which the gateways authenticate each other." -}}
   {{- end -}}

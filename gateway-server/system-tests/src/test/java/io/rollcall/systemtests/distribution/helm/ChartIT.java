@@ -62,6 +62,7 @@ class ChartIT {
             {peerTlsSecret: peer}                          | require etcd.endpoints
             {etcd: {endpoints: [a], tlsSecret: etcd}}      | requires peerTlsSecret
             {etcd: {endpoints: [a]}, peerTlsSecret: peer}  | requires etcd.tlsSecret or config.etcd-ca
+            {etcd: {endpoints: [a]}, config: {namespaces: {a: {}}}} | rollcall namespace apply
             {serviceMonitor: {enabled: true}}              | requires metricsTokenSecret
             {config: {store: memory}}                      | config.store is managed by the chart
             {config: {advertise-host: a}}                  | config.advertise-host is managed by the chart
@@ -79,15 +80,21 @@ class ChartIT {
 
     @Test
     void settings_reachTheConfigurationFileUnchanged() throws Exception {
-        String values = "{config: {quota-nodes: 1000000, peer-ca: both.pem, etcd-compact: 'off', log-format: text,"
-                + " namespaces: {alpha: {require-token-binding: false, quotas: {node-ids: 100000000}}}}}";
-        assertThat(render("ConfigMap", ETCD, values)
+        String settings = "{config: {quota-nodes: 1000000, peer-ca: both.pem, etcd-compact: 'off', log-format: text}}";
+        assertThat(render("ConfigMap", ETCD, settings)
+                        .at("/data/gateway.yaml")
+                        .asText()
+                        .lines())
+                .contains("quota-nodes: 1000000", "peer-ca: both.pem", "etcd-compact: \"off\"", "log-format: text")
+                .noneMatch(line -> line.startsWith("namespaces"));
+        String tenant =
+                "{config: {namespaces: {alpha: {require-token-binding: false, quotas: {node-ids: 100000000}}}}}";
+        assertThat(render("ConfigMap", tenant)
                         .at("/data/gateway.yaml")
                         .asText()
                         .lines()
                         .map(String::strip))
-                .contains("quota-nodes: 1000000", "node-ids: 100000000", "require-token-binding: false")
-                .contains("peer-ca: both.pem", "etcd-compact: \"off\"", "log-format: text");
+                .contains("node-ids: 100000000", "require-token-binding: false");
     }
 
     @Test
