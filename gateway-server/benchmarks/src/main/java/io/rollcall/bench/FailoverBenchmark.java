@@ -66,9 +66,11 @@ final class FailoverBenchmark {
                     .port();
             Path filled = Files.createTempDirectory(scratch, "takeovers");
             PrefilledStore.create(filled, NAMESPACES, NODES / NAMESPACES.size());
+            String settings = Files.readString(certs.resolve("gateway.yaml")).replaceFirst("(?ms)^namespaces:.*", "");
+            importNamespaces(filled, settings);
             PrefilledStore.copyToEtcd(filled, Etcd.address(certs, port));
             List<String> options = new ArrayList<>(Etcd.gatewayClusterOptions(certs, port));
-            options.add("--config=" + configuration());
+            options.add("--config=" + Files.writeString(certs.resolve("gateway-on-etcd.yaml"), settings));
             ServerProcess owner = closer.register(
                     ServerProcess.gateway(build, certs, Files.createTempDirectory(scratch, "takeovers"), options));
             for (int round = 1; round <= ROUNDS; round++) {
@@ -94,16 +96,17 @@ final class FailoverBenchmark {
     }
 
     /**
-     * Writes a gateway configuration that contains only the benchmark's namespaces. No node connects during this
+     * Runs a single gateway once, so that it stores the benchmark's namespaces. No node connects during this
      * benchmark, so all namespaces can use the same trust bundle and signing keys.
      */
-    private Path configuration() throws IOException {
-        StringBuilder text = new StringBuilder(
-                Files.readString(certs.resolve("gateway.yaml")).replaceFirst("(?s)(\nnamespaces:\n).*", "$1"));
+    private void importNamespaces(Path dataDir, String settings) throws IOException {
+        StringBuilder text = new StringBuilder(settings + "namespaces:\n");
         for (String name : NAMESPACES) {
             text.append("  " + name + ": {trust-bundle: bench/ca.pem, jwks: bench/jwks.json, issuer: " + name + "}\n");
         }
-        return Files.writeString(certs.resolve("gateway-for-takeovers.yaml"), text);
+        List<String> options = new ArrayList<>(Nodes.LONG_TIMEOUTS);
+        options.add("--config=" + Files.writeString(certs.resolve("gateway-for-takeovers.yaml"), text));
+        ServerProcess.gateway(build, certs, dataDir, options).close();
     }
 
     private static Instant lastOpened(Path dataDir) throws IOException, InterruptedException {

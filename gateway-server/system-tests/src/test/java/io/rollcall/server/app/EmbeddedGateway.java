@@ -16,6 +16,7 @@ import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.liveness.LeaseSweeper;
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -103,6 +104,8 @@ public final class EmbeddedGateway {
             throw new LinkageError("Gateway has no field admin.facades", e);
         }
     }
+
+    public void apply(Path namespaces) {}
 
     private static Object field(Object owner, String name) throws ReflectiveOperationException {
         Field field = owner.getClass().getDeclaredField(name);

@@ -9,6 +9,7 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
 import io.rollcall.devcerts.DevCerts;
+import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;

@@ -14,6 +14,7 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.issuer.Credential;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.testing.EtcdProcess;
+import io.rollcall.systemtests.harness.ClusterConfig;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;
@@ -97,7 +98,8 @@ class AdvertisedAddressIT {
         try (InProcessGateway first = first(dir).start()) {
             String taken = "peer=" + peerPort(first);
             Path own = Files.copy(
-                    first.certs().configuration(), first.certs().dir().resolve("other.yaml"));
+                    ClusterConfig.withoutNamespaces(first.certs().configuration()),
+                    first.certs().dir().resolve("other.yaml"));
             GatewayBuilder builder = second(first, dir, "--config=" + own);
             try (InProcessGateway other = builder.start()) {
                 Files.writeString(own, "advertise-ports: " + taken + "\n", StandardOpenOption.APPEND);

@@ -29,6 +29,7 @@ import io.rollcall.server.store.audit.AuditVerification;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.server.testing.SharedEtcd;
 import io.rollcall.systemtests.admin.ApiClient;
+import io.rollcall.systemtests.harness.ClusterConfig;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -410,6 +411,7 @@ class AnyGatewayIT {
                 MemberChannel node = node(nonOwner, 1)) {
             nonOwner.awaitLogged("disagree on these settings: quota-nodes;");
             Files.writeString(first.certs().configuration(), "quota-nodes: 77\n", StandardOpenOption.APPEND);
+            ClusterConfig.withoutNamespaces(first.certs().configuration());
             nonOwner.sendSighup();
             nonOwner.awaitLogged("alarm cleared (was: the gateways that share this etcd");
 

@@ -6,7 +6,9 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.server.testing.Checkout;
+import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.ClusterConfig;
 import io.rollcall.systemtests.harness.GatewayJvm;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.TestNetwork;
@@ -35,7 +37,8 @@ final class GatewayHost implements AutoCloseable {
         this.certs = certs;
         this.dir = Files.createDirectories(dir);
         arguments = new ArrayList<>(List.of(
-                "--config=" + certs.configuration(),
+                "--config=" + ClusterConfig.withoutNamespaces(certs.configuration()),
+                AdminCli.TOKEN_OPTION,
                 "--data-dir=" + dir.resolve("data"),
                 "--host=" + host.address(),
                 "--peer-port=8092"));
@@ -43,6 +46,12 @@ final class GatewayHost implements AutoCloseable {
         issue("tls-", CertificateSpec.server("CN=gateway").address(host.address()));
         issue("peer-", DevCerts.peer(toString()));
         start(GatewayJvm.CLASS_PATH);
+        try {
+            new ClusterConfig(certs.configuration(), "").applyOnce(AdminCli.at(gateway, host.address())::apply);
+        } catch (RuntimeException | Error e) {
+            gateway.close();
+            throw e;
+        }
     }
 
     private void issue(String optionPrefix, CertificateSpec spec) throws IOException {

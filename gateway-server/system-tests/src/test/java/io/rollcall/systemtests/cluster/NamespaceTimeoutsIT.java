@@ -20,7 +20,6 @@ import io.rollcall.v1.GatewayServiceGrpc;
 import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -82,19 +81,18 @@ class NamespaceTimeoutsIT {
 
     @Test
     @Tag("long")
-    void t1_aGatewayWithOtherSettings_relaysTheOwnersTiming_andHonorsItAfterATakeover() throws Exception {
+    void t1_twoNamespaces_expireByTheirOwnTimeouts_afterATakeover_evenIfOneWasLowered() throws Exception {
         setAlphaTimeout("20s");
-        Path other = files.yaml.resolveSibling("other.yaml");
-        Files.writeString(other, files.withAlphaSetting("heartbeat-interval: 1s\n    node-timeout: 5s"));
         try (InProcessGateway owner = startFrozen(
                         first(dir, DEFAULTS).certs(files.certs).options("--config", files.yaml.toString()));
-                InProcessGateway standby =
-                        startFrozen(second(owner, dir, DEFAULTS).options("--config", other.toString()));
+                InProcessGateway standby = startFrozen(second(owner, dir, DEFAULTS));
                 MemberChannel alpha = node(standby, 1);
                 MemberChannel beta = new MemberChannel(standby, files.beta.node(1))) {
             register(alpha, 1, 11);
             register(beta, 1, 11);
             assertTiming(alpha, 20_000);
+            setAlphaTimeout("10s");
+            standby.apply(files.yaml);
 
             owner.shutDown();
             await("the takeover").until(() -> standby.ownedSlots() == RunningGateway.SLOTS);

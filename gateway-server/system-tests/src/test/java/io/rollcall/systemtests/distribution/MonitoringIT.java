@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.distribution.MonitoringFiles.Query;
+import io.rollcall.systemtests.harness.ClusterConfig;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -127,6 +128,7 @@ class MonitoringIT {
 
     private void raiseAlarm(InProcessGateway gateway) throws IOException {
         TenantFiles.write(tenants.yaml, "unknown: key");
+        ClusterConfig.withoutNamespaces(tenants.yaml);
         gateway.sendSighup();
     }
 

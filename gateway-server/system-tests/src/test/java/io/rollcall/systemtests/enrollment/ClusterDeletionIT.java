@@ -20,7 +20,6 @@ import io.rollcall.systemtests.harness.Relay;
 import io.rollcall.systemtests.harness.RunningGateway;
 import io.rollcall.systemtests.harness.TenantFiles;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -94,14 +93,9 @@ class ClusterDeletionIT {
 
     @Test
     @Tag("long")
-    void aNamespaceThatOnlyAnotherGatewayConfigures_isNeitherDeletedNorCreated_andDamageToItIsConfined()
-            throws Exception {
+    void damageToAnAppliedNamespace_isConfined_andEndsWhenItIsDeletedAndAppliedAgain() throws Exception {
         TenantFiles files = new TenantFiles(dir);
-        Path withoutAlpha = Files.writeString(files.yaml.resolveSibling("other.yaml"), files.withoutAlpha());
-        try (InProcessGateway a = gateway("a")
-                        .certs(files.certs)
-                        .options("--config", withoutAlpha.toString())
-                        .start();
+        try (InProcessGateway a = gateway("a").certs(files.certs).start();
                 Tenant neighbor = new Tenant(a, "bank")) {
             DeletionAdmin admin = DeletionAdmin.signIn(a);
             try (InProcessGateway b = gateway("b").certs(files.certs).start();
@@ -111,10 +105,10 @@ class ClusterDeletionIT {
                 await().until(admin::unserved, List.of("alpha damaged")::equals);
                 await().untilAsserted(
                                 () -> assertThatThrownBy(() -> listed(node)).hasMessageContaining("damaged"));
-                assertThat(admin.tryDelete("alpha").message()).contains("configuration file of gateway " + b.target());
-                assertThatThrownBy(() -> new Tenant(a, "alpha")).hasMessageContaining(b.target());
+                assertThatThrownBy(() -> new Tenant(a, "alpha")).hasMessageContaining("exists");
             }
-            await().until(() -> admin.tryDelete("alpha").status() != 409);
+            admin.delete("alpha");
+            a.apply(files.yaml);
 
             // This gateway remembers a revision of the damaged namespace, and must not find a rollback.
             try (InProcessGateway b = gateway("b").certs(files.certs).start();

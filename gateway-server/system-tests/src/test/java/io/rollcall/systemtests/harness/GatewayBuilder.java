@@ -9,7 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -25,8 +27,6 @@ public final class GatewayBuilder {
     public static final String[] NO_RATE_LIMITS = {
         "--quota-write-rate", "1000000", "--quota-read-rate", "1000000", "--quota-node-write-rate", "1000000"
     };
-
-    private static final Pattern STORE_OPTION = Pattern.compile("--store[= ](\\w+)");
 
     private final Path dir;
     private final List<String> options = new ArrayList<>();
@@ -84,7 +84,7 @@ public final class GatewayBuilder {
 
     /**
      * Stores the registry in the {@link SharedEtcd} server. Gateways that are built with the same {@link #certs} share
-     * one registry, and so form a gateway cluster.
+     * one registry, and so form a gateway cluster. The first of them applies the namespaces; see {@link ClusterConfig}.
      */
     public GatewayBuilder onEtcd() {
         isOnEtcd = true;
@@ -114,7 +114,8 @@ public final class GatewayBuilder {
 
     /** Starts the gateway in this JVM. Startup errors are thrown instead of printed. */
     public InProcessGateway start() throws IOException {
-        return InProcessGateway.start(arguments(), store, clock.get(), certs, dataDir());
+        InProcessGateway gateway = InProcessGateway.start(arguments(), store, clock.get(), certs, dataDir());
+        return withNamespaces(gateway, gateway::apply);
     }
 
     /** Starts the packaged gateway in its own process, and waits until it is ready. */
@@ -124,7 +125,39 @@ public final class GatewayBuilder {
 
     /** Starts the gateway in its own process with the given JVM command line, and waits until it is ready. */
     public GatewayProcess startProcess(GatewayJvm jvm) {
-        return new GatewayProcess(jvm.run(arguments()), certs, dataDir());
+        List<String> arguments = arguments();
+        if (clusterConfig().filter(ClusterConfig::isPending).isPresent()) {
+            arguments.add(AdminCli.TOKEN_OPTION);
+        }
+        GatewayProcess gateway = new GatewayProcess(jvm.run(arguments), certs, dataDir());
+        return withNamespaces(gateway, file -> AdminCli.at(gateway).apply(file));
+    }
+
+    private <G extends RunningGateway> G withNamespaces(G gateway, Consumer<Path> apply) {
+        try {
+            clusterConfig().ifPresent(config -> config.applyOnce(apply));
+            return gateway;
+        } catch (RuntimeException | Error e) {
+            gateway.close();
+            throw e;
+        }
+    }
+
+    /** Returns empty unless the gateway uses etcd. */
+    Optional<ClusterConfig> clusterConfig() {
+        Path file = lastOption("--config").map(Path::of).orElse(certs.configuration());
+        return lastOption("--store").map("etcd"::equals).orElse(isOnEtcd)
+                ? Optional.of(
+                        new ClusterConfig(file, lastOption("--etcd-prefix").orElse("")))
+                : Optional.empty();
+    }
+
+    private Optional<String> lastOption(String name) {
+        return Pattern.compile(name + "[=\n](.*)")
+                .matcher(String.join("\n", options))
+                .results()
+                .map(match -> match.group(1))
+                .reduce((earlier, later) -> later);
     }
 
     /** Issues any certificates that do not exist yet, and returns the gateway's command-line arguments. */
@@ -149,19 +182,13 @@ public final class GatewayBuilder {
                     "--public-addresses=localhost",
                     "--enroll-port=0"));
         }
-        if (lastStore(arguments, options).equals("etcd")) {
+        if (clusterConfig().isPresent()) {
             arguments.add("--peer-port=0");
         }
         arguments.addAll(options);
+        clusterConfig()
+                .ifPresent(config -> arguments.add("--config=" + ClusterConfig.withoutNamespaces(config.file())));
         return arguments;
-    }
-
-    private static String lastStore(List<String> defaults, List<String> overrides) {
-        return STORE_OPTION
-                .matcher(String.join(" ", defaults) + " " + String.join(" ", overrides))
-                .results()
-                .map(match -> match.group(1))
-                .reduce("", (earlier, later) -> later);
     }
 
     private Path dataDir() {

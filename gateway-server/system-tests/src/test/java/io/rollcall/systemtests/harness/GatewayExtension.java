@@ -32,6 +32,7 @@ public final class GatewayExtension implements BeforeAllCallback, AfterAllCallba
     private final UnaryOperator<GatewayBuilder> configuration;
     private Path dir;
     private InProcessGateway gateway;
+    private boolean isOnEtcd;
     private int namespaces;
 
     public GatewayExtension(UnaryOperator<GatewayBuilder> configuration) {
@@ -46,7 +47,9 @@ public final class GatewayExtension implements BeforeAllCallback, AfterAllCallba
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
         dir = Files.createTempDirectory("rollcall-test");
-        gateway = configuration.apply(GatewayBuilder.in(dir)).start();
+        GatewayBuilder builder = configuration.apply(GatewayBuilder.in(dir));
+        isOnEtcd = builder.clusterConfig().isPresent();
+        gateway = builder.start();
     }
 
     public InProcessGateway gateway() {
@@ -60,7 +63,11 @@ public final class GatewayExtension implements BeforeAllCallback, AfterAllCallba
     public DevNamespace newNamespace(int nodes) {
         String name = "test-" + ++namespaces;
         gateway.certs().issue(NodeRange.of(name, 1, nodes));
-        gateway.sendSighup();
+        if (isOnEtcd) {
+            gateway.apply(gateway.certs().configuration());
+        } else {
+            gateway.sendSighup();
+        }
         DevNamespace namespace = gateway.certs().namespace(name);
         await("the gateway to serve " + name).until(() -> isServed(namespace));
         return namespace;

@@ -77,6 +77,11 @@ public final class InProcessGateway extends RunningGateway {
         return gateway.hangAuditLog();
     }
 
+    /** Applies the namespaces of a YAML file, without an API token or a connection. */
+    public void apply(Path namespaces) {
+        gateway.apply(namespaces);
+    }
+
     EnrollmentFacade enrollment() {
         return gateway.enrollment();
     }

@@ -271,14 +271,15 @@ class CheckConfigIT {
             int port = server.socket().getLocalPort();
             String address = "127.0.0.1:" + port;
             yaml("jwks: alpha/jwks.json", "jwks: https://" + address).apply(this);
+            assertThat(check().output()).containsSubsequence("alpha: OK", "Not checked:", "JWKS URL of alpha");
             options("--store=etcd --peer-port=0 --etcd-endpoints=" + address + " --oidc-issuer=https://" + address
                             + " --port=" + port)
                     .apply(this);
             Result result = check();
             assertThat(result.exitCode()).as(result.output()).isZero();
             assertThat(result.output())
-                    .contains("alpha: OK", "xDS: available", "The configuration is valid")
-                    .containsSubsequence("Not checked:", "ports", "etcd", "OIDC provider", "JWKS URL of alpha");
+                    .contains("xDS: available", "The configuration is valid")
+                    .containsSubsequence("Not checked:", "ports", "etcd", "OIDC provider");
             assertThat(server.accept()).isNull();
             assertThat(dir.resolve("data")).doesNotExist();
         }

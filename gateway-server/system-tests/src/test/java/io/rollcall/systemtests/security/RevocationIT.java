@@ -173,7 +173,6 @@ class RevocationIT {
     }
 
     @Test
-    @Tag("etcd") // This is the only test in this class whose behavior depends on the store.
     void aReaddedNamespace_keepsItsNodes_andGivesThemAFullLease() throws Exception {
         TenantFiles files = new TenantFiles(dir);
         String originalYaml = Files.readString(files.yaml);
@@ -198,9 +197,7 @@ class RevocationIT {
 
             try (MemberChannel operator = new MemberChannel(gateway, files.alpha.operator())) {
                 assertThat(StatsCalls.activeNodes(operator.channel())).isEqualTo(1);
-                // Advance the clock until the node's lease expires (T2). With etcd this takes longer, because node
-                // leases are extended when a gateway takes over a namespace. The extension is cluster-lease-ttl plus
-                // cluster-grace.
+                // Advance the clock until the node's lease expires (T2).
                 await().until(() -> {
                     gateway.elapse(Duration.ofSeconds(2));
                     return StatsCalls.activeNodes(operator.channel()) == 0;

@@ -47,6 +47,11 @@ final class Credentials {
                         .purposes(Purpose.CLIENT_AUTH, Purpose.SERVER_AUTH));
     }
 
+    /** Makes the gateway's certificate also valid for a forwarded port. */
+    void addLocalhost() throws IOException {
+        issue("gateway", "gateway", server(SERVICE_HOST).host("localhost"));
+    }
+
     private static CertificateSpec server(String host) {
         return CertificateSpec.server("CN=server").withoutNames().host(host);
     }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.rollcall.server.testing.EtcdProcess;
+import io.rollcall.systemtests.distribution.Distribution;
+import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.Script.Result;
 import io.rollcall.systemtests.harness.TestNetwork;
 import java.io.IOException;
@@ -60,6 +62,9 @@ class KubernetesGuideIT {
         api = closeLater(new ControlPlane(shell, network));
         kubelet = closeLater(new FakeKubelet(api, network, dir.resolve("machine")));
         credentials = new Credentials(dir);
+    }
+
+    private void createSecretsAndValues() throws Exception {
         follow("Install", 0);
         follow("Install", 1);
         values = Guide.ENROLLMENT.blocks("Monitor and restrict access").get(0)
@@ -75,6 +80,7 @@ class KubernetesGuideIT {
 
     @Test
     void oneGateway() throws Exception {
+        createSecretsAndValues();
         // The default resources must fit three namespaces, including the one that is added below.
         values += Guide.OWN_CA
                 .blocks("Add a tenant")
@@ -106,6 +112,8 @@ class KubernetesGuideIT {
 
     @Test
     void severalGateways() throws Exception {
+        credentials.addLocalhost();
+        createSecretsAndValues();
         EtcdProcess etcd = closeLater(EtcdProcess.startAt(
                 network.etcdAddress(), Files.createDirectory(dir.resolve("etcd-data")), credentials.etcd()));
         String endpoint = FakeKubelet.ETCD_HOST + ":" + etcd.addresses().get(0).port();
@@ -116,9 +124,11 @@ class KubernetesGuideIT {
                         .replace("replicas: 3", "replicas: 2")
                         .replaceFirst("\\[.*]", "[" + endpoint + "]")
                 + OTHER_VALUES
-                + values.replace("config:\n", "config:\n  cluster-grace: 1s\n");
+                + values.replaceFirst("files:\n.*\n", "").replaceFirst("(?s)  namespaces:.*", "")
+                + "  cluster-grace: 1s\n  admin-token-sha256: " + AdminCli.TOKEN.sha256() + "\n";
         assertThatTheRestrictedLevelIsEnforced();
         follow("Install", 3);
+        applyTheTenants(kubelet.pod("rollcall-0"));
         Node node = credentials.node("alpha", "alpha", 1);
         assertThatEachGatewayAcceptsAWrite(node, credentials.node("alpha", "alpha", 2));
         for (Pod pod : kubelet.started()) {
@@ -136,6 +146,19 @@ class KubernetesGuideIT {
 
         backUpAndRestore(node, credentials.node("alpha", "alpha", 9));
         assertThatTheProbesAllowForAnEtcdOutage(etcd, node);
+    }
+
+    /** As with "kubectl port-forward", localhost leads to the gateway's pod. */
+    private void applyTheTenants(Pod pod) throws Exception {
+        List<String> blocks = Guide.OWN_CA.blocks("Run several gateways");
+        Files.writeString(dir.resolve("trust/namespaces.yaml"), blocks.get(2));
+        AdminCli cli =
+                AdminCli.create(dir, "https://localhost:8443", dir.resolve("gateway/ca.pem"), AdminCli.TOKEN.secret());
+        Files.move(cli.adminFile(), dir.resolve("admin.json"));
+        String rollcall =
+                String.join(" ", pod.host().exec()) + " " + Distribution.tree().resolve("bin/rollcall");
+        assertThat(run("rollcall() { " + rollcall + " \"$@\"; }\n" + blocks.get(3)))
+                .contains("namespace alpha created");
     }
 
     private void assertThatTheRestrictedLevelIsEnforced() throws Exception {

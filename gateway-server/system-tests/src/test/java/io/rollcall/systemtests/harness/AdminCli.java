@@ -1,39 +1,66 @@
-package io.rollcall.systemtests.admin;
+package io.rollcall.systemtests.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.cli.Main;
+import io.rollcall.server.admin.accounts.AdminToken;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /** Runs the administration commands of {@code rollcall} in the test's JVM. */
-record AdminCli(Path adminFile) {
+public record AdminCli(Path adminFile) {
+
+    /** An administrator's token, which a gateway accepts if it was started with {@link #TOKEN_OPTION}. */
+    public static final AdminToken TOKEN = AdminToken.generate(new SecureRandom());
+
+    public static final String TOKEN_OPTION = "--admin-token-sha256=" + TOKEN.sha256();
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    record Result(int exitCode, String out, String err) {
-        List<JsonNode> json() throws IOException {
+    public record Result(int exitCode, String out, String err) {
+        public List<JsonNode> json() throws IOException {
             return JSON.readerFor(JsonNode.class).<JsonNode>readValues(out).readAll();
         }
     }
 
+    /** Returns a client that uses {@link #TOKEN}. */
+    public static AdminCli at(RunningGateway gateway) {
+        return at(gateway, "localhost");
+    }
+
+    public static AdminCli at(RunningGateway gateway, String host) {
+        Path certs = gateway.certs().dir();
+        String url = gateway.consoleUrl().replaceFirst("//.*:", "//" + host + ":");
+        try {
+            return create(certs, url, certs.resolve("gateway/ca.pem"), TOKEN.secret());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public void apply(Path namespaces) {
+        ok("namespace apply -f " + namespaces);
+    }
+
     /** Writes an {@code admin.json} with a new name. */
-    static AdminCli create(Path dir, String url, Path ca, String token) throws IOException {
+    public static AdminCli create(Path dir, String url, Path ca, String token) throws IOException {
         Path file = Files.createTempFile(dir, "admin", ".json");
         JSON.writeValue(file.toFile(), Map.of("url", url, "ca", Files.readString(ca), "token", token));
         return new AdminCli(file);
     }
 
     /** @param arguments the arguments, separated by spaces */
-    Result run(String arguments) {
+    public Result run(String arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         String[] all = Stream.concat(Stream.of(arguments.split(" ")), Stream.of("--admin", adminFile.toString()))
@@ -42,13 +69,13 @@ record AdminCli(Path adminFile) {
         return new Result(exitCode, out.toString(), err.toString());
     }
 
-    Result ok(String arguments) {
+    public Result ok(String arguments) {
         Result result = run(arguments);
         assertThat(result.exitCode()).as("%s: %s", arguments, result).isZero();
         return result;
     }
 
-    void assertFails(String arguments, int exitCode, String... message) {
+    public void assertFails(String arguments, int exitCode, String... message) {
         Result result = run(arguments);
         assertThat(result.err()).as(arguments).contains(message).hasLineCount(1);
         assertThat(result.exitCode()).as(arguments).isEqualTo(exitCode);
