@@ -2,6 +2,7 @@ package io.rollcall.server.app;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.transport.DirectMemory;
+import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Role;
@@ -9,17 +10,22 @@ import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.app.command.Serve;
 import io.rollcall.server.base.config.ConfigSource;
 import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.NamespaceConfig;
+import io.rollcall.server.base.config.NamespaceDefinition;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.logging.LogLevel;
 import io.rollcall.server.base.reload.SimulatedHangUp;
 import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.liveness.LeaseSweeper;
+import io.rollcall.server.tenant.namespace.NamespaceEditor;
+import io.rollcall.systemtests.harness.EnrollingGateway;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
@@ -105,7 +111,19 @@ public final class EmbeddedGateway {
         }
     }
 
-    public void apply(Path namespaces) {}
+    /** Applies the namespaces of a single gateway's configuration file, without an audit record. */
+    public void apply(Path file) {
+        GatewayConfig source = new ConfigSource(file, Map.of()).read();
+        try {
+            for (NamespaceConfig namespace : source.namespaces()) {
+                NamespaceDefinition definition = new NamespaceDefinition(
+                        namespace.trustOnDisk(), source.ownSettings().get(namespace.name()));
+                enrollment().applyNamespace(EnrollingGateway.ADMIN, definition, false, NamespaceEditor.Step.STORE);
+            }
+        } catch (IOException | ActionRefusedException e) {
+            throw new AssertionError("cannot apply " + file, e);
+        }
+    }
 
     private static Object field(Object owner, String name) throws ReflectiveOperationException {
         Field field = owner.getClass().getDeclaredField(name);

@@ -77,7 +77,7 @@ public final class InProcessGateway extends RunningGateway {
         return gateway.hangAuditLog();
     }
 
-    /** Applies the namespaces of a YAML file, without an API token or a connection. */
+    /** Applies the namespaces of a complete gateway.yaml, without an API token or a connection. */
     public void apply(Path namespaces) {
         gateway.apply(namespaces);
     }
