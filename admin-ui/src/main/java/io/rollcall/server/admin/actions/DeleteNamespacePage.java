@@ -42,7 +42,7 @@ public final class DeleteNamespacePage {
                 managed.isPresent()
                         ? "All nodes are disconnected. The namespace's CA, join tokens and enrolled identities are deleted, so its credentials stop working."
                         : "The namespace must first be removed from the configuration file.",
-                "Its nodes, term, bootstrap state, certificate blocks and quota overrides are deleted. This cannot be undone.",
+                "Its nodes, term, bootstrap state, certificate blocks and settings are deleted. This cannot be undone.",
                 "Accounts and API tokens lose their roles in " + name
                         + ", and those users are signed out. OIDC role mappings are part of"
                         + " the configuration: remove them there, or they apply to the next namespace of this name.",

@@ -30,7 +30,7 @@ import java.util.function.Supplier;
  * Serves {@code /connect}, which shows the commands that start a new node, and then tracks the node's progress.
  *
  * <pre>
- *   file-based namespace   GET ?namespace=&amp;node=    what the node's credentials need, and its progress
+ *   external CA            GET ?namespace=&amp;node=    what the node's credentials need, and its progress
  *   managed namespace      GET ?namespace=          the form that creates a join token
  *                          POST                     the command with the new token, and the token's progress
  *                          GET ?namespace=&amp;token=   only the token's progress, by the token's id

@@ -103,7 +103,7 @@ public interface Cluster extends Reloadable, AutoCloseable {
 
     RegistryStore registryStore();
 
-    /** Returns the store of accounts, certificate blocks and quota overrides. */
+    /** Returns the store of accounts, certificate blocks and namespaces. */
     RecordStore recordStore();
 
     /** Returns whether the registry survives a restart. */

@@ -1,5 +1,9 @@
 package io.rollcall.systemtests.console;
 
+import io.rollcall.devcerts.DevCerts;
+import io.rollcall.systemtests.harness.TenantFiles;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.devcerts.NodeRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
@@ -29,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ConsoleAdmissionIT {
     private static final int CERTIFICATE_REVOKED = 44; // The TLS alert code for a revoked certificate (RFC 8446 §6.2).
-    private static final String NODE_QUOTA_PATH = "/namespaces/alpha/quotas/quota-nodes/";
+    private static final String NODE_QUOTA_PATH = "/namespaces/alpha/settings";
 
     @TempDir
     private Path dir;
@@ -40,7 +44,12 @@ class ConsoleAdmissionIT {
      */
     @Test
     void certificateBlockAndQuotaChange_applyImmediately_andSurviveARestart_untilUndone() throws Exception {
-        GatewayBuilder builder = GatewayBuilder.in(dir).options("--node-timeout", "1d");
+        DevCerts certs = DevCerts.in(dir.resolve("certs"));
+        certs.issue(NodeRange.of("alpha", 1, 3), NodeRange.of("beta", 1, 1));
+        GatewayBuilder builder = GatewayBuilder.in(dir).certs(certs).options("--node-timeout=1d", TenantFiles.importNothing(certs));
+        try (InProcessGateway gateway = builder.start()) {
+            gateway.apply(certs.configuration());
+        }
         // Under "scripts/test --all", this first gateway runs as a separate process. close() kills that process, so the
         // restart below also tests recovery from a crash.
         try (RunningGateway gateway = Boolean.getBoolean("rollcall.all") ? builder.startProcess() : builder.start();
@@ -56,7 +65,7 @@ class ConsoleAdmissionIT {
             assertThat(connectAndGetTlsAlert(gateway)).isEqualTo(CERTIFICATE_REVOKED);
             sibling.assertStillConnected();
 
-            submitSuccessfully(admin, NODE_QUOTA_PATH + "change", Map.of("value", "2"));
+            submitSuccessfully(admin, NODE_QUOTA_PATH , Map.of("quota_nodes", "2"));
             assertQuotaExceeded(gateway);
         }
         try (RunningGateway gateway = builder.start()) {
@@ -64,7 +73,7 @@ class ConsoleAdmissionIT {
             assertQuotaExceeded(gateway);
             ConsoleHttp admin = administrator(gateway);
             assertThat(admin.page("/security")).contains(certificate(gateway).get("serial"), "a test");
-            assertThat(admin.page("/api/v1/namespaces/alpha/quotas")).contains("\"value\":2,\"configured\":10000");
+            assertThat(admin.page("/api/v1/namespaces/alpha/quotas")).contains("\"value\":2}");
             assertOtherUsersAreDenied(gateway, admin);
 
             Map<String, String> blocked = certificate(gateway);
@@ -72,7 +81,7 @@ class ConsoleAdmissionIT {
                     admin,
                     "/certificates/unblock?member=" + blocked.get("member") + "&serial=" + blocked.get("serial"),
                     Map.of());
-            submitSuccessfully(admin, NODE_QUOTA_PATH + "restore", Map.of());
+            submitSuccessfully(admin, NODE_QUOTA_PATH , Map.of("quota_nodes", ""));
             try (MemberChannel unblocked = NodeCalls.node(gateway, 1);
                     MemberChannel third = NodeCalls.node(gateway, 3)) {
                 assertThat(NodeCalls.register(unblocked, 1, 11).getStatus()).isEqualTo("registered");
@@ -138,7 +147,7 @@ class ConsoleAdmissionIT {
                     .isEqualTo(303);
             assertThat(submit(user, "/certificates/block", sibling).statusCode())
                     .isEqualTo(403);
-            assertThat(submit(user, NODE_QUOTA_PATH + "change", Map.of("value", "500"))
+            assertThat(submit(user, NODE_QUOTA_PATH , Map.of("quota_nodes", "500"))
                             .statusCode())
                     .isIn(403, 404);
         }

@@ -1,5 +1,7 @@
 package io.rollcall.systemtests.durability;
 
+import io.rollcall.systemtests.harness.TenantFiles;
+import io.rollcall.devcerts.NodeRange;
 import static io.rollcall.systemtests.harness.BackupCommands.run;
 import static io.rollcall.systemtests.harness.NodeCalls.heartbeat;
 import static io.rollcall.systemtests.harness.NodeCalls.listed;
@@ -101,8 +103,14 @@ class BackupIT {
     }
 
     private void backUpAndRestore(String from, String to) throws Exception {
-        GatewayBuilder source = gateway("a", from);
-        GatewayBuilder target = emptyTarget(to);
+        DevCerts certs = DevCerts.in(dir.resolve("a/certs"));
+        certs.issue(NodeRange.of("alpha", 1, 5));
+        String text = Files.readString(certs.configuration()).replace("  alpha:\n", "  alpha:\n    quotas: {nodes: 2}\n");
+        String withQuota = "--config=" + Files.writeString(certs.dir().resolve("quota.yaml"), text);
+        GatewayBuilder source = gateway("a", from).certs(certs).options(withQuota);
+        // If either store is etcd, the trust and the quota must come from the backup.
+        boolean staysImported = from.equals("sqlite") && to.equals("sqlite");
+        GatewayBuilder target = emptyTarget(to).options(staysImported ? withQuota : TenantFiles.importNothing(certs));
         Path backup = dir.resolve("backup.zip");
         String registry;
         try (InProcessGateway gateway = source.start();
@@ -164,10 +172,7 @@ class BackupIT {
         metricsToken =
                 Files.readString(gateway.dataDir().resolve("metrics-token")).strip();
         block(gateway, admin, 4);
-        Map<String, String> quota = Map.of("value", "2", "reason", "a test");
-        assertThat(admin.submit("/namespaces/alpha/quotas/quota-nodes/change", quota)
-                        .statusCode())
-                .isEqualTo(303);
+        
     }
 
     private static void block(RunningGateway gateway, ConsoleHttp admin, int node) throws Exception {

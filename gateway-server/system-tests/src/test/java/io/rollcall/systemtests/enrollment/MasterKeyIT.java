@@ -46,7 +46,7 @@ class MasterKeyIT {
         try (EnrollingGateway admin = EnrollingGateway.start(original)) {
             InProcessGateway gateway = admin.gateway();
             certs = gateway.certs();
-            namespace = admin.newNamespace(admin.admin().initialSettings());
+            namespace = admin.newNamespace();
             JoinToken token = admin.token(namespace, 1);
             key = new EnrollmentClient(namespace);
             credentials = key.enroll(gateway, token);
@@ -78,10 +78,9 @@ class MasterKeyIT {
             gateway.awaitLogged("the master key does not decrypt the CAs of these managed namespaces: " + namespace);
             assertThat(key.renew(gateway, "node/1").error()).isEqualTo("wrong_master_key");
             assertThat(admin.admin()
-                            .namespace(namespace)
+                            .record(namespace)
                             .orElseThrow()
-                            .settings()
-                            .bootstrapPolicy())
+                            .settings().values().get("bootstrap-policy"))
                     .isEqualTo("when-empty");
             assertThatThrownBy(() -> admin.token(namespace, 1)).hasMessageContaining("master key does not decrypt");
             assertThatThrownBy(admin::newNamespace).hasMessageContaining("master key does not decrypt");

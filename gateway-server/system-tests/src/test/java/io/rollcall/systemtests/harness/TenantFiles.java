@@ -126,4 +126,10 @@ public final class TenantFiles {
     public static CertificateAuthority newAuthority(String name) {
         return CertificateAuthority.selfSigned(DevCerts.authoritySpec(name), Clock.systemUTC());
     }
+
+    /** Returns the option for a gateway whose namespaces are applied or restored, so that the API can change them. */
+    public static String importNothing(DevCerts certs) throws IOException {
+        String text = Files.readString(certs.configuration()).replaceAll("(?s)\nnamespaces:.*", "\nnamespaces: {}\n");
+        return "--config=" + Files.writeString(certs.dir().resolve("no-namespaces.yaml"), text);
+    }
 }

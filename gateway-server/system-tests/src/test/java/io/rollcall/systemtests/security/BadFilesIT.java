@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests starting the gateway with invalid trust files (CA bundles, CRLs and JWKS files). There is one namespace for
  * each kind of invalid file, and a namespace "beta" whose files are valid. The gateway must start, and must serve
  * "beta" throughout the test. As soon as another namespace's files are fixed, the gateway must serve that namespace
- * too, including the nodes that registered earlier.
+ * too, and must keep serving it if the files are invalid again at the next start.
  */
 @Timeout(120)
 class BadFilesIT {
@@ -145,18 +145,13 @@ class BadFilesIT {
     }
 
     @Test
-    void anInvalidFileAtStartup_disablesOnlyItsNamespace_untilItIsFixed() throws Exception {
+    void anInvalidFileAtStartup_disablesOnlyANewNamespace_andAStoredOneKeepsItsTrust() throws Exception {
         List<String> names = new ArrayList<>(List.of(BETA, MIXED_BUNDLE));
         for (BadFile bad : BadFile.refusedAtStartup()) {
             names.add(bad.namespace());
         }
         copyFiles(names);
-        try (InProcessGateway gateway = start()) {
-            for (BadFile bad : BadFile.refusedAtStartup()) {
-                assertThat(register(gateway, bad.namespace())).isEqualTo("registered");
-            }
-            gateway.shutDown();
-        }
+        
         for (BadFile bad : BadFile.refusedAtStartup()) {
             corrupt(bad);
         }
@@ -183,11 +178,18 @@ class BadFilesIT {
 
             for (BadFile bad : BadFile.refusedAtStartup()) {
                 await(bad.name()).until(() -> refusal(gateway, bad.namespace()).isEmpty());
-                assertServedWithItsNode(gateway, bad.namespace());
+ assertThat(register(gateway, bad.namespace())).isEqualTo("registered");
             }
             await().untilAsserted(() ->
-                    assertThat(ConsoleHttp.scrape(gateway)).doesNotContainPattern(ConsoleHttp.ACTIVE_ALARM));
-            beta.assertStillConnected();
+                    assertThat(ConsoleHttp.scrape(gateway)).doesNotContainPattern(ConsoleHttp.ACTIVE_ALARM)); beta.assertStillConnected(); }
+
+        for (BadFile bad : BadFile.refusedAtStartup()) { corrupt(bad); }
+        try (InProcessGateway gateway = start()) {
+            String metrics = ConsoleHttp.scrape(gateway);
+            for (BadFile bad : BadFile.refusedAtStartup()) {
+                assertThat(metrics).contains(alarm("trust_policy", bad.namespace()));
+                assertServedWithItsNode(gateway, bad.namespace());
+            }
         }
     }
 

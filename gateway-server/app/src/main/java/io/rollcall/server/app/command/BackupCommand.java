@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Writes a backup of the registry, accounts and other stored data.",
             "",
-            "The backup has the registry, accounts, API tokens, certificate blocks, quota overrides and the generated"
+            "The backup has the registry, accounts, API tokens, certificate blocks, namespaces and the generated"
                     + " metrics token, but no audit records. It contains secrets, and is not encrypted. Gateways may"
                     + " keep running. With the SQLite store, --data-dir is enough instead of --config."
         },

@@ -31,7 +31,9 @@ class ConfigReaderTest {
                 issuer: https://issuer.example.org
             """;
 
-    @TempDir
+    private static final String NO_NAMESPACES = MINIMAL.substring(0, MINIMAL.indexOf("namespaces:"));
+
+@TempDir
     private Path dir;
 
     /**
@@ -378,14 +380,14 @@ class ConfigReaderTest {
                 .hasMessageContaining("etcd-ca: missing (connecting to etcd without TLS is allowed only in dev mode)")
                 .hasMessageContaining("cluster-lease-ttl: 2500ms (expected: whole seconds)");
         assertThatThrownBy(() -> read(MINIMAL + "cluster-grace: 2h\n")).hasMessageContainingAll("cluster-grace", "1h");
-        String withoutTls = MINIMAL + "store: etcd\netcd-endpoints: 'localhost:2379, [::1]:2379'\n";
+        String withoutTls = NO_NAMESPACES + "store: etcd\netcd-endpoints: 'localhost:2379, [::1]:2379'\n";
         assertThatThrownBy(() -> read(withoutTls)).hasMessageContaining("etcd-ca: missing");
         assertThat(read(withoutTls + "dev: true\n").get(Setting.ETCD_ENDPOINTS)).hasSize(2);
     }
 
     @Test
     void etcdEndpoints_mayBeUrls_whoseSchemeAgreesWithEtcdCa() throws IOException {
-        String onEtcd = MINIMAL + "dev: true\nstore: etcd\netcd-endpoints: ";
+        String onEtcd = NO_NAMESPACES + "dev: true\nstore: etcd\netcd-endpoints: ";
         String ca = "\netcd-ca: ca.pem\n";
         assertThat(read(onEtcd + "http://etcd_1:2379/, HTTP://[::1], c:1\n").get(Setting.ETCD_ENDPOINTS))
                 .map(Object::toString)
@@ -464,6 +466,13 @@ class ConfigReaderTest {
         assertThatThrownBy(() -> ConfigReader.read(dir.resolve("none.yaml"), Map.of()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("none.yaml: cannot be read");
+    }
+
+    @Test
+    void withEtcd_namespacesAreAnError_thatNamesApply() throws IOException {
+        String etcd = "dev: true\nstore: etcd\netcd-endpoints: a:2379\n";
+        assertThat(read(NO_NAMESPACES + etcd).namespaces()).isEmpty();
+        assertThatThrownBy(() -> read(MINIMAL + etcd)).hasMessageContaining("'rollcall namespace apply -f FILE'");
     }
 
     private GatewayConfig read(String yaml) throws IOException {
