@@ -699,7 +699,8 @@ components:
         cluster could replace the old one, whose members are then refused. Initially the gateway's bootstrap-policy.
     NewNamespace:
       type: object
-      additionalProperties: {$ref: "#/components/schemas/SettingValue"}
+      allOf: [{$ref: "#/components/schemas/SettingChanges"}]
+      unevaluatedProperties: false
       required: [name]
       properties:
         name: {type: string, description: "1 to 63 lowercase letters, digits and hyphens."}
@@ -720,7 +721,8 @@ components:
           description: Replaces the whole rule. Null removes the rule.
     NamespaceSettings:
       type: object
-      additionalProperties: {$ref: "#/components/schemas/SettingValue"}
+      allOf: [{$ref: "#/components/schemas/SettingChanges"}]
+      unevaluatedProperties: false
       properties:
         reason: {type: string, minLength: 1, maxLength: 200, description: The reason for the audit log.}
         credential_lifetime:
@@ -820,11 +822,23 @@ components:
       type: object
       additionalProperties: {type: string}
       description: The timeouts, bootstrap policy and quotas in effect, in the syntax of the configuration file.
-    SettingValue:
-      type: string
-      description: >-
-        The value of heartbeat_interval, node_timeout or a quota, such as quota_nodes, in the syntax of the
-        configuration file. The value "default" selects the gateway-wide value. Other field names are refused.
+    SettingChanges:
+      type: object
+      description: Values as in the configuration file, such as 30s or 16MiB. "default" selects the gateway-wide value.
+      properties:
+        heartbeat_interval: {type: string}
+        node_timeout: {type: string}
+        quota_nodes: {type: string}
+        quota_watchers: {type: string}
+        quota_connections: {type: string}
+        quota_node_ids: {type: string}
+        quota_calls: {type: string}
+        quota_call_memory: {type: string}
+        quota_buffered_bytes: {type: string}
+        quota_metadata: {type: string}
+        quota_write_rate: {type: string}
+        quota_read_rate: {type: string}
+        quota_node_write_rate: {type: string}
     CertificateRequest:
       type: object
       additionalProperties: false

@@ -26,6 +26,7 @@ import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.ApplyLeaseVerdicts;
@@ -123,8 +124,8 @@ public final class GatewayFixture implements AutoCloseable {
         certs = configuration(namespaces);
         boolean isApplied =
                 settings.remove(APPLIED) != null || settings.get("store").equals("etcd");
-        GatewayConfig config =
-                ConfigReader.read(isApplied ? certs.dir().resolve("empty.yaml") : certs.configuration(), settings);
+        GatewayConfig config = ConfigReader.read(
+                isApplied ? certs.dir().resolve("no-namespaces.yaml") : certs.configuration(), settings);
         leaseTiming = LeaseTiming.of(config.get(Setting.HEARTBEAT_INTERVAL), config.get(Setting.NODE_TIMEOUT));
         gateway = new TestGateway(config, store, new AdminConsole.Timing(timings, ticker, clock));
         if (isApplied) {
@@ -140,9 +141,7 @@ public final class GatewayFixture implements AutoCloseable {
             DevCerts certs = DevCerts.in(Files.createTempDirectory("console-test"));
             certs.issue(
                     namespaces.stream().map(name -> NodeRange.of(name, 1, 1)).toList());
-            Files.writeString(
-                    certs.dir().resolve("empty.yaml"),
-                    Files.readString(certs.configuration()).replaceAll("(?s)\nnamespaces:.*", "\nnamespaces: {}"));
+            TestSettings.withoutNamespaces(certs.configuration());
             try (var files = Files.walk(certs.dir())) {
                 files.forEach(file -> file.toFile().deleteOnExit());
             }

@@ -7,6 +7,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.reload.RestartCheck;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -42,7 +43,7 @@ class RestartCheckTest {
                 "peer-port",
                 "0"));
         options.putAll(changes);
-        return ConfigReader.read(certs.configuration(), options);
+        return ConfigReader.read(TestSettings.withoutNamespaces(certs.configuration()), options);
     }
 
     private static void reload(String setting, String value) {

@@ -324,7 +324,7 @@ class AdminApiIT {
 
         cli.assertFails("namespace delete shop", 2, "--confirm shop");
         cli.assertFails("namespace delete shop --confirm shoq", 2, "nothing was deleted");
-        cli.assertFails("namespace delete alpha --confirm alpha", 1, "remove it from the configuration files");
+        cli.assertFails("namespace delete alpha --confirm alpha", 1, "remove it from the file first");
         assertThat(cli.ok("namespace delete shop --confirm shop").out()).contains("namespace shop deleted");
         assertThat(cli.ok("namespace list").out()).doesNotContain("shop");
     }

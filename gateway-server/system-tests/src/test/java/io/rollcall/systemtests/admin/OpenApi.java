@@ -87,6 +87,10 @@ final class OpenApi {
             check(where, value, schema.get("oneOf").get(value.isNull() ? 1 : 0));
             return;
         }
+        if (schema.has("anyOf")) {
+            assertThat(schema.get("anyOf")).anySatisfy(choice -> check(where, value, choice));
+            return;
+        }
         JsonNode type = schema.path("type");
         assertThat(type.isArray() ? type.valueStream() : Stream.of(type))
                 .as("the type of %s", where)
@@ -99,7 +103,7 @@ final class OpenApi {
             value.forEach(item -> check(where + "[]", item, schema.get("items")));
         } else if (schema.path("additionalProperties").isObject()) {
             value.forEach(item -> check(where + ".*", item, schema.get("additionalProperties")));
-        } else if (value.isObject()) {
+        } else if (value.isObject() && !schema.path("additionalProperties").asBoolean()) {
             checkFields(where, value, schema);
         }
     }

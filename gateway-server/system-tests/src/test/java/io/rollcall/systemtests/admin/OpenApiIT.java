@@ -37,6 +37,7 @@ class OpenApiIT {
     private static final Map<String, String> FORM_ROUTES = Map.ofEntries(
             Map.entry("/accounts/{user}/access", "PUT /accounts/{user}/access"),
             Map.entry("/connect", "POST /namespaces/{name}/join-tokens"),
+            Map.entry("/namespaces/{name}/settings", "PATCH /namespaces/{name}"),
             Map.entry("/create-namespace", "POST /namespaces"),
             Map.entry("/namespaces/{name}/configure", "PATCH /namespaces/{name}"),
             Map.entry(

@@ -1,22 +1,22 @@
 package io.rollcall.systemtests.console;
 
-import io.rollcall.devcerts.DevCerts;
-import io.rollcall.systemtests.harness.TenantFiles;
-import io.rollcall.systemtests.harness.InProcessGateway;
-import io.rollcall.devcerts.NodeRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevCredentials;
+import io.rollcall.devcerts.NodeRange;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
+import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.JvmSetup;
 import io.rollcall.systemtests.harness.LongLivedClient;
 import io.rollcall.systemtests.harness.LongLivedClient.Closure;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.RunningGateway;
+import io.rollcall.systemtests.harness.TenantFiles;
 import io.rollcall.systemtests.harness.TlsClient;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -46,7 +46,8 @@ class ConsoleAdmissionIT {
     void certificateBlockAndQuotaChange_applyImmediately_andSurviveARestart_untilUndone() throws Exception {
         DevCerts certs = DevCerts.in(dir.resolve("certs"));
         certs.issue(NodeRange.of("alpha", 1, 3), NodeRange.of("beta", 1, 1));
-        GatewayBuilder builder = GatewayBuilder.in(dir).certs(certs).options("--node-timeout=1d", TenantFiles.importNothing(certs));
+        GatewayBuilder builder =
+                GatewayBuilder.in(dir).certs(certs).options("--node-timeout=1d", TenantFiles.importNothing(certs));
         try (InProcessGateway gateway = builder.start()) {
             gateway.apply(certs.configuration());
         }
@@ -65,7 +66,7 @@ class ConsoleAdmissionIT {
             assertThat(connectAndGetTlsAlert(gateway)).isEqualTo(CERTIFICATE_REVOKED);
             sibling.assertStillConnected();
 
-            submitSuccessfully(admin, NODE_QUOTA_PATH , Map.of("quota_nodes", "2"));
+            submitSuccessfully(admin, NODE_QUOTA_PATH, Map.of("quota_nodes", "2"));
             assertQuotaExceeded(gateway);
         }
         try (RunningGateway gateway = builder.start()) {
@@ -81,7 +82,7 @@ class ConsoleAdmissionIT {
                     admin,
                     "/certificates/unblock?member=" + blocked.get("member") + "&serial=" + blocked.get("serial"),
                     Map.of());
-            submitSuccessfully(admin, NODE_QUOTA_PATH , Map.of("quota_nodes", ""));
+            submitSuccessfully(admin, NODE_QUOTA_PATH, Map.of("quota_nodes", ""));
             try (MemberChannel unblocked = NodeCalls.node(gateway, 1);
                     MemberChannel third = NodeCalls.node(gateway, 3)) {
                 assertThat(NodeCalls.register(unblocked, 1, 11).getStatus()).isEqualTo("registered");
@@ -147,7 +148,7 @@ class ConsoleAdmissionIT {
                     .isEqualTo(303);
             assertThat(submit(user, "/certificates/block", sibling).statusCode())
                     .isEqualTo(403);
-            assertThat(submit(user, NODE_QUOTA_PATH , Map.of("quota_nodes", "500"))
+            assertThat(submit(user, NODE_QUOTA_PATH, Map.of("quota_nodes", "500"))
                             .statusCode())
                     .isIn(403, 404);
         }

@@ -1,7 +1,5 @@
 package io.rollcall.systemtests.durability;
 
-import io.rollcall.systemtests.harness.TenantFiles;
-import io.rollcall.devcerts.NodeRange;
 import static io.rollcall.systemtests.harness.BackupCommands.run;
 import static io.rollcall.systemtests.harness.NodeCalls.heartbeat;
 import static io.rollcall.systemtests.harness.NodeCalls.listed;
@@ -16,6 +14,7 @@ import com.google.common.hash.Hashing;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
+import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.store.audit.AuditExport;
 import io.rollcall.server.store.audit.AuditSource;
 import io.rollcall.systemtests.harness.AuditLines;
@@ -25,6 +24,7 @@ import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.MemberNode;
 import io.rollcall.systemtests.harness.RunningGateway;
+import io.rollcall.systemtests.harness.TenantFiles;
 import io.rollcall.v1.GetNodesRequest;
 import java.io.ByteArrayOutputStream;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -105,7 +105,8 @@ class BackupIT {
     private void backUpAndRestore(String from, String to) throws Exception {
         DevCerts certs = DevCerts.in(dir.resolve("a/certs"));
         certs.issue(NodeRange.of("alpha", 1, 5));
-        String text = Files.readString(certs.configuration()).replace("  alpha:\n", "  alpha:\n    quotas: {nodes: 2}\n");
+        String text =
+                Files.readString(certs.configuration()).replace("  alpha:\n", "  alpha:\n    quotas: {nodes: 2}\n");
         String withQuota = "--config=" + Files.writeString(certs.dir().resolve("quota.yaml"), text);
         GatewayBuilder source = gateway("a", from).certs(certs).options(withQuota);
         // If either store is etcd, the trust and the quota must come from the backup.
@@ -172,7 +173,6 @@ class BackupIT {
         metricsToken =
                 Files.readString(gateway.dataDir().resolve("metrics-token")).strip();
         block(gateway, admin, 4);
-        
     }
 
     private static void block(RunningGateway gateway, ConsoleHttp admin, int node) throws Exception {

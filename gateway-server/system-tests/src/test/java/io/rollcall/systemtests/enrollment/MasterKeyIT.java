@@ -80,7 +80,9 @@ class MasterKeyIT {
             assertThat(admin.admin()
                             .record(namespace)
                             .orElseThrow()
-                            .settings().values().get("bootstrap-policy"))
+                            .settings()
+                            .values()
+                            .get("bootstrap-policy"))
                     .isEqualTo("when-empty");
             assertThatThrownBy(() -> admin.token(namespace, 1)).hasMessageContaining("master key does not decrypt");
             assertThatThrownBy(admin::newNamespace).hasMessageContaining("master key does not decrypt");

@@ -5,6 +5,7 @@ import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.Credential;
+import io.rollcall.server.base.config.TestSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,8 +129,7 @@ public final class TenantFiles {
     }
 
     /** Returns the option for a gateway whose namespaces are applied or restored, so that the API can change them. */
-    public static String importNothing(DevCerts certs) throws IOException {
-        String text = Files.readString(certs.configuration()).replaceAll("(?s)\nnamespaces:.*", "\nnamespaces: {}\n");
-        return "--config=" + Files.writeString(certs.dir().resolve("no-namespaces.yaml"), text);
+    public static String importNothing(DevCerts certs) {
+        return "--config=" + TestSettings.withoutNamespaces(certs.configuration());
     }
 }

@@ -151,7 +151,7 @@ class BadFilesIT {
             names.add(bad.namespace());
         }
         copyFiles(names);
-        
+
         for (BadFile bad : BadFile.refusedAtStartup()) {
             corrupt(bad);
         }
@@ -178,12 +178,16 @@ class BadFilesIT {
 
             for (BadFile bad : BadFile.refusedAtStartup()) {
                 await(bad.name()).until(() -> refusal(gateway, bad.namespace()).isEmpty());
- assertThat(register(gateway, bad.namespace())).isEqualTo("registered");
+                assertThat(register(gateway, bad.namespace())).isEqualTo("registered");
             }
             await().untilAsserted(() ->
-                    assertThat(ConsoleHttp.scrape(gateway)).doesNotContainPattern(ConsoleHttp.ACTIVE_ALARM)); beta.assertStillConnected(); }
+                    assertThat(ConsoleHttp.scrape(gateway)).doesNotContainPattern(ConsoleHttp.ACTIVE_ALARM));
+            beta.assertStillConnected();
+        }
 
-        for (BadFile bad : BadFile.refusedAtStartup()) { corrupt(bad); }
+        for (BadFile bad : BadFile.refusedAtStartup()) {
+            corrupt(bad);
+        }
         try (InProcessGateway gateway = start()) {
             String metrics = ConsoleHttp.scrape(gateway);
             for (BadFile bad : BadFile.refusedAtStartup()) {

@@ -278,7 +278,7 @@ public final class Setting<T> {
             "When a namespace's cluster may be bootstrapped again: only after an operator's reset, or, for clusters that"
                     + " keep their state in memory, also when a node waits and no ready member is left. Never use"
                     + " when-empty for a cluster with disks. A namespace can override this setting, and only those in"
- + " the configuration file follow later changes to the gateway-wide value.");
+                    + " the configuration file follow later changes to the gateway-wide value.");
     public static final Setting<Duration> STREAM_GRACE = duration(
                     "stream-grace",
                     ReloadMode.AT_START,

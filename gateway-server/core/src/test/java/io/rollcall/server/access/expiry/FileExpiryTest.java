@@ -13,6 +13,7 @@ import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.NamespaceName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,8 +63,9 @@ class FileExpiryTest {
         DevCerts certs = DevCerts.in(dir, clock);
         certs.issue(NodeRange.of("alpha", 1, 1));
         Files.writeString(dir.resolve("alpha/ca.pem"), trustBundle);
-        GatewayConfig config = ConfigReader.read(certs.configuration(), options);
-        policies = TestTrustPolicies.of(config.identity(), clock);
+        GatewayConfig config = ConfigReader.read(TestSettings.withoutNamespaces(certs.configuration()), options);
+        policies = TestTrustPolicies.of(
+                ConfigReader.read(certs.configuration(), Map.of()).identity(), clock);
         expiry = new FileExpiry(
                 config,
                 policies,

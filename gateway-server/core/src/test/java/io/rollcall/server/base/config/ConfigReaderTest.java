@@ -33,7 +33,7 @@ class ConfigReaderTest {
 
     private static final String NO_NAMESPACES = MINIMAL.substring(0, MINIMAL.indexOf("namespaces:"));
 
-@TempDir
+    @TempDir
     private Path dir;
 
     /**

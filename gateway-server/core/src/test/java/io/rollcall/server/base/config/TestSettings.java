@@ -1,5 +1,8 @@
 package io.rollcall.server.base.config;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,5 +26,15 @@ public final class TestSettings {
             }
         }
         return Settings.of(values);
+    }
+
+    /** Writes a copy of a development configuration that imports no namespace, as etcd requires. */
+    public static Path withoutNamespaces(Path file) {
+        try {
+            String text = Files.readString(file).replaceAll("(?s)\nnamespaces:.*", "\nnamespaces: {}\n");
+            return Files.writeString(file.resolveSibling("no-namespaces.yaml"), text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -24,6 +24,7 @@ import io.rollcall.server.access.transport.SocketTracker;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.RefusalInterceptor;
 import io.rollcall.server.base.error.RefusalListener;
 import io.rollcall.server.base.error.RefusalThrottle;
@@ -92,7 +93,7 @@ class PeerEndpointTest {
         certs.issue(NodeRange.of("alpha", 1, 1));
         Files.writeString(directory.resolve("crl.pem"), certs.serverIssuer().revocationList());
         config = ConfigReader.read(
-                certs.configuration(),
+                TestSettings.withoutNamespaces(certs.configuration()),
                 Map.of(
                         "store",
                         "etcd",
