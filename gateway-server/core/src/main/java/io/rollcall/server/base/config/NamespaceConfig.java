@@ -1,5 +1,6 @@
 package io.rollcall.server.base.config;
 
+import java.util.function.BiFunction;
 import com.google.common.collect.Maps;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.InputFile;
@@ -61,7 +62,7 @@ public record NamespaceConfig(
     }
 
     /** @param lookup returns the file for a key of the section and its path */
-    ExternalTrust trust(Maps.EntryTransformer<String, Path, InputFile> lookup) {
+    ExternalTrust trust(BiFunction<String, Path, InputFile> lookup) {
         Map<String, String> options = new TreeMap<>();
         issuer.ifPresent(value -> options.put(ExternalTrust.ISSUER, value));
         options.put(ExternalTrust.RSA_ALGORITHM, jwks.rsaAlgorithm());
@@ -72,6 +73,8 @@ public record NamespaceConfig(
         if (jwks.isFetched()) {
             options.put(ExternalTrust.JWKS, jwks.address().toString());
         }
-        return new ExternalTrust(name, options, Map.copyOf(Maps.transformEntries(filesByKey(), lookup)));
+        Map<String, InputFile> files = new TreeMap<>();
+ filesByKey().forEach((key, path) -> files.put(key, lookup.apply(key, path)));
+ return new ExternalTrust(name, options, files);
     }
 }
