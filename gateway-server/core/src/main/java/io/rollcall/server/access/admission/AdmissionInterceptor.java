@@ -149,10 +149,15 @@ public final class AdmissionInterceptor implements ServerInterceptor {
     /** What one namespace has used of its quotas. */
     private final class Consumption {
         final OpenCalls calls = new OpenCalls();
-        private @Nullable NamespaceRateLimiter limiter;
+        private volatile @Nullable NamespaceRateLimiter limiter;
 
-        /** Returns the rate limiters, which are replaced when the quotas change. */
-        synchronized NamespaceRateLimiter rateLimiter(Quotas limits) {
+        /** Returns the rate limiters, which are replaced when the quotas change. Only a replacement locks. */
+        NamespaceRateLimiter rateLimiter(Quotas limits) {
+            NamespaceRateLimiter current = limiter;
+            return current != null && current.quotas().equals(limits) ? current : replaceIfOutdated(limits);
+        }
+
+        private synchronized NamespaceRateLimiter replaceIfOutdated(Quotas limits) {
             if (limiter == null || !limiter.quotas().equals(limits)) {
                 limiter = new NamespaceRateLimiter(limits, ticker, random);
             }
