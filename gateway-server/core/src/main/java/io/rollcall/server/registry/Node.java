@@ -55,6 +55,11 @@ public record Node(
         return new Node(session, details, status, statusSince, epoch, joinedAt, revision, role, newTiming);
     }
 
+    /** Returns whether nothing but the lease timing has changed, which happens without a call from the node. */
+    public boolean differsOnlyInTiming(Node earlier) {
+        return equals(earlier.with(timing).at(revision));
+    }
+
     Node asReady() {
         return new Node(session, details, status, statusSince, epoch, joinedAt, revision, role.asReady(), timing);
     }

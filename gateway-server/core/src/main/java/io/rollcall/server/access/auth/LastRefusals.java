@@ -83,8 +83,7 @@ public final class LastRefusals implements RegistryListener {
 
     @Override
     public void begin(NamespaceName namespace, NamespaceState state, List<LogEntry> history) {
-        namespaces.put(namespace, new Tables());
-        committed(namespace, state, List.of());
+        namespaces.put(namespace, new Tables(state));
     }
 
     @Override
@@ -95,14 +94,22 @@ public final class LastRefusals implements RegistryListener {
     /** Every gateway receives the commits, so a registration at one gateway ends the refusals at the others too. */
     @Override
     public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
-        tables(namespace).ifPresent(tables -> tables.listedNodes = after.nodes().size());
+        Tables tables = namespaces.get(namespace);
+        if (tables == null) {
+            return;
+        }
+        NamespaceState before = tables.state;
+        tables.state = after;
         for (LogEntry entry : entries) {
             if (entry.change() instanceof Change.NodeChanged changed
-                    && changed.node().status() == NodeStatus.ACTIVE) {
-                passed(new NodeCaller(namespace, changed.node().id()), Stage.REGISTRATION);
+                    && changed.node().status() == NodeStatus.ACTIVE
+                    && before.node(changed.node().id())
+                            .filter(changed.node()::differsOnlyInTiming)
+                            .isEmpty()) {
+                tables.passed(changed.node().id(), Stage.REGISTRATION);
             } else if (entry.change() instanceof Change.NodeRemoved removed) {
                 // Without the node's heartbeats, a refusal from which it had recovered would seem current again.
-                passed(new NodeCaller(namespace, removed.node()), Stage.REGISTRATION);
+                tables.passed(removed.node(), Stage.REGISTRATION);
             }
         }
     }
@@ -110,14 +117,18 @@ public final class LastRefusals implements RegistryListener {
     /** The refusals of one namespace, oldest first. A subject is a {@link NodeId} or the ID of a join token. */
     private static final class Tables {
         private final Map<Evidence, Map<Object, LastRefusal>> byEvidence = new EnumMap<>(Evidence.class);
-        private volatile int listedNodes;
+        private volatile NamespaceState state;
+
+        Tables(NamespaceState state) {
+            this.state = state;
+        }
 
         synchronized void put(Object subject, LastRefusal refusal) {
             Map<Object, LastRefusal> table =
                     byEvidence.computeIfAbsent(refusal.evidence(), first -> new LinkedHashMap<>());
             table.remove(subject); // A replaced entry would keep its position.
             table.put(subject, refusal);
-            while (table.size() > SPARE_CAPACITY + listedNodes) {
+            while (table.size() > SPARE_CAPACITY + state.nodes().size()) {
                 table.remove(table.keySet().iterator().next());
             }
         }

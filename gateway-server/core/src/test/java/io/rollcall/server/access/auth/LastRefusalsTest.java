@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.access.auth.LastRefusal.Evidence;
 import io.rollcall.server.access.auth.LastRefusal.Stage;
+import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.Caller.NodeCaller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.ChangeLeaseTimings;
 import io.rollcall.server.registry.LogEntry;
 import io.rollcall.server.registry.SynchronousNamespace;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -44,11 +47,17 @@ class LastRefusalsTest {
     }
 
     private void register(int node) {
-        registry.register(node, 1);
+        commit(() -> registry.register(node, 1));
+    }
+
+    private void commit(Runnable command) {
+        int earlier = registry.history().size();
+        command.run();
         refusals.committed(
                 ALPHA,
                 registry.state(),
                 registry.history().stream()
+                        .skip(earlier)
                         .map(change -> new LogEntry(change, 1))
                         .toList());
     }
@@ -80,6 +89,19 @@ class LastRefusalsTest {
         assertThat(kept(ALPHA, 2)).isEmpty();
 
         refusals.passed(new NodeCaller(ALPHA, NodeId.of(1)), Stage.TOKEN);
+        assertThat(kept(ALPHA, 1)).isEmpty();
+    }
+
+    @Test
+    void aRefusal_outlastsANewLeaseTiming_butNotANewRegistration() {
+        register(1);
+        refuse(ALPHA, 1, Evidence.VERIFIED);
+
+        commit(() -> registry.decide(new ChangeLeaseTimings(
+                Map.of(registry.state().live(NodeId.of(1)).orElseThrow().session(), new LeaseTiming(5_000, 90_000)))));
+        assertThat(kept(ALPHA, 1)).hasSize(1);
+
+        commit(() -> registry.register(1, 2));
         assertThat(kept(ALPHA, 1)).isEmpty();
     }
 
