@@ -23,8 +23,8 @@ record SqliteBackupStore(Path dataDir) implements BackupStore {
             return StoreCopy.read(file);
         } catch (UnusableDatabaseException e) {
             throw new IOException(
-                    file + " cannot be used (" + e.problem() + "); restore an earlier backup. If only one namespace is"
-                            + " damaged, you can delete it and try again",
+                    file + " cannot be used (" + e.problem() + "); restore an earlier backup into a new, empty store."
+                            + " If only one namespace is damaged, you can delete it and try again",
                     e);
         }
     }

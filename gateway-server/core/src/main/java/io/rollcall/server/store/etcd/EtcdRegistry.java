@@ -47,7 +47,8 @@ public final class EtcdRegistry {
         if (!snapshot.damaged().isEmpty()) {
             throw new IOException("the registry in etcd is damaged ("
                     + String.join("; ", snapshot.damaged().values())
-                    + "); restore an earlier backup, or delete the damaged namespace and try again");
+                    + "); restore an earlier backup into a new, empty store, or delete the damaged namespace"
+                    + " and try again");
         }
         return new StoreContent(snapshot.namespaces(), EtcdRecordStore.readAll(etcd, keys, snapshot.revision()));
     }

@@ -112,7 +112,9 @@ public final class StoredRecords<T> {
                         continue;
                     }
                     throw new IOException(
-                            "the stored " + kind + " record '" + stored.getKey() + "' is damaged; restore a backup", e);
+                            "the stored " + kind + " record '" + stored.getKey()
+                                    + "' is damaged; restore a backup into a new, empty store",
+                            e);
                 }
             }
         }
@@ -292,7 +294,8 @@ public final class StoredRecords<T> {
         try {
             return JSON.readValue(json, type);
         } catch (JsonProcessingException damaged) {
-            throw new IOException("the stored " + kind + " record is damaged; restore a backup");
+            throw new IOException(
+                    "the stored " + kind + " record is damaged; restore a backup into a new, empty store");
         }
     }
 }

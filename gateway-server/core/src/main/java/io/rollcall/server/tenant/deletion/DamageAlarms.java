@@ -27,8 +27,9 @@ final class DamageAlarms {
                 Subject.of(AlarmType.NAMESPACE_DAMAGED, name),
                 "the namespace's stored data is damaged (" + problem + ")",
                 "the namespace is not served, and backups fail or include the damage; other namespaces are not affected",
-                "check the disk, and restore a backup with 'rollcall-gateway restore'. To discard the data"
-                        + " instead, stop the namespace's nodes and run 'rollcall namespace delete " + name + "'"));
+                "check the disk, and restore a backup into a new, empty store with 'rollcall-gateway restore'."
+                        + " To discard the data instead, stop the namespace's nodes and run"
+                        + " 'rollcall namespace delete " + name + "'"));
         Sets.difference(raised, damaged.keySet())
                 .forEach(name -> alarms.clear(Subject.of(AlarmType.NAMESPACE_DAMAGED, name)));
         raised = damaged.keySet();

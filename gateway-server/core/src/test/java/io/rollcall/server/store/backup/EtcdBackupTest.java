@@ -155,7 +155,7 @@ class EtcdBackupTest {
             put(ByteString.copyFromUtf8(keys.prefix() + "r/beta/00000001"));
         });
         assertThat(State.of(store(overtaken).read())).isEqualTo(State.of(OLD));
-        assertThatThrownBy(store(etcd)::read).hasMessageContaining("is damaged");
+        assertThatThrownBy(store(etcd)::read).hasMessageContainingAll("is damaged", "new, empty store");
     }
 
     @Test

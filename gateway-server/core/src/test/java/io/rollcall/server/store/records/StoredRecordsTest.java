@@ -146,7 +146,7 @@ class StoredRecordsTest {
         assertThat(local.get("a")).hasValue(new Word("good"));
         assertThatThrownBy(() -> new StoredRecords<>(store, Kind.ACCOUNT, Word.class))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("ACCOUNT record 'a' is damaged");
+                .hasMessageContainingAll("ACCOUNT record 'a' is damaged", "new, empty store");
     }
 
     @Test
