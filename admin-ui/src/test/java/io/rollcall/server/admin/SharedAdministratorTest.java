@@ -3,6 +3,7 @@ package io.rollcall.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.admin.accounts.Accounts;
 import io.rollcall.server.admin.accounts.InitialPassword;
 import io.rollcall.server.store.records.RecordStore.Kind;

@@ -7,22 +7,29 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 
 /**
- * A UTC clock that changes only when a test advances it. Only one thread may advance it, but any thread may read it.
+ * A UTC clock that a test can advance. Only one thread may advance it, but any thread may read it.
  */
 public final class TestClock extends Clock {
-    private volatile Instant now;
+    private final Clock base;
+    private volatile Duration offset = Duration.ZERO;
 
+    /** Creates a clock that also advances with the system clock. */
+    public TestClock() {
+        base = Clock.systemUTC();
+    }
+
+    /** Creates a clock that changes only when the test advances it. */
     public TestClock(Instant now) {
-        this.now = now;
+        base = Clock.fixed(now, ZoneOffset.UTC);
     }
 
     public void advance(Duration duration) {
-        now = now.plus(duration);
+        offset = offset.plus(duration);
     }
 
     @Override
     public Instant instant() {
-        return now;
+        return base.instant().plus(offset);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.rollcall.server.admin;
 import static io.rollcall.server.admin.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.admin.live.LiveTimings;
 import java.io.IOException;
 import java.nio.file.Path;

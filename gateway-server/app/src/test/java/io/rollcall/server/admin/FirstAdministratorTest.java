@@ -2,6 +2,7 @@ package io.rollcall.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.admin.accounts.Accounts;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import java.net.http.HttpResponse;

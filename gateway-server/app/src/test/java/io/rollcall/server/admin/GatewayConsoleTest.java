@@ -1,5 +1,6 @@
 package io.rollcall.server.admin;
 
+import io.rollcall.devcerts.testing.TestClock;
 import java.io.IOException;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;

@@ -15,6 +15,7 @@ import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.issuer.Credential;
 import io.rollcall.server.admin.accounts.Account;
 import io.rollcall.server.admin.live.LiveTimings;

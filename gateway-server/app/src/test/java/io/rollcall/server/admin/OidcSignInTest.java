@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.nimbusds.jwt.JWTClaimsSet;
+import io.rollcall.devcerts.testing.TestClock;
 import io.rollcall.server.admin.oidc.OidcClient;
 import io.rollcall.server.admin.oidc.SignInAttempt;
 import io.rollcall.server.store.records.RecordStore;
