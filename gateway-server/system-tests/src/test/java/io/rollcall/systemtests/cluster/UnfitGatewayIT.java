@@ -17,7 +17,10 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
+import io.rollcall.issuer.CertificateAuthority;
+import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.server.store.audit.AuditVerification;
+import io.rollcall.server.testing.FakeJwksServer;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.GatewayBuilder;
@@ -25,8 +28,10 @@ import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.RunningGateway;
 import io.rollcall.systemtests.harness.SmallDisk;
+import io.rollcall.systemtests.harness.TenantFiles;
 import io.rollcall.v1.GetLeaderRequest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that a gateway on a real etcd hands its slots over if its disk fails. Gateway A starts first and claims all slots. The
+ * Tests that a gateway on a real etcd hands its slots over only if its disk fails. Gateway A starts first and claims all slots. The
  * etcd lease is so long that no slot moves because of rebalancing or an expired lease.
  */
 class UnfitGatewayIT {
@@ -149,6 +154,37 @@ class UnfitGatewayIT {
             assertThat(listed(reader)).as("the new connection is audited").isEmpty();
             b.awaitTakeover(Instant.EPOCH);
             a.awaitReadiness(503);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void i4_anOwnerThatCannotFetchTheSigningKeys_servesTheNamespaceThroughAnotherGateway() throws Exception {
+        CertificateAuthority ca = TenantFiles.newAuthority("keys");
+        Path caFile =
+                Files.writeString(dir.resolve("keys-ca.pem"), ca.credential().certificatePem());
+        try (FakeJwksServer keys = new FakeJwksServer(ca.certificate(CertificateSpec.server("CN=keys")))) {
+            keys.serve(Files.readString(certs.dir().resolve("alpha/jwks.json")));
+            TenantFiles.write(
+                    certs.configuration(),
+                    Files.readString(certs.configuration())
+                            .replace("alpha/jwks.json", keys.url() + "\n    jwks-ca: " + caFile));
+            try (InProcessGateway a = gateway("a").start();
+                    MemberChannel atA = node(a, 1)) {
+                registerEventually(atA, 1, 11);
+                keys.fail(503);
+                // The hanging disk makes B the owner.
+                try (InProcessGateway b = gateway("b").start();
+                        AutoCloseable hang = a.hangAuditLog();
+                        MemberChannel forwarded = node(a, 2);
+                        MemberChannel atB = node(b, 3)) {
+                    assertThat(listed(forwarded)).containsExactly(1);
+                    b.awaitTakeover(Instant.EPOCH);
+
+                    assertForwardsButIsNotReady(a, forwarded);
+                    assertThatThrownBy(() -> register(atB, 3, 33)).hasMessageContainingAll("UNAVAILABLE", "keys");
+                }
+            }
         }
     }
 

@@ -26,6 +26,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,23 @@ import org.junit.jupiter.api.io.TempDir;
 class MasterKeyIT {
     @TempDir
     private Path dir;
+
+    @Test
+    @Tag("long")
+    void i4_anOwnerWithTheWrongMasterKey_servesANamespaceThroughAnotherGateway() throws Exception {
+        String wrongKey = "--master-key=" + EnrollingGateway.masterKey(dir.resolve("other.key"));
+        try (InProcessGateway owner = clustered("a").options(wrongKey).start();
+                InProcessGateway standby = clustered("b").certs(owner.certs()).start();
+                Tenant tenant = new Tenant(standby, "shop")) {
+            owner.awaitLogged("the master key does not decrypt the CAs");
+            tenant.assertUndisturbed();
+            assertThat(standby.ownedSlots()).isZero();
+        }
+    }
+
+    private GatewayBuilder clustered(String name) {
+        return GatewayBuilder.in(dir.resolve(name)).onEtcd().enrollment().options("--cluster-lease-ttl=60s");
+    }
 
     @Test
     void e5_aBackupCannotIssueCredentials_andNoSecretIsStoredOrLogged() throws Exception {
