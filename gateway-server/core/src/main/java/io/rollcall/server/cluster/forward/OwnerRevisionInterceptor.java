@@ -50,11 +50,10 @@ public final class OwnerRevisionInterceptor implements ServerInterceptor {
         return new SimpleForwardingServerCallListener<>(next.startCall(stamped, headers)) {
             @Override
             public void onMessage(Q request) {
-                NamespaceName name = request instanceof AdministratorAction action
-                        ? new NamespaceName(action.getNamespace())
-                        : CurrentCall.caller().namespace();
-                // The record of a new namespace may not have arrived yet, so the refusal must cause a retry.
-                stamped.namespace = registry.find(name).orElseThrow(NamespaceRegistry::notOwner);
+                stamped.namespace = registry.of(
+                        request instanceof AdministratorAction action
+                                ? new NamespaceName(action.getNamespace())
+                                : CurrentCall.caller().namespace());
                 super.onMessage(request);
             }
         };
