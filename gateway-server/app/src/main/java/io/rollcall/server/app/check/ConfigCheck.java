@@ -88,7 +88,8 @@ public final class ConfigCheck {
             SortedMap<NamespaceName, List<String>> namespaces = new NamespaceCheck(policies, alarms, idle, clock)
                     .run(
                             config.identity(),
-                            config.isShared() || config.get(Setting.MASTER_KEY).isPresent());
+                            Cluster.hasPeerPort(config)
+                                    || config.get(Setting.MASTER_KEY).isPresent());
             // The constructor raises the alarms about files that will soon expire.
             new FileExpiry(config, policies, () -> serverChain, () -> peerFiles, alarms, clock);
             return new CheckReport(problems.all(), namespaces, capture.warnings(), hasXds, notChecked());

@@ -1,7 +1,5 @@
 package io.rollcall.server.base.config;
 
-import java.util.function.BiFunction;
-import com.google.common.collect.Maps;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.system.InputFile;
 import java.nio.file.Path;
@@ -10,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 
 /**
  * The configuration of one namespace (tenant).
@@ -74,7 +73,7 @@ public record NamespaceConfig(
             options.put(ExternalTrust.JWKS, jwks.address().toString());
         }
         Map<String, InputFile> files = new TreeMap<>();
- filesByKey().forEach((key, path) -> files.put(key, lookup.apply(key, path)));
- return new ExternalTrust(name, options, files);
+        filesByKey().forEach((key, path) -> files.put(key, lookup.apply(key, path)));
+        return new ExternalTrust(name, options, files);
     }
 }
