@@ -134,7 +134,7 @@ class PagesTest extends GatewayConsoleTest {
     void refusedInput_isHtmlEscaped() {
         assertEscaped(browser.get("/namespaces?sort=" + URLEncoder.encode(MARKUP, StandardCharsets.UTF_8)));
         assertEscaped(browser.post(
-                "/namespaces/alpha/settings", Map.of("csrf", browser.csrf(), "value", MARKUP, "reason", MARKUP)));
+                "/namespaces/alpha/settings", Map.of("csrf", browser.csrf(), "quota_nodes", MARKUP, "reason", MARKUP)));
     }
 
     @Test
