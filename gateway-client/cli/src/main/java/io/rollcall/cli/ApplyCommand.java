@@ -64,8 +64,9 @@ final class ApplyCommand extends AdminCommand {
             JsonNode reply = client().send("PUT", "/namespaces/" + NamespacedCommand.segment(name) + query, request);
             List<String> changes =
                     reply.path("changes").valueStream().map(JsonNode::asText).toList();
-            String result = text(reply, "result") + (changes.isEmpty() ? "" : ": " + String.join(", ", changes));
-            output.print(Json.fields(reply), "namespace " + name + " " + result + (isDryRun ? " (dry run)" : ""));
+            String result = text(reply, "result");
+            String summary = result.equals("updated") ? "updated: " + String.join(", ", changes) : result;
+            output.print(Json.fields(reply), "namespace " + name + " " + summary + (isDryRun ? " (dry run)" : ""));
             return ExitCode.OK;
         } catch (AdminException e) {
             if (!isWatching && (e.exitCode() == ExitCode.UNREACHABLE || e.exitCode() == ExitCode.CREDENTIALS)) {

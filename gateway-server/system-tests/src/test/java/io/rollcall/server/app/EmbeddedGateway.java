@@ -123,6 +123,8 @@ public final class EmbeddedGateway {
         } catch (IOException | ActionRefusedException e) {
             throw new AssertionError("cannot apply " + file, e);
         }
+        // Otherwise the alarm about a gateway without namespaces would stay for up to a second.
+        gateway.tenants.imports().checkExpiry();
     }
 
     private static Object field(Object owner, String name) throws ReflectiveOperationException {

@@ -15,6 +15,7 @@ import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
+import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the administration API, and the commands that use it, against a real gateway with enrollment. */
 @Tag("etcd")
 class AdminApiIT {
+    private static final String TYPE_OF_ALPHA = GatewayBuilder.isEtcdRun() ? "external" : "file-based";
 
     private static final String TOKEN = "rollcall_the-token-of-this-test";
     private static final String REASON = "{'reason': 'a test'}";
@@ -287,7 +289,7 @@ class AdminApiIT {
         assertThat(cli.ok("token list shop").out()).containsPattern(id + " +usable +nodes 0-7 +1/3 +node/0 ");
         assertThat(cli.ok("namespace list").out())
                 .containsPattern("shop +managed")
-                .containsPattern("alpha +file-based");
+                .containsPattern("alpha +" + TYPE_OF_ALPHA);
 
         assertThat(cli.ok("namespace rotate-ca shop").out())
                 .containsPattern("credential lifetime +10m")
@@ -324,7 +326,9 @@ class AdminApiIT {
 
         cli.assertFails("namespace delete shop", 2, "--confirm shop");
         cli.assertFails("namespace delete shop --confirm shoq", 2, "nothing was deleted");
-        cli.assertFails("namespace delete alpha --confirm alpha", 1, "remove it from the file first");
+        if (!GatewayBuilder.isEtcdRun()) {
+            cli.assertFails("namespace delete alpha --confirm alpha", 1, "remove it from the file first");
+        }
         assertThat(cli.ok("namespace delete shop --confirm shop").out()).contains("namespace shop deleted");
         assertThat(cli.ok("namespace list").out()).doesNotContain("shop");
     }
@@ -333,7 +337,7 @@ class AdminApiIT {
     void b4_theBootstrapPolicy_takesEffectImmediately_andIsNotInheritedAfterADeletion() throws Exception {
         AdminCli cli = AdminCli.create(dir, gateway.consoleUrl(), ca, TOKEN);
         assertThat(cli.ok("namespace show alpha").out())
-                .contains("file-based")
+                .contains(TYPE_OF_ALPHA)
                 .containsPattern("bootstrap-policy +once");
         cli.ok("namespace create cache --bootstrap-policy when-empty");
         cli.ok("namespace configure cache --credential-lifetime 2h --set node-timeout=3h");

@@ -141,7 +141,7 @@ class ApplyIT {
     void i3_aDryRunOrARefusal_changesNothing_andARefusalStopsNoOtherNamespace() throws Exception {
         try (InProcessGateway gateway = gateway("a").start()) {
             AdminCli cli = AdminCli.at(gateway);
-            assertThat(cli.ok(apply + " --dry-run").out()).containsPattern("namespace alpha created.* \\(dry run\\)");
+            assertThat(cli.ok(apply + " --dry-run").out()).contains("namespace alpha created (dry run)");
             assertThat(cli.ok("namespace list --json").json()).isEmpty();
 
             Files.delete(files.crl);

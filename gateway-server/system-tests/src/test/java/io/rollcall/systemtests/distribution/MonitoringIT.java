@@ -65,7 +65,8 @@ class MonitoringIT {
                 MemberChannel node = NodeCalls.node(gateway, 1)) {
             NodeCalls.register(node, 1, 1);
             System.gc(); // The JVM reports pauses only after the first collection.
-            await().until(() -> ConsoleHttp.scrape(gateway).contains("jvm_gc_pause_seconds"));
+            await().untilAsserted(() ->
+                    assertThat(ConsoleHttp.scrape(gateway)).contains("jvm_gc_pause_seconds", "rollcall_crl_expiry"));
 
             Scrape scrape = new Scrape(ConsoleHttp.scrape(gateway));
 

@@ -35,8 +35,8 @@ class MetricsReferenceIT {
                 MemberChannel node = NodeCalls.node(gateway, 1)) {
             // Some metrics are exported only if there is a CRL or a node.
             NodeCalls.register(node, 1, 11);
-            await().untilAsserted(
-                            () -> assertThat(ConsoleHttp.scrape(gateway)).contains("rollcall_etcd_request_duration"));
+            await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
+                    .contains("rollcall_etcd_request_duration", "rollcall_crl_expiry"));
 
             Matcher metrics = METRIC.matcher(ConsoleHttp.scrape(gateway));
             String rows = metrics.results()

@@ -101,7 +101,8 @@ class RestoreProcessIT {
         }
         String seed = dir.resolve("seed.zip").toString();
         run(0, Stream.of("backup", "--data-dir", dir.toString(), seed));
-        run(0, source, "restore", seed);
+        // This form lets the first gateway apply alpha, which the seed lacks.
+        run(0, Stream.concat(Stream.of("restore", seed), source.arguments().stream()));
         String metricsToken = use(source, 1);
         Path backup = dir.resolve("backup.zip");
         run(0, source, "backup", backup.toString());

@@ -105,7 +105,7 @@ class ClusterDeletionIT {
                 await().until(admin::unserved, List.of("alpha damaged")::equals);
                 await().untilAsserted(
                                 () -> assertThatThrownBy(() -> listed(node)).hasMessageContaining("damaged"));
-                assertThatThrownBy(() -> new Tenant(a, "alpha")).hasMessageContaining("exists");
+                assertThatThrownBy(() -> new Tenant(a, "alpha")).hasMessageContaining("already exists");
             }
             admin.delete("alpha");
             a.apply(files.yaml);

@@ -432,7 +432,7 @@ class JoinTokenIT {
                 namespace,
                 "already exists",
                 "alpha",
-                "configuration file",
+                GatewayBuilder.isEtcdRun() ? "already exists" : "configuration file",
                 "gateway",
                 "reserved",
                 "Alpha",

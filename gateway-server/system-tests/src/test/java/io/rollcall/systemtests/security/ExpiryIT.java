@@ -111,10 +111,10 @@ class ExpiryIT {
                         "--oidc-issuer=https://localhost:1",
                         "--oidc-ca=" + files.bundle)
                 .start()) {
-            assertThat(ConsoleHttp.scrape(gateway))
+            await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
                     .containsPattern("rollcall_ca_expiry_seconds.*\"alpha\",setting=\"jwks-ca\"} [1-9]")
                     .containsPattern("rollcall_ca_expiry_seconds.*\"gateway\",setting=\"oidc-ca\"} [1-9]")
-                    .containsPattern("rollcall_crl_expiry_seconds.*\"gateway\",setting=\"peer-crl\"} [1-9]");
+                    .containsPattern("rollcall_crl_expiry_seconds.*\"gateway\",setting=\"peer-crl\"} [1-9]"));
         }
     }
 

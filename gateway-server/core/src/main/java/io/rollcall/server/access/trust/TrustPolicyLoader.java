@@ -187,8 +187,8 @@ public final class TrustPolicyLoader {
                 "no namespace is served",
                 "all nodes are refused",
                 configured.isEmpty()
-                        ? "on a new gateway, create the first namespace with 'rollcall namespace create NAME';"
-                                + " otherwise, check the store and the configuration file"
+                        ? "on a new gateway, create the first namespace with 'rollcall namespace create NAME'"
+                                + " or 'rollcall namespace apply'; otherwise, check the store and the configuration file"
                         : "fix the problems that the other alarms report for these namespaces: " + configured);
     }
 
