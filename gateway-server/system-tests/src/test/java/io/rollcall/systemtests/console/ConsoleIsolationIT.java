@@ -33,8 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests tenant isolation (I1) against a real gateway by sending a GET and a POST to every console route. */
 class ConsoleIsolationIT {
-    private static final String OTHER_NAMESPACE = "tenant-marked";
-    private static final String MANAGED_NAMESPACE = "managed-marked";
+    private static final String OTHER_NAMESPACE = "tenant-canary";
+    private static final String MANAGED_NAMESPACE = "managed-canary";
     /**
      * A node id that belongs to the other tenant. The test searches responses for this id, so the id must be long
      * enough not to appear by chance in a hash or timestamp.
@@ -53,7 +53,7 @@ class ConsoleIsolationIT {
     void i1_aTenantAdministrator_cannotReadOrChangeAnotherTenant_onAnyRoute(InProcessGateway gateway, @TempDir Path dir)
             throws Exception {
         register(gateway, "alpha", 1, "own");
-        register(gateway, OTHER_NAMESPACE, OTHER_NODE_ID, "marked");
+        register(gateway, OTHER_NAMESPACE, OTHER_NODE_ID, "canary");
         EnrollingGateway enrolling = new EnrollingGateway(gateway);
         enrolling
                 .admin()
@@ -64,7 +64,7 @@ class ConsoleIsolationIT {
         ConsoleHttp admin = new ConsoleHttp(gateway);
         admin.signIn("admin", gateway.consolePassword());
         assertThat(admin.page("/namespaces/" + OTHER_NAMESPACE))
-                .contains("marked", "data-node-id=\"" + OTHER_NODE_ID + "\"");
+                .contains("canary", "data-node-id=\"" + OTHER_NODE_ID + "\"");
         assertThat(admin.page("/namespaces/" + MANAGED_NAMESPACE + "/enrollment"))
                 .contains("data-identity=\"node/" + OTHER_NODE_ID + "\"");
         Matcher id = await("an event of the other tenant")
@@ -83,7 +83,7 @@ class ConsoleIsolationIT {
                 for (String[] headers : new String[][] {{"Accept", "text/html"}, {"HX-Request", "true"}}) {
                     assertThat(content(anna, path, headers).replace(path, ""))
                             .as(path)
-                            .doesNotContain("marked", Integer.toString(OTHER_NODE_ID));
+                            .doesNotContain("canary", Integer.toString(OTHER_NODE_ID));
                 }
             }
             for (String namespace : Set.of(OTHER_NAMESPACE, MANAGED_NAMESPACE)) {

@@ -214,7 +214,11 @@ class CheckConfigIT {
             started.awaitLogged(message);
             boolean isServed = started.log().stream().anyMatch(line -> line.contains("alpha: loaded"));
             assertThat(isServed).isEqualTo(effect == Effect.WARNING);
-            assertThat(result.output()).contains(isServed ? "alpha: OK" : "alpha: FAILED", "beta: OK");
+            if (gateway.arguments().contains("--store=etcd")) {
+                assertThat(result.output()).contains("Namespaces: none");
+            } else {
+                assertThat(result.output()).contains(isServed ? "alpha: OK" : "alpha: FAILED", "beta: OK");
+            }
         }
     }
 
@@ -227,20 +231,23 @@ class CheckConfigIT {
 
     @Test
     void allProblems_areReportedTogether() throws IOException {
+        Files.delete(files.bundle);
+        Files.delete(files.jwks);
+        options("--metrics-token=@d").apply(this);
+        assertThat(check().output())
+                .contains(
+                        "/certs/alpha/ca.pem ", "/certs/alpha/jwks.json ", "alpha: FAILED", "beta: OK", "has 3 errors");
+
         options(ETCD + "--tls-certificate=@1 --tls-key=@2 --etcd-ca=@3 --etcd-certificate=@4 --etcd-key=@5"
                         + " --etcd-login=@6 --peer-port=0 --peer-certificate=@7 --peer-key=@8 --peer-ca=@9"
                         + " --oidc-issuer=https://localhost:1 --oidc-ca=@a --oidc-client-secret=@b"
                         + " --console-admin-password=@c --metrics-token=@d")
                 .apply(this);
-        Files.delete(files.bundle);
-        Files.delete(files.jwks);
         Result result = check();
         assertThat(result.exitCode()).isEqualTo(1);
-        Stream.concat(
-                        "123456789abcd".chars().mapToObj(Character::toString),
-                        Stream.of("alpha/ca.pem", "alpha/jwks.json"))
-                .forEach(name -> assertThat(result.output()).containsPattern("/certs/" + name + "[ )]"));
-        assertThat(result.output()).contains("alpha: FAILED", "beta: OK", "The configuration has 15 errors");
+        "123456789abcd".chars().mapToObj(Character::toString).forEach(name -> assertThat(result.output())
+                .containsPattern("/certs/" + name + "[ )]"));
+        assertThat(result.output()).contains("The configuration has 13 errors");
     }
 
     @Test
