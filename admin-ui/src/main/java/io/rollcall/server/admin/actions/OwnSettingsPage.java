@@ -88,7 +88,7 @@ public final class OwnSettingsPage {
                     changes = changes.with(setting, text.isEmpty() ? OwnSettings.DEFAULT : text);
                 }
             } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(setting + ": invalid value (" + e.getMessage() + ")", e);
+                throw new IllegalArgumentException(setting + ": '" + text + "' (" + e.getMessage() + ")", e);
             }
         }
         return changes;

@@ -131,7 +131,7 @@ class NamespaceChangesTest extends GatewayConsoleTest {
         assertThat(submit(tenant, "quota_nodes", "501")).startsWith("403").contains("role in all namespaces");
         assertThat(submit(tenant, "node_timeout", "soon"))
                 .startsWith("422")
-                .contains("value='soon'", "node-timeout: invalid");
+                .contains("value='soon'", "node-timeout: 'soon'");
         assertThat(submit(tenant, "node_timeout", "1m")).startsWith("303");
         fixture.submit(FORM, Map.of("quota_nodes", ""));
         assertThat(send(admin, "GET", "shop", "")).contains("'node_timeout':60.0", "'quota_nodes':'10000'");
