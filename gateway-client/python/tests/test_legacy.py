@@ -5,10 +5,12 @@ import signal
 import socket
 import subprocess
 import sys
+import threading
 import time
 from unittest import mock
 
 from harness import ROOT, TIMEOUT, GatewayCase, eventually, interruptible, within
+from rollcall import _calls
 from rollcall.legacy import GatewayDiscoveryInterface, GRPCGatewayClient, GRPCGatewayDiscoveryMixin
 
 NODE = {"node_id", "ip_address", "port", "capabilities", "status", "last_seen", "join_timestamp", "metadata"}
@@ -214,6 +216,19 @@ class LegacyClientTest(LegacyCase):
         for count in (1, 2):
             self.assertIsNone(client.get_nodes())
             self.assertEqual(count, client.on_connection_lost.call_count)
+
+    def test_calls_of_the_main_thread_start_on_another_thread(self):
+        self.assertIs(threading.main_thread(), threading.current_thread())
+        threads, unary = [], _calls._unary
+
+        def record_thread(*arguments):
+            threads.append(threading.current_thread())
+            return unary(*arguments)
+
+        with mock.patch.object(_calls, "_unary", record_thread):
+            self.assertEqual(0, self.legacy(1).get_stats()["total_nodes"])
+        self.assertTrue(threads)
+        self.assertNotIn(threading.main_thread(), threads)
 
     def test_the_command_line_advertises_the_address_of_its_route(self):
         arguments = ["", f"--gateway-port={self.shared().port}", "--node-id=1", f"--credentials={self.node(1)}"]

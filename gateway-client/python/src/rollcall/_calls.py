@@ -64,10 +64,14 @@ class Attempts:
         connection.begin_call()
         self._cleanup.enter_context(connection)
         metadata = connection.metadata(self._method.needs_token)
-        future = _unary(connection, self._method).future(self._request, timeout=timeout, metadata=metadata)
-        self._cleanup.callback(future.cancel)
+
+        def send() -> None:
+            future = _unary(connection, self._method).future(self._request, timeout=timeout, metadata=metadata)
+            self._cleanup.callback(future.cancel)
+            future.add_done_callback(lambda done: self._completed.put((connection, done)))
+
+        _run_off_main_thread(send)
         self.in_flight += 1
-        future.add_done_callback(lambda done: self._completed.put((connection, done)))
 
     def await_next(self, limit: Optional[float]) -> Tuple[Connection, Any]:
         """Returns the next attempt to complete. Raises queue.Empty when ``time.monotonic`` reaches a given limit."""
@@ -254,6 +258,35 @@ def _explain(connection: Connection, error: grpc.RpcError) -> GatewayError:
         " address and that no firewall is dropping the traffic",
         failure.code,
     )
+
+
+def _run_off_main_thread(action: Callable[[], None]) -> None:
+    """Runs an action on a thread other than the main one, waits for it, and raises its error.
+
+    Without this, closing a channel of grpcio 1.51 could hang while the program was exiting.
+    """
+    if threading.current_thread() is not threading.main_thread():
+        action()
+        return
+    outcome: "queue.SimpleQueue[Optional[BaseException]]" = queue.SimpleQueue()
+
+    def run() -> None:
+        try:
+            action()
+            outcome.put(None)
+        except BaseException as e:
+            outcome.put(e)
+
+    thread = threading.Thread(target=run, name="rollcall-call", daemon=True)
+    try:
+        thread.start()
+    except RuntimeError:  # Python 3.12 starts no threads in atexit handlers, where a node may still deregister.
+        action()
+        return
+    error = outcome.get()
+    thread.join()
+    if error is not None:
+        raise error
 
 
 def _unary(connection: Connection, method: Method) -> Any:
