@@ -14,7 +14,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,6 +68,7 @@ class OpenFilesIT {
                 await().until(() -> logLines(gateway, ALARM).findAny().isPresent());
                 // Connect to the console port as well, so that accept() fails on both listening sockets.
                 connect(sockets, URI.create(gateway.consoleUrl()).getPort(), 5);
+                Files.writeString(gateway.certs().dir().resolve("beta/ca.pem"), "\n", StandardOpenOption.APPEND);
                 gateway.sendSighup();
                 await().until(() ->
                         logLines(gateway, "SIGHUP: reloading").findAny().isPresent());
@@ -81,9 +84,9 @@ class OpenFilesIT {
             await().until(() -> logLines(gateway, "alarm cleared (was: too many files")
                     .findAny()
                     .isPresent());
-            await().until(() -> logLines(gateway, "beta: loaded the trust bundle, CRL and signing keys")
-                    .findAny()
-                    .isPresent());
+            // The first such line is from the start.
+            await().until(() ->
+                    logLines(gateway, "beta: loaded the trust bundle").count() == 2);
             try (MemberChannel newChannel = new MemberChannel(gateway, credentials.credential(), credentials.token())) {
                 assertThat(StatsCalls.refusal(newChannel.channel())).isEmpty();
             }

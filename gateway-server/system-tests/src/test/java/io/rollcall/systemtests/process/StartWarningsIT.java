@@ -50,7 +50,8 @@ class StartWarningsIT {
 
     @Test
     void sighupDuringStartup_isDeferred_andReloadsOnceTheGatewayRuns() throws Exception {
-        try (ChildProcess gateway = pausingJvm().run(GatewayBuilder.in(dir).arguments())) {
+        GatewayBuilder builder = GatewayBuilder.in(dir).options("--audit-stdout=true");
+        try (ChildProcess gateway = pausingJvm().run(builder.arguments())) {
             gateway.awaitLine(SlowStartGateway.WAITING);
             gateway.sendSighup();
             gateway.sendSighup();
@@ -58,7 +59,8 @@ class StartWarningsIT {
             Files.createFile(resumeFile());
             gateway.awaitLine("Gateway ready:");
             await().until(() -> printed(gateway).contains("Reloader SIGHUP: reloading all files"));
-            await().until(() -> printed(gateway).contains("alpha: loaded the trust bundle, CRL and signing keys"));
+            // Only a reload writes this audit event; the first load does not.
+            await().until(() -> printed(gateway).contains("\"type\":\"trust_policy\""));
             assertThat(gateway.terminate()).isZero();
         }
     }
