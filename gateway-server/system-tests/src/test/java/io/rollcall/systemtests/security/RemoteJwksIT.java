@@ -98,16 +98,12 @@ class RemoteJwksIT {
         return console;
     }
 
-    /** Writes a new configuration, and waits until the gateway has applied it and fetched the keys again. */
+    /** Changes gateway-wide settings, and waits until they apply to alpha. Its record does not change. */
     private void reconfigure(String changed) throws Exception {
-        AuditLines audit = new AuditLines(gateway.dataDir());
-        int before = audit.all().size();
+        int before = gateway.log().size();
         TenantFiles.write(files.yaml, changed);
-        audit.awaitAfter(
-                before,
-                "configuration",
-                line -> line.path("type").asText().equals("trust_policy")
-                        && line.path("namespace").asText().equals("alpha"));
+        await().until(() ->
+                gateway.log().stream().skip(before).anyMatch(line -> line.contains("alpha: loaded the trust bundle")));
     }
 
     /** Adds the second issuer's key to the JWKS, and waits until the gateway accepts tokens signed with that key. */
