@@ -175,17 +175,26 @@ public record RevocationList(
             }
             boolean isOmitted = !crls.isEmpty()
                     && crls.stream().noneMatch(crl -> crl.signer().equals(previous.signer()));
-            boolean hasRevoked =
-                    !active.serials.getOrDefault(previous.issuer(), Set.of()).isEmpty();
-            if (isOmitted && hasRevoked && previous.isSignerIn(bundle)) {
-                throw new IllegalArgumentException(source + " lacks the CRL of '" + previous.issuer()
-                        + "', whose revoked certificates would be accepted again; add that CRL, or remove the CA");
+            if (isOmitted) {
+                active.requireDispensable(previous, bundle, source);
             }
             if (!successors.isEmpty() && successors.stream().allMatch(crl -> crl.isOlderThan(previous))) {
                 throw new IllegalArgumentException(name(source, previous.issuer()) + "is older ("
                         + successors.get(0).describe() + ") than the active CRL (" + previous.describe()
                         + "); install the latest CRL");
             }
+        }
+    }
+
+    /** @throws IllegalArgumentException if one of these CRLs revokes a certificate of a CA in the bundle */
+    public void requireDispensable(TrustBundle bundle) {
+        crls.forEach(crl -> requireDispensable(crl, bundle, "the definition"));
+    }
+
+    private void requireDispensable(CrlVersion crl, TrustBundle bundle, String replacement) {
+        if (!serials.getOrDefault(crl.issuer(), Set.of()).isEmpty() && crl.isSignerIn(bundle)) {
+            throw new IllegalArgumentException(replacement + " lacks the CRL of '" + crl.issuer()
+                    + "', whose revoked certificates would be accepted again; add that CRL, or remove the CA");
         }
     }
 

@@ -112,7 +112,7 @@ public final class NamespaceEditor {
                     records.requireRoom();
                     conditions = by.and(newName.requireUnused(trust.name()));
                 }
-                requireCanReplace(draft, loader.validate(config.get().identity(), trust));
+                requireCanReplace(draft, trust, loader.validate(config.get().identity(), trust));
                 loader.probeKeys(config.get().identity(), trust, true);
                 if (last == Step.STORE) {
                     records.put(previous, draft.next(), draft.chunks(), conditions);
@@ -133,7 +133,7 @@ public final class NamespaceEditor {
             if (draft.next().equals(draft.previous())) {
                 return Outcome.UNCHANGED;
             }
-            requireCanReplace(draft, material);
+            requireCanReplace(draft, trust, material);
             if (!loader.probeKeys(config.get().identity(), trust, false)) {
                 return Outcome.RETRY;
             }
@@ -158,12 +158,17 @@ public final class NamespaceEditor {
     }
 
     /** The first import accepts a bundle whose CAs have all expired, as {@code check-config} does, and raises an alarm. */
-    private void requireCanReplace(Draft draft, TrustMaterial material) throws IOException {
-        NamespaceName name = new NamespaceName(draft.next().name());
+    private void requireCanReplace(Draft draft, ExternalTrust trust, TrustMaterial material) throws IOException {
+        NamespaceName name = trust.name();
         StoredTrust previous =
                 draft.previous() == null ? null : draft.previous().external();
         if (previous != null) {
-            material.requireCanReplace(TrustPolicyLoader.stored(records.load(name, previous), true), clock.instant());
+            TrustMaterial active = TrustPolicyLoader.stored(records.load(name, previous), true);
+            material.requireCanReplace(active, clock.instant());
+            // An outdated copy of a definition must not undo revocations. A gateway's own file has no copies.
+            if (draft.next().source() == Source.API && trust.crl().isEmpty()) {
+                active.revocations().requireDispensable(material.bundle());
+            }
         } else if (draft.next().source() == Source.API) {
             material.requireCanReplace(TrustMaterial.ofManaged(name, List.of()), clock.instant());
         }

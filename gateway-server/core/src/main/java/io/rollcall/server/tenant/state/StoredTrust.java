@@ -22,7 +22,7 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
 
     /** A PEM file may hold a CA's key beside its certificate. That key must not reach the store or a backup. */
     private static final Pattern PRIVATE_KEY =
-            Pattern.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]*-----END [A-Z ]*PRIVATE KEY-----");
+            Pattern.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----(?:[^-]++|-(?!-))*+-----END [A-Z ]*PRIVATE KEY-----");
 
     /**
      * @param start the first part of the file's base64 encoding

@@ -130,6 +130,22 @@ class NamespaceEditorTest {
     }
 
     @Test
+    void i3_aDefinitionWithoutACrl_isRefused_whileTheStoredCrlRevokesACertificate() {
+        TestNamespaces gateway = start();
+        apply(gateway, ca.numberedRevocationList(1, node));
+        section.remove("crl");
+        assertThatThrownBy(() -> apply(gateway, "")).hasMessageContaining("the definition lacks the CRL of");
+        assertRevoked();
+
+        section.put("crl", "crl");
+        apply(gateway, ca.numberedRevocationList(2));
+        section.remove("crl");
+        apply(gateway, "");
+        assertThat(gateway.records.find("alpha").orElseThrow().external().files())
+                .doesNotContainKey("crl");
+    }
+
+    @Test
     void chunks_areDeletedOnceNoRecordUsesThem_butNotByAGatewayWithAnOutdatedRecord() throws IOException {
         TestNamespaces gateway = start();
         AtomicReference<TestNamespaces> outdated = new AtomicReference<>();
@@ -203,7 +219,8 @@ class NamespaceEditorTest {
 
     @Test
     void aPrivateKeyInTheBundle_isNotStored() throws IOException {
-        bundle += Files.readString(dir.resolve("alpha/node-1/key.pem"));
+        String key = Files.readString(dir.resolve("alpha/node-1/key.pem"));
+        bundle += key + key.replaceFirst("\n", "\nProc-Type: 4,ENCRYPTED\n\n");
         TestNamespaces gateway = start();
         apply(gateway, ca.revocationList());
         ExternalTrust stored = gateway.records.load(
