@@ -34,11 +34,6 @@ public final class HeartbeatRecorder {
     static final Duration RETENTION = Duration.ofHours(1);
     private static final int MAX_NODES = 500;
     private static final int MAX_HEARTBEATS = 1_024;
-    /**
-     * Heartbeat times that are closer together than this are treated as the same heartbeat. Each poll derives the time
-     * of a node's last heartbeat from the heartbeat's age, so the computed time varies slightly between polls.
-     */
-    private static final long DUPLICATE_TOLERANCE_NANOS = Duration.ofMillis(20).toNanos();
 
     private final Leases leases;
     private final Function<NamespaceName, NamespaceRuntime> runtimes;
@@ -61,7 +56,7 @@ public final class HeartbeatRecorder {
         }
 
         synchronized void add(long heartbeatNanos, Instant at) {
-            if (times.isEmpty() || heartbeatNanos - last > DUPLICATE_TOLERANCE_NANOS) {
+            if (times.isEmpty() || heartbeatNanos - last > 0) {
                 last = heartbeatNanos;
                 times.add(at);
             }
@@ -114,9 +109,11 @@ public final class HeartbeatRecorder {
     private void poll(Watched watched, Recording recording) {
         Session session = sessions.apply(watched.namespace(), watched.node());
         if (session != null) {
-            leases.timeSinceHeartbeat(watched.namespace(), session)
+            long now = ticker.read();
+            leases.timeSinceHeartbeat(watched.namespace(), session, now)
+                    .filter(elapsed -> !elapsed.isZero()) // A lease has no age while a takeover extends it.
                     .ifPresent(elapsed -> recording.add(
-                            ticker.read() - elapsed.toNanos(), clock.instant().minus(elapsed)));
+                            now - elapsed.toNanos(), clock.instant().minus(elapsed)));
         }
     }
 }

@@ -26,12 +26,16 @@ class HeartbeatRecorderTest {
     private final TestTicker ticker = new TestTicker();
     private final Leases leases = new Leases(ticker);
     private final SynchronousNamespace alpha = new SynchronousNamespace();
+    private Duration pauseBeforeRead = Duration.ZERO;
     private NamespaceRuntime runtime = new NamespaceRuntime();
     private final HeartbeatRecorder recorder = new HeartbeatRecorder(
             leases,
             name -> runtime,
             (namespace, node) -> alpha.state().node(node).map(Node::session).orElse(null),
-            ticker,
+            () -> {
+                advance(pauseBeforeRead);
+                return ticker.read();
+            },
             clock);
 
     @BeforeEach
@@ -55,6 +59,15 @@ class HeartbeatRecorderTest {
         advance(Duration.ofSeconds(3));
         recorder.poll();
         assertThat(recorder.of(ALPHA, NODE_1).times()).containsExactly(NOON.plusSeconds(5), NOON.plusSeconds(9));
+    }
+
+    @Test
+    void aPauseDuringAPoll_isNotRecordedAsAHeartbeat() {
+        pauseBeforeRead = Duration.ofMillis(1);
+        recorder.of(ALPHA, NODE_1);
+        pauseBeforeRead = Duration.ofMillis(100);
+
+        assertThat(recorder.of(ALPHA, NODE_1).times()).hasSize(1);
     }
 
     @Test

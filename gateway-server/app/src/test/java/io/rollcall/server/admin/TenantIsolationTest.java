@@ -247,9 +247,12 @@ class TenantIsolationTest extends GatewayConsoleTest {
             fixture.register(third, 5, List.of(TestNode.leader(1), TestNode.node(2)));
             fixture.raiseAlarm("a canary fact", third);
             fixture.callWithExpiredToken(FROM_FILE, attempt);
+            if (attempt == 4) {
+                differing.forEach(
+                        path -> assertThat(response.apply(path)).as(path).isEqualTo(expected.get(path)));
+            }
             differing.removeIf(path -> response.apply(path).equals(expected.get(path)));
         }
-        assertThat(differing).isEmpty();
     }
 
     private static String withoutTimes(HttpResponse<String> response) {

@@ -485,7 +485,7 @@ final class ClusterSimulation {
 
             private void requireRenewedByItsNode(Node node) {
                 long sinceContact = read() - Math.max(leasesFrom, lastContactAt.getOrDefault(node.id(), 0L));
-                leases.timeSinceHeartbeat(ALPHA, node.session())
+                leases.timeSinceHeartbeat(ALPHA, node.session(), read())
                         .ifPresent(sinceHeartbeat -> require(
                                 sinceHeartbeat.toNanos() >= sinceContact,
                                 "T2: the lease of node " + node.id() + " was renewed without a heartbeat"));

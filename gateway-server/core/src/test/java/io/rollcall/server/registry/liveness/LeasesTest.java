@@ -141,9 +141,12 @@ class LeasesTest {
     @Test
     void theHeartbeatAge_isAvailableOnlyForTheCurrentSession() {
         ticker.advance(Duration.ofSeconds(7));
-        assertThat(leases.timeSinceHeartbeat(ALPHA, session(1, 11))).contains(Duration.ofSeconds(7));
-        assertThat(leases.timeSinceHeartbeat(ALPHA, session(1, 12))).isEmpty();
-        assertThat(leases.timeSinceHeartbeat(ALPHA, session(3, 11))).isEmpty();
+        assertThat(leases.timeSinceHeartbeat(ALPHA, session(1, 11), ticker.read()))
+                .contains(Duration.ofSeconds(7));
+        assertThat(leases.timeSinceHeartbeat(ALPHA, session(1, 12), ticker.read()))
+                .isEmpty();
+        assertThat(leases.timeSinceHeartbeat(ALPHA, session(3, 11), ticker.read()))
+                .isEmpty();
     }
 
     @Test
@@ -224,7 +227,8 @@ class LeasesTest {
         assertThat(leases.all(ALPHA)).isEmpty();
         ticker.advance(Duration.ofMinutes(1));
         promote();
-        assertThat(leases.timeSinceHeartbeat(ALPHA, session(3, 33))).contains(Duration.ZERO);
+        assertThat(leases.timeSinceHeartbeat(ALPHA, session(3, 33), ticker.read()))
+                .contains(Duration.ZERO);
     }
 
     private void promote() {
