@@ -9,11 +9,14 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.store.audit.AuditSource;
+import io.rollcall.server.store.backup.Backups;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -156,6 +159,22 @@ class GatewayStartTest {
         Gateway.start(config).close();
         Files.delete(dataDir.resolve("registry.db"));
         assertThatThrownBy(() -> Gateway.start(config).close()).hasMessageContaining("registry.db is missing");
+    }
+
+    /** Such a backup would have the namespaces without their epochs, so each cluster could bootstrap again. */
+    @Test
+    void theDirectoryOfTheMemoryStore_isNotBackedUp() throws Exception {
+        Gateway.start(config("store", "memory")).close();
+        assertThatThrownBy(this::backUp).hasMessageContainingAll("not last used with the SQLite store", "--config");
+
+        assertStarts();
+        assertThat(backUp()).startsWith("Backup written");
+    }
+
+    private String backUp() throws IOException {
+        try (Backups backups = Backups.of(dataDir, Clock.systemUTC(), new SecureRandom())) {
+            return backups.backUp(OutputStream.nullOutputStream());
+        }
     }
 
     @Tag("long")

@@ -53,6 +53,13 @@ public record AuditSource(Path path) {
         }
     }
 
+    /** Returns whether the directory's last gateway kept its log outside the registry, as all stores but SQLite do. */
+    public static boolean isSeparateIn(Path dataDir) throws IOException {
+        return HeadFile.read(dataDir)
+                .filter(head -> head.database().equals(AuditDatabase.FILE))
+                .isPresent();
+    }
+
     /** Returns the database that the gateway wrote to last. A directory has two if its store was changed. */
     private Path activeDatabase() throws IOException {
         Optional<HeadFile> head = HeadFile.read(path);

@@ -10,6 +10,7 @@ import io.rollcall.server.store.RawRecord;
 import io.rollcall.server.store.RegistryIds;
 import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.StoreContent;
+import io.rollcall.server.store.audit.AuditSource;
 import io.rollcall.server.store.etcd.EtcdRegistry;
 import io.rollcall.server.store.etcd.SeenRevision;
 import io.rollcall.server.store.records.RecordStore.Kind;
@@ -50,11 +51,15 @@ public final class Backups implements Closeable {
     /**
      * Returns an instance for the SQLite store in a data directory.
      *
-     * @throws IOException if the directory's gateway may be using etcd, and would then ignore the SQLite store
+     * @throws IOException if the directory's gateway may be using another store, and would then ignore this one
      */
     public static Backups of(Path dataDir, Clock clock, SecureRandom random) throws IOException {
         if (SeenRevision.hasUsedEtcd(dataDir)) {
             throw new IOException(dataDir + " has been used with etcd; add --config, which selects the store");
+        }
+        if (AuditSource.isSeparateIn(dataDir)) {
+            throw new IOException(
+                    dataDir + " was not last used with the SQLite store; add --config, which selects the store");
         }
         return new Backups(new SqliteBackupStore(dataDir), dataDir, clock, random);
     }
