@@ -166,7 +166,9 @@ public final class NamespaceEditor {
             TrustMaterial active = TrustPolicyLoader.stored(records.load(name, previous), true);
             material.requireCanReplace(active, clock.instant());
             // An outdated copy of a definition must not undo revocations. A gateway's own file has no copies.
-            if (draft.next().source() == Source.API && trust.crl().isEmpty()) {
+            boolean involvesApply = draft.next().source() == Source.API
+                    || Objects.requireNonNull(draft.previous()).source() == Source.API;
+            if (involvesApply && trust.crl().isEmpty()) {
                 active.revocations().requireDispensable(material.bundle());
             }
         } else if (draft.next().source() == Source.API) {

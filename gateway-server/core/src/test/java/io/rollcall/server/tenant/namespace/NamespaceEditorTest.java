@@ -146,6 +146,21 @@ class NamespaceEditorTest {
     }
 
     @Test
+    void i3_anImportWithoutACrl_doesNotUndoAnAppliedRevocation() throws IOException {
+        TestNamespaces gateway = start();
+        apply(gateway, ca.numberedRevocationList(1, node));
+        section.remove("crl");
+
+        assertThatThrownBy(() -> gateway.editor.importSection(definition("")))
+                .hasMessageContaining("the definition lacks the CRL of");
+        assertRevoked();
+
+        section.put("crl", "crl");
+        assertThat(gateway.editor.importSection(definition(ca.numberedRevocationList(2, node))))
+                .hasToString("APPLIED");
+    }
+
+    @Test
     void chunks_areDeletedOnceNoRecordUsesThem_butNotByAGatewayWithAnOutdatedRecord() throws IOException {
         TestNamespaces gateway = start();
         AtomicReference<TestNamespaces> outdated = new AtomicReference<>();
