@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.client.Node;
+import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.MemberNode;
 import java.io.IOException;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +33,7 @@ class ExternalPkiGuideIT extends HostGuideFixture {
         MemberNode alpha = join("alpha", 1);
         addTenant();
         MemberNode beta = join("beta", 1);
+        applyTenant();
         revokeNode();
         rotateCas(alpha);
         MemberNode afterBackup = backUpAndRestore();
@@ -53,6 +59,33 @@ class ExternalPkiGuideIT extends HostGuideFixture {
         run("add-tenant");
         awaitAccepted(pki.issueOperator("beta"));
         assertThat(run("list-beta").lines()).singleElement().asString().startsWith("NODE");
+    }
+
+    private void applyTenant() throws Exception {
+        pki.addTenant("gamma");
+        writeAdminFile();
+        Files.writeString(configFile("namespaces.yaml"), """
+                namespaces:
+                  gamma:
+                    trust-bundle: ../../credentials/gamma/ca.pem
+                    jwks: ../../credentials/gamma/jwks.json
+                    issuer: https://issuer.gamma.example
+                """);
+        assertThat(run("apply")).contains("gamma", "created");
+        awaitAccepted(pki.issueOperator("gamma"));
+    }
+
+    private void writeAdminFile() throws Exception {
+        Path ca = shell.home().resolve("credentials/gateway/ca.pem");
+        HttpClient http =
+                HttpClient.newBuilder().sslContext(ConsoleHttp.trusting(ca)).build();
+        ConsoleHttp console = new ConsoleHttp(http, "https://localhost:" + consolePort);
+        console.signIn("admin", shell.run("cat \"$DATA_DIR/console-admin-password\""));
+        Map<String, String> fields = Map.of(
+                "url", "https://" + HOST + ":" + consolePort,
+                "ca", Files.readString(ca),
+                "token", console.addToken("apply", "administrator"));
+        new ObjectMapper().writeValue(configFile("admin.json").toFile(), fields);
     }
 
     private void revokeNode() throws Exception {

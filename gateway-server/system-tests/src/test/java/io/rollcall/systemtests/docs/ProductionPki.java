@@ -40,8 +40,11 @@ final class ProductionPki {
         Path trusted = directory.resolve("gateway/ca.pem");
         String previous = Files.exists(trusted) ? Files.readString(trusted) : "";
         write(trusted, previous + authority.credential().certificatePem());
-        CertificateSpec spec =
-                CertificateSpec.server("CN=gateway").withoutNames().host(hostName);
+        // The test's JVM cannot resolve the host name, so it reaches the console as localhost.
+        CertificateSpec spec = CertificateSpec.server("CN=gateway")
+                .withoutNames()
+                .host(hostName)
+                .host("localhost");
         write(directory.resolve("gateway"), authority.certificate(spec.validity(yesterday(), inAYear())));
     }
 

@@ -40,8 +40,12 @@ public final class ConsoleHttp {
     private String cookie = "";
 
     public ConsoleHttp(RunningGateway gateway) throws IOException, GeneralSecurityException {
-        http = client(gateway);
-        consoleUrl = gateway.consoleUrl().replace("//0.0.0.0:", "//127.0.0.1:");
+        this(client(gateway), gateway.consoleUrl().replace("//0.0.0.0:", "//127.0.0.1:"));
+    }
+
+    public ConsoleHttp(HttpClient http, String consoleUrl) {
+        this.http = http;
+        this.consoleUrl = consoleUrl;
     }
 
     /** Returns an HTTP client that trusts only the gateway's CA. */
