@@ -11,12 +11,10 @@ import picocli.CommandLine.Option;
 /** Implements {@code rollcall namespace apply}. */
 @Command(
         name = "apply",
-        mixinStandardHelpOptions = true,
         description = {
             "Creates or updates namespaces that have their own CA and token issuer.",
             "Omitted settings keep their values, and no namespace is deleted. If a namespace is refused, the others are still applied, and the command fails."
         },
-        footerHeading = Main.EXAMPLES,
         footer = "  rollcall namespace apply -f namespaces.yaml --dry-run")
 final class ApplyCommand extends AdminCommand {
     @Option(

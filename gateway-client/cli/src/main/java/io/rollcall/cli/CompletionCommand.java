@@ -8,9 +8,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "completion",
-        mixinStandardHelpOptions = true,
         description = "Prints a completion script for bash and zsh.",
-        footerHeading = Main.EXAMPLES,
         footer = "  source <(rollcall completion)")
 final class CompletionCommand implements Callable<Integer> {
     @Spec

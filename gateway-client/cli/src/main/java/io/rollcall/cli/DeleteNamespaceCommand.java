@@ -10,12 +10,10 @@ import picocli.CommandLine.Option;
 /** Implements {@code rollcall namespace delete}. */
 @Command(
         name = "delete",
-        mixinStandardHelpOptions = true,
         description = {
             "Deletes a namespace, or the data of one that is no longer configured.",
             DeleteNamespaceCommand.CONSEQUENCES
         },
-        footerHeading = Main.EXAMPLES,
         footer = {
             "  rollcall namespace delete alpha",
             "  rollcall namespace delete alpha --confirm alpha --reason 'project ended'"

@@ -9,27 +9,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "doctor",
-        mixinStandardHelpOptions = true,
         description = {
             "Diagnoses why a node cannot connect.",
             "Checks the credential files, enrollment, expiry dates, DNS, connectivity, TLS, clock skew, stale state and"
                     + " permissions. Exits with 6 if a check fails, but not for a warning."
         },
-        footerHeading = Main.EXAMPLES,
         footer = "  rollcall doctor --target HOST:8090 --credentials alpha/node-1")
-final class DoctorCommand implements Callable<Integer> {
-    @Mixin
-    private GatewayOptions gateway = new GatewayOptions();
-
-    @Mixin
-    private Output output = new Output();
+final class DoctorCommand extends GatewayCommand {
 
     @Option(
             names = "--register",

@@ -27,14 +27,12 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "enroll",
-        mixinStandardHelpOptions = true,
         description = {
             "Obtains credentials with a join token, or renews them.",
             "Creates a key in the directory, and stores the certificate and the token next to it. The Java and Python"
                     + " clients and the other commands renew an enrolled directory automatically. For any other"
                     + " program, run this command with --keep. Without a join token, the command renews the directory."
         },
-        footerHeading = Main.EXAMPLES,
         footer = {
             "  rollcall enroll JOIN-TOKEN --credentials /var/lib/node/rollcall",
             "  rollcall enroll - --credentials /var/lib/node/rollcall < join-token.txt",

@@ -17,32 +17,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "join",
-        mixinStandardHelpOptions = true,
         description = {
             "Registers a node and keeps it registered until interrupted.",
             "The certificate determines the node ID. The node is removed when the command exits.",
             "Waits for an unavailable gateway, and for a wrong clock to be corrected."
         },
-        footerHeading = Main.EXAMPLES,
         footer = "  rollcall join --credentials alpha/node-1 --ip 10.0.0.7 --port 5000")
-final class JoinCommand implements Callable<Integer> {
+final class JoinCommand extends GatewayCommand {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
-
-    @Mixin
-    private GatewayOptions gateway = new GatewayOptions();
-
-    @Mixin
-    private Output output = new Output();
 
     @Option(names = "--gateway-host", paramLabel = "HOST", description = "Gateway host. Overrides --target.")
     private @Nullable String host;

@@ -2,22 +2,13 @@ package io.rollcall.cli;
 
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Leadership;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(
         name = "leader",
-        mixinStandardHelpOptions = true,
         description = "Shows the leader that the nodes reported. Exits with 5 if there is none.",
-        footerHeading = Main.EXAMPLES,
         footer = "  rollcall leader --json")
-final class LeaderCommand implements Callable<Integer> {
-    @Mixin
-    private GatewayOptions gateway = new GatewayOptions();
-
-    @Mixin
-    private Output output = new Output();
+final class LeaderCommand extends GatewayCommand {
 
     @Override
     public Integer call() {

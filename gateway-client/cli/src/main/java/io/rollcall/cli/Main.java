@@ -37,9 +37,6 @@ import picocli.CommandLine.Model.UsageMessageSpec;
             "  https_proxy, no_proxy   the HTTP proxy for all connections, and the hosts that bypass it",
         })
 public final class Main {
-    /** The heading of the examples in the help of each subcommand. */
-    static final String EXAMPLES = "%nExamples:%n";
-
     /**
      * The subcommands by name, in the order in which {@code --help} lists them. The map holds classes instead of
      * constructor references, because the JVM would have to link each reference at startup, which is slow.
@@ -115,7 +112,7 @@ public final class Main {
                 line.addSubcommand(command.getValue());
             }
         }
-        inheritExitCodes(line);
+        addCommonHelp(line);
         line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
         line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new GroupedCommandList());
         // By default, picocli would replace an argument such as "@ops" with the content of the file "ops".
@@ -124,14 +121,16 @@ public final class Main {
                 .registerConverter(Path.class, new PathConverter());
     }
 
-    private static void inheritExitCodes(CommandLine parent) {
+    private static void addCommonHelp(CommandLine parent) {
         UsageMessageSpec help = parent.getCommandSpec().usageMessage();
         for (CommandLine command : parent.getSubcommands().values()) {
             command.getCommandSpec()
+                    .mixinStandardHelpOptions(true)
                     .usageMessage()
+                    .footerHeading("%nExamples:%n")
                     .exitCodeListHeading(help.exitCodeListHeading())
                     .exitCodeList(help.exitCodeList());
-            inheritExitCodes(command);
+            addCommonHelp(command);
         }
     }
 }

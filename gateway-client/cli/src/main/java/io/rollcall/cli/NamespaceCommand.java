@@ -12,7 +12,6 @@ import picocli.CommandLine.Option;
 /** The subcommands of {@code rollcall namespace}. */
 @Command(
         name = "namespace",
-        mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
         description = "Manages namespaces.",
         subcommands = {
@@ -25,7 +24,6 @@ import picocli.CommandLine.Option;
             NamespaceCommand.RotateCa.class,
             NamespaceCommand.ClearLeader.class
         },
-        footerHeading = Main.EXAMPLES,
         footer = "  rollcall namespace create alpha")
 final class NamespaceCommand {
 
@@ -33,9 +31,7 @@ final class NamespaceCommand {
 
     @Command(
             name = "create",
-            mixinStandardHelpOptions = true,
             description = "Creates a namespace with its own CA.",
-            footerHeading = Main.EXAMPLES,
             footer = {
                 "  rollcall namespace create alpha",
                 "  rollcall namespace create cache --bootstrap-policy when-empty",
@@ -62,12 +58,10 @@ final class NamespaceCommand {
 
     @Command(
             name = "list",
-            mixinStandardHelpOptions = true,
             description = {
                 "Lists the namespaces.",
                 "A namespace that has data but is not served has the type unconfigured, damaged or deleting."
             },
-            footerHeading = Main.EXAMPLES,
             footer = "  rollcall namespace list --json")
     static final class ListAll extends AdminCommand {
         @Override
@@ -90,9 +84,7 @@ final class NamespaceCommand {
 
     @Command(
             name = "show",
-            mixinStandardHelpOptions = true,
             description = "Shows a namespace's settings and CAs, and the join token for pods.",
-            footerHeading = Main.EXAMPLES,
             footer = "  rollcall namespace show alpha")
     static final class Show extends NamespacedCommand {
         @Override
@@ -108,9 +100,7 @@ final class NamespaceCommand {
 
     @Command(
             name = "configure",
-            mixinStandardHelpOptions = true,
             description = "Changes the given settings of a namespace, and keeps the others.",
-            footerHeading = Main.EXAMPLES,
             footer = {
                 "  rollcall namespace configure alpha --credential-lifetime 12h",
                 "  rollcall namespace configure alpha --set heartbeat-interval=5s --set node-timeout=30s",
@@ -133,12 +123,10 @@ final class NamespaceCommand {
 
     @Command(
             name = "rotate-ca",
-            mixinStandardHelpOptions = true,
             description = {
                 "Replaces a namespace's CA without interrupting its nodes.",
                 "The new CA signs after one credential lifetime, when all running nodes trust it. The old CA is retired after another lifetime."
             },
-            footerHeading = Main.EXAMPLES,
             footer = "  rollcall namespace rotate-ca alpha")
     static final class RotateCa extends NamespacedCommand {
         @Option(
@@ -158,12 +146,10 @@ final class NamespaceCommand {
 
     @Command(
             name = "clear-leader",
-            mixinStandardHelpOptions = true,
             description = {
                 "Clears the recorded leader and term, and keeps the cluster running.",
                 "Use this command if a wrong term blocks the real leader's reports. First stop or revoke the node that reported that term."
             },
-            footerHeading = Main.EXAMPLES,
             footer = "  rollcall namespace clear-leader alpha --reason 'wrong term'")
     static final class ClearLeader extends NamespacedCommand {
         @Option(names = "--reason", paramLabel = "TEXT", description = "Reason for the audit log.")

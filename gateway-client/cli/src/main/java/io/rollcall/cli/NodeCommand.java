@@ -10,11 +10,9 @@ import picocli.CommandLine.Parameters;
 /** The subcommands of {@code rollcall node}, which concern enrolled identities. {@link NodesCommand} lists members. */
 @Command(
         name = "node",
-        mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
         description = "Manages enrolled nodes, operators and readers.",
         subcommands = {NodeCommand.ListAll.class, NodeCommand.Revoke.class, NodeCommand.Forget.class},
-        footerHeading = Main.EXAMPLES,
         footer = "  rollcall node list alpha")
 final class NodeCommand {
 
@@ -22,12 +20,10 @@ final class NodeCommand {
 
     @Command(
             name = "list",
-            mixinStandardHelpOptions = true,
             description = {
                 "Lists a namespace's enrolled and revoked identities.",
                 "To list the nodes that are running, use 'rollcall nodes'."
             },
-            footerHeading = Main.EXAMPLES,
             footer = "  rollcall node list alpha")
     static final class ListAll extends NamespacedCommand {
         @Override
@@ -70,12 +66,10 @@ final class NodeCommand {
 
     @Command(
             name = "revoke",
-            mixinStandardHelpOptions = true,
             description = {
                 "Revokes an identity and closes its connections.",
                 "The identity can neither renew its credentials nor enroll again, until you run 'rollcall node forget'."
             },
-            footerHeading = Main.EXAMPLES,
             footer = {
                 "  rollcall node revoke alpha 3 --reason 'disk stolen'",
                 "  rollcall node revoke alpha operator/ana"
@@ -94,12 +88,10 @@ final class NodeCommand {
 
     @Command(
             name = "forget",
-            mixinStandardHelpOptions = true,
             description = {
                 "Deletes an identity, so that its id or name can be enrolled again.",
                 "The identity's credentials stop working. If it was revoked, its id or name is no longer blocked."
             },
-            footerHeading = Main.EXAMPLES,
             footer = "  rollcall node forget alpha 3")
     static final class Forget extends Change {
         @Override

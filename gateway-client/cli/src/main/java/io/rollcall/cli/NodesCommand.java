@@ -16,36 +16,26 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "nodes",
-        mixinStandardHelpOptions = true,
         description = {
             "Lists the namespace's nodes, except those whose lease has expired.",
             "If a node is joining, the column PROGRESS shows what it waits for.",
             "To list the nodes that are enrolled, whether or not they are running, use 'rollcall node list'."
         },
-        footerHeading = Main.EXAMPLES,
         footer = {
             "  rollcall nodes --target HOST:8090 --credentials alpha/node-1",
             "  rollcall nodes --capability raft --format '{node}={address}'"
         })
-final class NodesCommand implements Callable<Integer> {
+final class NodesCommand extends GatewayCommand {
     private static final List<String> HEADER =
             List.of("NODE", "ROLE", "STATUS", "ADDRESS", "SEEN", "CAPABILITIES", "PROGRESS");
-
-    @Mixin
-    private GatewayOptions gateway = new GatewayOptions();
-
-    @Mixin
-    private Output output = new Output();
 
     @Option(
             names = "--capability",

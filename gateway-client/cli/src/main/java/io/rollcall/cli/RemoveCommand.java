@@ -2,27 +2,18 @@ package io.rollcall.cli;
 
 import io.rollcall.client.GatewayClient;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "remove",
-        mixinStandardHelpOptions = true,
         description = {
             "Removes a node and ends its session.",
             "An operator can remove any node in the namespace, and a node can remove only itself."
                     + " A removed node does not register again automatically."
         },
-        footerHeading = Main.EXAMPLES,
         footer = "  rollcall remove 7")
-final class RemoveCommand implements Callable<Integer> {
-    @Mixin
-    private GatewayOptions gateway = new GatewayOptions();
-
-    @Mixin
-    private Output output = new Output();
+final class RemoveCommand extends GatewayCommand {
 
     @Parameters(paramLabel = "NODE", description = "ID of the node to remove.")
     private int node;

@@ -5,25 +5,16 @@ import io.rollcall.client.LeaderReport;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "report-leader",
-        mixinStandardHelpOptions = true,
         description = "Reports the cluster's leader. Requires the credentials of a registered node.",
-        footerHeading = Main.EXAMPLES,
         footer = "  rollcall report-leader 2 --term 5 --credentials alpha/node-2")
-final class ReportLeaderCommand implements Callable<Integer> {
-    @Mixin
-    private GatewayOptions gateway = new GatewayOptions();
-
-    @Mixin
-    private Output output = new Output();
+final class ReportLeaderCommand extends GatewayCommand {
 
     @Parameters(paramLabel = "NODE", description = "Node ID of the leader.")
     private int leader;

@@ -2,26 +2,17 @@ package io.rollcall.cli;
 
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Revision;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "reset-bootstrap",
-        mixinStandardHelpOptions = true,
         description = {
             "Starts a new epoch, so that the cluster can be bootstrapped again.",
             "The next node to register becomes the bootstrap node. Requires operator credentials."
         },
-        footerHeading = Main.EXAMPLES,
         footer = "  rollcall reset-bootstrap --reason 'all disks were replaced'")
-final class ResetBootstrapCommand implements Callable<Integer> {
-    @Mixin
-    private GatewayOptions gateway = new GatewayOptions();
-
-    @Mixin
-    private Output output = new Output();
+final class ResetBootstrapCommand extends GatewayCommand {
 
     @Option(
             names = "--reason",

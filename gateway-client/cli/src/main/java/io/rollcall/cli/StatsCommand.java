@@ -5,22 +5,10 @@ import io.rollcall.client.Stats;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
-@Command(
-        name = "stats",
-        mixinStandardHelpOptions = true,
-        description = "Shows statistics for the namespace.",
-        footerHeading = Main.EXAMPLES,
-        footer = "  rollcall stats --json")
-final class StatsCommand implements Callable<Integer> {
-    @Mixin
-    private GatewayOptions gateway = new GatewayOptions();
-
-    @Mixin
-    private Output output = new Output();
+@Command(name = "stats", description = "Shows statistics for the namespace.", footer = "  rollcall stats --json")
+final class StatsCommand extends GatewayCommand {
 
     @Override
     public Integer call() {

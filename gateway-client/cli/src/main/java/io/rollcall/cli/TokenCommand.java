@@ -15,11 +15,9 @@ import picocli.CommandLine.Parameters;
 /** The subcommands of {@code rollcall token}. */
 @Command(
         name = "token",
-        mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
         description = "Manages join tokens, with which nodes enroll.",
         subcommands = {TokenCommand.Create.class, TokenCommand.ListAll.class, TokenCommand.Revoke.class},
-        footerHeading = Main.EXAMPLES,
         footer = "  rollcall token create alpha")
 final class TokenCommand {
 
@@ -27,13 +25,11 @@ final class TokenCommand {
 
     @Command(
             name = "create",
-            mixinStandardHelpOptions = true,
             description = {
                 "Creates a join token, and prints only the token to standard output.",
                 "By default, the token enrolls one node with the lowest free id from 1. A token for an identity that is"
                         + " already enrolled replaces that identity's key, as after a reinstallation."
             },
-            footerHeading = Main.EXAMPLES,
             footer = {
                 "  rollcall token create alpha",
                 "  rollcall token create alpha --uses 20 --lifetime 1d",
@@ -113,9 +109,7 @@ final class TokenCommand {
 
     @Command(
             name = "list",
-            mixinStandardHelpOptions = true,
             description = "Lists a namespace's join tokens without their secrets, newest first.",
-            footerHeading = Main.EXAMPLES,
             footer = "  rollcall token list alpha")
     static final class ListAll extends NamespacedCommand {
         @Override
@@ -136,9 +130,7 @@ final class TokenCommand {
 
     @Command(
             name = "revoke",
-            mixinStandardHelpOptions = true,
             description = "Revokes a join token. The nodes that it has enrolled are not affected.",
-            footerHeading = Main.EXAMPLES,
             footer = "  rollcall token revoke alpha ID --reason 'posted in a chat'")
     static final class Revoke extends NamespacedCommand {
         /** A whole token is longer than this, because it contains the hash of a CA. */

@@ -16,31 +16,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "watch",
-        mixinStandardHelpOptions = true,
         description = {
             "Watches the nodes and the leader for changes.",
             "Prints the current state and then each change until interrupted. Reconnects after an outage.",
             "Fails if the gateway refuses to start the watch."
         },
-        footerHeading = Main.EXAMPLES,
         footer = "  rollcall watch --json")
-final class WatchCommand implements Callable<Integer> {
+final class WatchCommand extends GatewayCommand {
     private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
-
-    @Mixin
-    private GatewayOptions gateway = new GatewayOptions();
-
-    @Mixin
-    private Output output = new Output();
 
     @Option(names = "--count", paramLabel = "N", description = "Exits after N changes. Default: unlimited.")
     private int count = Integer.MAX_VALUE;

@@ -19,7 +19,6 @@ import picocli.CommandLine.Spec;
 /** Prints the bootstrap file that gRPC's xDS clients read at startup. */
 @Command(
         name = "bootstrap",
-        mixinStandardHelpOptions = true,
         description = {
             "Prints a bootstrap file for gRPC's xDS clients.",
             "Save the output to a file and set GRPC_XDS_BOOTSTRAP to the file's path. With --socket or --listen,"
@@ -27,7 +26,6 @@ import picocli.CommandLine.Spec;
                     + " options, clients connect directly to --target using the files in --credentials. A direct"
                     + " connection requires grpc-java and the rollcall-client-xds library."
         },
-        footerHeading = Main.EXAMPLES,
         footer = "  rollcall xds bootstrap --socket xds.sock > xds.json")
 final class XdsBootstrapCommand implements Callable<Integer> {
     @Mixin

@@ -10,10 +10,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /**
  * Shows which nodes the gateway publishes to xDS clients. Its subcommands, {@code relay} and {@code bootstrap}, help
@@ -21,26 +19,18 @@ import picocli.CommandLine.Mixin;
  */
 @Command(
         name = "xds",
-        mixinStandardHelpOptions = true,
         description = {
             "Shows which nodes are published to xDS clients, and why others are excluded.",
             "A node can advertise a port for the service NAME in the metadata key port.NAME. If the port is invalid, the"
                     + " gateway excludes the node from the service, but this command still shows the node as published."
         },
         subcommands = {XdsRelayCommand.class, XdsBootstrapCommand.class},
-        footerHeading = Main.EXAMPLES,
         footer = "  rollcall xds --json")
-final class XdsCommand implements Callable<Integer> {
+final class XdsCommand extends GatewayCommand {
     private static final List<String> HEADER = List.of("NODE", "STATUS", "ADDRESS", "XDS");
     private static final Comparator<Node> ACTIVE_FIRST = Comparator.<Node, Boolean>comparing(
                     node -> node.status() != NodeStatus.ACTIVE)
             .thenComparing(Node::id);
-
-    @Mixin
-    private GatewayOptions gateway = new GatewayOptions();
-
-    @Mixin
-    private Output output = new Output();
 
     @Override
     public Integer call() {

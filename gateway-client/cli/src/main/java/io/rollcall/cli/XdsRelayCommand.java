@@ -5,31 +5,22 @@ import io.rollcall.process.StopSignal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** Runs a proxy for local xDS clients that cannot present a certificate or a token. */
 @Command(
         name = "relay",
-        mixinStandardHelpOptions = true,
         description = {
             "Proxies xDS between local clients and the gateway until interrupted.",
             "Clients connect in plaintext. The relay authenticates with the certificate and token in --credentials,"
                     + " and reloads them when they change.",
             "Run 'rollcall xds bootstrap' to generate the clients' bootstrap file."
         },
-        footerHeading = Main.EXAMPLES,
         footer = "  rollcall xds relay --credentials alpha/node-1 --socket xds.sock")
-final class XdsRelayCommand implements Callable<Integer>, AdsRelay.Listener {
-    @Mixin
-    private GatewayOptions gateway = new GatewayOptions();
-
-    @Mixin
-    private Output output = new Output();
+final class XdsRelayCommand extends GatewayCommand implements AdsRelay.Listener {
 
     @ArgGroup(multiplicity = "1")
     private RelayAddress address = new RelayAddress();
