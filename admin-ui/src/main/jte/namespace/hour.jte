@@ -4,7 +4,7 @@
 !{var summary = model.summary();}
 @if(model.hour().isEmpty())
 <p class="foot">No charts are available for this namespace because the gateway has used all the memory allowed for chart history.</p>
-@elseif(model.hour().get().hasNodes())
+@elseif(summary.nodes() > 0 || model.hour().get().hasNodes())
 !{var hour = model.hour().get();}
 !{var axis = hour.axis();}
 !{var heartbeats = hour.heartbeats();}

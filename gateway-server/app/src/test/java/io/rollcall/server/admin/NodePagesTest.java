@@ -132,6 +132,13 @@ class NodePagesTest extends GatewayConsoleTest {
     }
 
     @Test
+    void charts_appearWithTheFirstNode_beforeItIsSampled() {
+        assertThat(browser.get("/namespaces/alpha").body()).doesNotContain("Joins and leaves");
+        fixture.register("alpha", 7, nodes(1));
+        assertThat(fragment("/namespaces/alpha")).contains("Joins and leaves").doesNotContain("NaN");
+    }
+
+    @Test
     void lastHour_isCharted_andTheTimeBeforeStartupIsGray() {
         fixture.register("alpha", 92, nodes(9));
         fixture.register("alpha", 92, List.of(TestNode.leader(10)));

@@ -89,8 +89,7 @@ class NodePagesIT extends ChromiumIT {
         for (int count : List.of(20, 2_000)) {
             fixture.register("vision-train", 68, SampleNodes.mixed(1, count));
             page.navigate(url("/namespaces/vision-train"));
-            // The charts exist only after the first sample, and move the table down.
-            page.waitForCondition(() -> page.reload().text().contains("Joins above, leaves below"));
+            assertThat(page.getByTestId("hour")).isVisible();
             for (String selector : List.of("[data-testid=leader]", "[data-testid=members]", "tr[data-node-id='4']")) {
                 assertThat(page.locator(selector)).isInViewport(new IsInViewportOptions().setRatio(0.99));
             }
