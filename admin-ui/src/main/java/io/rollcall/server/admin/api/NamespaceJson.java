@@ -9,7 +9,6 @@ import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.tenant.state.NamespaceRecord;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +26,7 @@ record NamespaceJson(
         long term,
         @Nullable LeaderView leader,
         Counts nodes,
-        List<IssueJson> issues) {
+        List<Issue> issues) {
 
     static NamespaceJson of(NamespaceSummary namespace, EnrollmentFacade enrollment) {
         return new NamespaceJson(
@@ -44,7 +43,7 @@ record NamespaceJson(
                 namespace.term(),
                 namespace.leader().orElse(null),
                 new Counts(namespace.nodes(), namespace.active(), namespace.suspected(), namespace.failed()),
-                namespace.issues().stream().map(IssueJson::of).toList());
+                namespace.issues());
     }
 
     /** Returns the values in effect in configuration syntax, by the names of their fields. */
@@ -60,15 +59,4 @@ record NamespaceJson(
     }
 
     record Counts(int total, int active, int suspected, int failed) {}
-
-    record IssueJson(String severity, String summary, Instant since, String consequence, String remedy) {
-        static IssueJson of(Issue issue) {
-            return new IssueJson(
-                    Parameters.enumValue(issue.severity()),
-                    issue.summary(),
-                    issue.since(),
-                    issue.consequence(),
-                    issue.remedy());
-        }
-    }
 }

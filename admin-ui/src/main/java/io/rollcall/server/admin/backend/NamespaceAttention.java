@@ -122,7 +122,7 @@ public final class NamespaceAttention {
                     .ifPresent(code -> lockouts.put(id, new Refused(id, code, Remedies.of(code), Optional.empty())));
             views.likelyCause(namespace, node)
                     .ifPresent(cause -> lockouts.put(
-                            id, new Refused(id, cause.code(), cause.remedy(), Optional.of(cause.label()))));
+                            id, new Refused(id, cause.code(), Remedies.of(cause.code()), Optional.of(cause.label()))));
         }
         return lockouts;
     }

@@ -2,9 +2,8 @@ package io.rollcall.server.admin.backend;
 
 import io.rollcall.net.HostPort;
 import io.rollcall.server.access.auth.Connections;
+import io.rollcall.server.access.expiry.LikelyCause;
 import io.rollcall.server.access.expiry.NodeCredentialMonitor;
-import io.rollcall.server.admin.backend.events.Remedies;
-import io.rollcall.server.admin.view.CauseView;
 import io.rollcall.server.admin.view.ClaimView;
 import io.rollcall.server.admin.view.NodeReadiness;
 import io.rollcall.server.admin.view.NodeReport;
@@ -59,12 +58,8 @@ public record NodeViews(
                 readiness);
     }
 
-    Optional<CauseView> likelyCause(NamespaceName namespace, Node node) {
-        return node.status() == NodeStatus.ACTIVE
-                ? Optional.empty()
-                : credentials
-                        .likelyCause(namespace, node.id())
-                        .map(cause -> new CauseView(cause.code(), cause.label(), Remedies.of(cause.code())));
+    Optional<LikelyCause> likelyCause(NamespaceName namespace, Node node) {
+        return node.status() == NodeStatus.ACTIVE ? Optional.empty() : credentials.likelyCause(namespace, node.id());
     }
 
     public NodeReport report(NamespaceName namespace, NamespaceState state, Node node) {

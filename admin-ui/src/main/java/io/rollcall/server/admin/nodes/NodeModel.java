@@ -1,12 +1,12 @@
 package io.rollcall.server.admin.nodes;
 
 import io.rollcall.server.access.cert.CertificateInfo;
+import io.rollcall.server.access.expiry.LikelyCause;
 import io.rollcall.server.admin.enrollment.IdentityRow;
 import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.CertificateLinks;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.page.ShellCommand;
-import io.rollcall.server.admin.view.CauseView;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.view.GatewayView;
@@ -99,7 +99,7 @@ public record NodeModel(
 
     /** Returns a phrase such as "token expired" if the node's credentials explain why it is not active. */
     public Optional<String> likelyCause() {
-        return report.flatMap(details -> details.node().likelyCause()).map(CauseView::label);
+        return report.flatMap(details -> details.node().likelyCause()).map(LikelyCause::label);
     }
 
     public Optional<NodeReadiness.Wait> waiting() {

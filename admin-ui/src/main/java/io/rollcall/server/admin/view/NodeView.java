@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.view;
 
+import io.rollcall.server.access.expiry.LikelyCause;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeStatus;
@@ -26,7 +27,7 @@ public record NodeView(
         Duration heartbeatAge,
 
         Optional<ClaimView> claim,
-        Optional<CauseView> likelyCause,
+        Optional<LikelyCause> likelyCause,
         NodeReadiness readiness) {
     public int id() {
         return entry.id().value();

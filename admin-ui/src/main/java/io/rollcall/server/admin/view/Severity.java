@@ -1,7 +1,11 @@
 package io.rollcall.server.admin.view;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+
 /** The severity of an issue, most severe first. */
 public enum Severity {
+    @JsonProperty("problem")
     PROBLEM,
+    @JsonProperty("warning")
     WARNING
 }
