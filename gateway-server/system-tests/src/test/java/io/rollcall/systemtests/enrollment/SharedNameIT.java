@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Adds a namespace to the configuration file although a managed namespace has its name. */
 @Tag("long")
 class SharedNameIT {
-    private static final String IGNORED = "namespaces.alpha is ignored, because a managed namespace has the same name";
+    private static final String REFUSED = "namespaces.alpha is refused, because a managed namespace has the same name";
 
     private final List<Reply> nodes = new ArrayList<>();
     private TenantFiles files;
@@ -46,12 +46,12 @@ class SharedNameIT {
             TenantFiles.write(
                     files.yaml, files.withAlphaSetting("quotas: {nodes: 1}\n    bootstrap-policy: when-empty"));
             admin.gateway().sendSighup();
-            admin.gateway().awaitLogged(IGNORED);
+            admin.gateway().awaitLogged(REFUSED);
             assertOnlyEnrolledNodesAreServed(admin.gateway());
         }
 
         try (InProcessGateway gateway = builder.start()) {
-            gateway.awaitLogged(IGNORED);
+            gateway.awaitLogged(REFUSED);
             assertOnlyEnrolledNodesAreServed(gateway);
 
             TenantFiles.write(files.yaml, withoutAlpha);

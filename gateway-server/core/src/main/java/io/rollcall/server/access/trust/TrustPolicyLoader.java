@@ -96,7 +96,7 @@ public final class TrustPolicyLoader {
     }
 
     /**
-     * Tries a key set URL that would replace the keys of a served namespace, so that a wrong URL is not stored (I3).
+     * Tries a key set URL that this gateway does not use yet, so that a wrong URL is not stored (I3).
      *
      * @param mayWait whether to block until the fetch has ended
      * @return false if the fetch is still in progress, and the caller should retry soon
@@ -104,8 +104,7 @@ public final class TrustPolicyLoader {
      */
     public boolean probeKeys(IdentityConfig config, ExternalTrust trust, boolean mayWait) {
         RemoteJwks active = activeSources.get(trust.name());
-        if (!policies.serves(trust.name())
-                || !(keys(config, trust) instanceof RemoteJwks remote)
+        if (!(keys(config, trust) instanceof RemoteJwks remote)
                 || (active != null && active.endpoint().equals(remote.endpoint()))) {
             return true;
         }

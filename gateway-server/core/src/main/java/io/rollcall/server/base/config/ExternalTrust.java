@@ -12,9 +12,10 @@ import java.util.Optional;
  * which {@link NamespaceConfig} describes. The key {@code jwks} is an option if it is a URL, and otherwise a file.
  */
 public record ExternalTrust(NamespaceName name, Map<String, String> options, Map<String, InputFile> files) {
+    public static final String JWKS = "jwks";
+
     static final String BUNDLE = "trust-bundle";
     static final String CRL = "crl";
-    static final String JWKS = "jwks";
     static final String JWKS_CA = "jwks-ca";
     static final String RSA_ALGORITHM = "jwks-rsa-algorithm";
     static final String ISSUER = "issuer";

@@ -134,7 +134,9 @@ public final class NamespaceEditor {
                 return Outcome.UNCHANGED;
             }
             requireCanReplace(draft, trust, material);
-            if (!loader.probeKeys(config.get().identity(), trust, false)) {
+            // The gateway must start while an issuer is down, so only a URL that would replace keys is tried.
+            if (loader.policies().serves(trust.name())
+                    && !loader.probeKeys(config.get().identity(), trust, false)) {
                 return Outcome.RETRY;
             }
             records.put(draft.previous(), draft.next(), draft.chunks(), List.of());
@@ -146,9 +148,9 @@ public final class NamespaceEditor {
 
     private Draft draft(@Nullable NamespaceRecord previous, Source source, ExternalTrust trust, OwnSettings settings) {
         if (previous != null && previous.issued() != null) {
-            throw new IllegalArgumentException(
-                    "namespaces." + trust.name() + " is ignored, because a managed"
-                            + " namespace has the same name, and Rollcall holds its CA; remove the section, or delete the managed namespace");
+            throw new IllegalArgumentException("namespaces." + trust.name() + " is refused, because a managed"
+                    + " namespace has the same name, and Rollcall holds its CA;"
+                    + " remove the section, or delete the managed namespace");
         }
         Map<String, String> chunks = new HashMap<>();
         StoredTrust stored = StoredTrust.of(trust, chunks::put);

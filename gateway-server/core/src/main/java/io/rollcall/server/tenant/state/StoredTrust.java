@@ -25,6 +25,12 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
             Pattern.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----(?:[^-]++|-(?!-))*+-----END [A-Z ]*PRIVATE KEY-----");
 
     /**
+     * The private parameters of a JWK (RFC 7518 §6). Only their values are removed, so that the exposed key is still
+     * ignored and reported.
+     */
+    private static final Pattern JWK_SECRET = Pattern.compile("(\"(?:d|p|q|dp|dq|qi|r|t|k)\"\\s*+:\\s*+\")[\\w+/=-]++");
+
+    /**
      * @param start the first part of the file's base64 encoding
      * @param chunks the keys of the other parts, which are derived from their content
      */
@@ -35,7 +41,7 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
         Map<String, Content> files = new TreeMap<>();
         trust.files().forEach((key, file) -> {
             String text = new String(file.read(key, Integer.MAX_VALUE), ISO_8859_1);
-            byte[] content = PRIVATE_KEY.matcher(text).replaceAll("").getBytes(ISO_8859_1);
+            byte[] content = withoutSecrets(key, text).getBytes(ISO_8859_1);
             List<String> parts = Splitter.fixedLength(PART_LENGTH)
                     .splitToList(Base64.getEncoder().encodeToString(content));
             List<String> keys = new ArrayList<>();
@@ -47,6 +53,12 @@ public record StoredTrust(Map<String, String> options, Map<String, Content> file
             files.put(key, new Content(parts.get(0), keys));
         });
         return new StoredTrust(trust.options(), files);
+    }
+
+    private static String withoutSecrets(String key, String file) {
+        return key.equals(ExternalTrust.JWKS)
+                ? JWK_SECRET.matcher(file).replaceAll("$1")
+                : PRIVATE_KEY.matcher(file).replaceAll("");
     }
 
     boolean uses(String chunk) {

@@ -6,6 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.NodeRange;
 import io.rollcall.devcerts.testing.TestClock;
@@ -225,11 +230,40 @@ class NamespaceEditorTest {
         section.put("jwks", "https://localhost:1/keys");
         assertThatThrownBy(() -> apply(gateway, ca.revocationList(node))).hasMessageContaining("could not be fetched");
 
-        apply(other, ca.revocationList(node)); // This gateway does not try the URL, because it serves nothing yet.
+        // A first import does not try the URL, so it stands in for a gateway that can reach it.
+        other.editor.importSection(definition(ca.revocationList(node)));
         gateway.records.findLatest("alpha");
         gateway.served.update();
         assertRevoked();
         assertThat(policies.usableKeyCount(ALPHA)).isEqualTo(1);
+    }
+
+    @Test
+    void i3_aNewNamespaceWithAnUnreachableKeySetUrl_isRefused() {
+        TestNamespaces gateway = start();
+        section.put("jwks", "https://localhost:1/keys");
+
+        assertThatThrownBy(() -> apply(gateway, ca.revocationList())).hasMessageContaining("could not be fetched");
+        assertThat(gateway.records.all()).isEmpty();
+    }
+
+    @Test
+    void aPrivateKeyInTheKeySet_isNotStored_andStaysUnusable() throws Exception {
+        ECKey exposed = new ECKeyGenerator(Curve.P_256).keyID("exposed").generate();
+        JWK valid = JWKSet.parse(new String(keys, UTF_8)).getKeys().get(0);
+        keys = new JWKSet(List.of(valid, exposed)).toString(false).getBytes(UTF_8);
+        TestNamespaces gateway = start();
+
+        apply(gateway, ca.revocationList());
+
+        ExternalTrust stored = gateway.records.load(
+                ALPHA, gateway.records.find("alpha").orElseThrow().external());
+        assertThat(stored.jwks().read("", 10_000))
+                .asString()
+                .contains(exposed.getX().toString())
+                .doesNotContain(exposed.getD().toString());
+        assertThat(policies.usableKeyCount(ALPHA)).isEqualTo(1);
+        assertThat(alarms.all()).singleElement().asString().contains("secret parameter 'd'");
     }
 
     @Test
