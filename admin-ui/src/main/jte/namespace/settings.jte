@@ -1,6 +1,6 @@
-@import io.rollcall.server.admin.actions.OwnSettingsPage
+@import io.rollcall.server.admin.actions.NamespaceSettingsPage
 @import io.rollcall.server.base.config.Setting
-@param OwnSettingsPage.Model model
+@param NamespaceSettingsPage.Model model
 <div class="page">
 <section class="card narrow">
     <h1>Settings of ${model.namespace().name()}</h1>
@@ -12,7 +12,7 @@
     @endif
     <form class="form" method="post">
         <input type="hidden" name="csrf" value="${model.csrf()}">
-        <input type="hidden" name="version" value="${OwnSettingsPage.version(model.namespace())}">
+        <input type="hidden" name="version" value="${NamespaceSettingsPage.version(model.namespace())}">
         @for(var setting : Setting.ofNamespaces())
         <label for="${setting.field()}">${setting.name()}</label>
         <input id="${setting.field()}" name="${setting.field()}" value="${model.values().get(setting.field())}" disabled="${!model.mayChange(setting)}" maxlength="300" autocomplete="off" autocapitalize="none" spellcheck="false" aria-describedby="${setting.field()}-hint">

@@ -12,16 +12,16 @@ import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.EnrollmentFacade.CreatedToken;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
-import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NamespaceRecord;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.text.Durations;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class EnrollmentOperations {
 
     private EnrollmentOperations() {}
 
-    public static Operation<Done> createNamespace(String name, NamespaceSettings settings, OwnSettings own) {
+    public static Operation<Done> createNamespace(String name, IssuanceRules settings, NamespaceSettings own) {
         return Operation.withoutResult(
                 new UserAction("create-namespace", name + ": " + describe(settings, own.values())),
                 Role.ADMINISTRATOR,
@@ -45,14 +45,14 @@ public final class EnrollmentOperations {
 
     /** @param previous the namespace as the user saw it */
     public static Operation<Done> configureNamespace(
-            NamespaceRecord previous, OwnSettings changes, @Nullable NamespaceSettings issuing) {
+            NamespaceRecord previous, NamespaceSettings changes, @Nullable IssuanceRules issuing) {
         String before = describe(
                 issuing == null
                         ? null
                         : Objects.requireNonNull(previous.issued()).settings(),
                 Maps.toMap(
                         changes.values().keySet(),
-                        key -> previous.settings().values().getOrDefault(key, OwnSettings.DEFAULT)));
+                        key -> previous.settings().values().getOrDefault(key, NamespaceSettings.DEFAULT)));
         String details = previous.name() + ": " + describe(issuing, changes.values()) + " (was " + before + ")";
         return Operation.withoutResult(
                 new UserAction("configure-namespace", previous.name(), details),
@@ -139,13 +139,13 @@ public final class EnrollmentOperations {
         return identity != null && identity.nodeId().isPresent() ? identity.name() : "";
     }
 
-    private static String describe(@Nullable NamespaceSettings issuing, Map<String, String> own) {
+    private static String describe(@Nullable IssuanceRules issuing, Map<String, String> own) {
         List<String> parts = new ArrayList<>(issuing == null ? List.of() : List.of(describe(issuing)));
         own.forEach((setting, value) -> parts.add(setting + " " + value));
         return String.join(", ", parts);
     }
 
-    private static String describe(NamespaceSettings settings) {
+    private static String describe(IssuanceRules settings) {
         KubernetesRule rule = settings.kubernetes();
         return "credential lifetime " + Durations.format(settings.credentialLifetime())
                 + (settings.certificateOnlyDiscovery() ? ", discovery without a token" : "")

@@ -4,34 +4,49 @@ import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.page.AuditedActions;
-import io.rollcall.server.admin.page.EnrollmentLinks;
 import io.rollcall.server.admin.page.FormVersion;
-import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.page.PageUser;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Parameters;
-import io.rollcall.server.admin.page.QueryString;
 import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
-import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NamespaceRecord;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/** Serves the form that creates a managed namespace, and the same form for the settings of an existing one. */
+/** Serves the form for a namespace's timeouts, bootstrap policy and quotas, which has one field for each setting. */
 public final class NamespaceSettingsPage {
-    /** This path is outside {@code /namespaces/}, where it would hide a namespace of the same name. */
-    private static final String CREATE = "/create-namespace";
-
-    private static final String CONFIGURE = "/namespaces/{name}/configure";
+    private static final String PATH = "/namespaces/{name}/settings";
 
     private final Pages pages;
     private final AuditedActions actions;
+
+    /**
+     * @param values the text of each field, by its name
+     * @param refusal the error message for a refused submission, or empty
+     */
+    public record Model(
+            NamespaceRecord namespace,
+            Map<String, String> values,
+            Settings defaults,
+            RoleBindings access,
+            String csrf,
+            String refusal) {
+        public boolean isImported() {
+            return namespace.source() == NamespaceRecord.Source.FILE;
+        }
+
+        public boolean mayChange(Setting<?> setting) {
+            return !isImported()
+                    && access.allows(Role.ADMINISTRATOR, setting.isQuota() ? NamespaceName.GATEWAY : namespace.name());
+        }
+    }
 
     public NamespaceSettingsPage(Pages pages, AuditedActions actions) {
         this.pages = pages;
@@ -39,87 +54,63 @@ public final class NamespaceSettingsPage {
     }
 
     public void register(RoutesConfig routes) {
-        routes.get(CREATE, ctx -> {
-            String policy = Viewer.of(ctx).facade().enrollment().defaults().get(Setting.BOOTSTRAP_POLICY);
-            show(ctx, "", SettingsFields.of(NamespaceSettings.DEFAULT, policy), "", "");
-        });
-        routes.post(CREATE, ctx -> {
-            String name = Parameters.formValue(ctx, "name");
-            submit(
-                    ctx,
-                    name,
-                    "",
-                    settings -> EnrollmentOperations.createNamespace(
-                            name, settings, OwnSettingsPage.submitted(ctx, Map.of())),
-                    "/connect" + new QueryString().with("namespace", name));
-        });
-        routes.get(CONFIGURE, ctx -> {
-            ManagedNamespace namespace = Viewer.of(ctx).managedNamespace(ctx.pathParam("name"));
-            show(ctx, namespace.name(), SettingsFields.of(namespace.settings(), ""), version(namespace), "");
-        });
-        routes.post(CONFIGURE, this::configure);
+        routes.get(PATH, ctx -> show(ctx, ""));
+        routes.post(PATH, this::submit);
     }
 
-    private void configure(Context ctx) {
-        NamespaceRecord record = Viewer.of(ctx).record(ctx.pathParam("name"));
-        ManagedNamespace namespace = Viewer.of(ctx).managedNamespace(ctx.pathParam("name"));
-        FormVersion.requireCurrent(ctx, version(namespace));
-        submit(
-                ctx,
-                namespace.name(),
-                version(namespace),
-                settings -> EnrollmentOperations.configureNamespace(record, OwnSettings.NONE, settings),
-                EnrollmentLinks.page(namespace.name()));
-    }
-
-    private static String version(ManagedNamespace namespace) {
+    /** Identifies the settings that a form replaces. */
+    public static String version(NamespaceRecord namespace) {
         return namespace.id() + "-"
                 + Integer.toHexString(namespace.settings().toString().hashCode());
     }
 
-    private void submit(
-            Context ctx,
-            String name,
-            String version,
-            Function<NamespaceSettings, Operation<?>> operation,
-            String nextPage) {
-        SettingsFields fields = SettingsFields.submitted(ctx);
-        Operation<?> requested;
+    private void submit(Context ctx) {
+        NamespaceRecord namespace = Viewer.of(ctx).record(ctx.pathParam("name"));
+        FormVersion.requireCurrent(ctx, version(namespace));
         try {
-            requested = operation.apply(fields.parse());
+            NamespaceSettings changes = submitted(ctx, namespace.settings().values());
+            actions.perform(ctx, EnrollmentOperations.configureNamespace(namespace, changes, null), "");
+            ctx.redirect("/namespaces/" + namespace.name(), HttpStatus.SEE_OTHER);
         } catch (IllegalArgumentException e) {
-            ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
-            show(ctx, name, fields, version, "Nothing was changed: " + e.getMessage() + ".");
-            return;
-        }
-        try {
-            actions.perform(ctx, requested, "");
-            ctx.redirect(nextPage, HttpStatus.SEE_OTHER);
+            show(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), "Nothing was changed: " + e.getMessage() + ".");
         } catch (ActionRefusedException e) {
-            ctx.status(HttpStatus.CONFLICT);
-            show(ctx, name, fields, version, String.valueOf(e.getMessage()));
+            show(ctx.status(HttpStatus.CONFLICT), String.valueOf(e.getMessage()));
         }
     }
 
-    private void show(Context ctx, String name, SettingsFields fields, String version, String refusal) {
+    /** Returns the fields that differ from the current values. An empty field selects the gateway-wide value. */
+    static NamespaceSettings submitted(Context ctx, Map<String, String> current) {
+        NamespaceSettings changes = NamespaceSettings.NONE;
+        for (Setting<?> setting : Setting.ofNamespaces()) {
+            String text = value(ctx, setting, current);
+            try {
+                if (!text.equals(current.getOrDefault(setting.name(), ""))) {
+                    changes = changes.with(setting, text.isEmpty() ? NamespaceSettings.DEFAULT : text);
+                }
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(setting + ": '" + text + "' (" + e.getMessage() + ")", e);
+            }
+        }
+        return changes;
+    }
+
+    private static String value(Context ctx, Setting<?> setting, Map<String, String> current) {
+        return ctx.formParam(setting.field()) == null
+                ? current.getOrDefault(setting.name(), "")
+                : Parameters.formValue(ctx, setting.field());
+    }
+
+    private void show(Context ctx, String refusal) {
+        Viewer viewer = Viewer.of(ctx);
+        NamespaceRecord namespace = viewer.record(ctx.pathParam("name"));
+        Map<String, String> values = Setting.ofNamespaces().stream()
+                .collect(Collectors.toMap(
+                        Setting::field,
+                        setting -> value(ctx, setting, namespace.settings().values())));
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
-        SettingsModel model =
-                new SettingsModel(name, fields, version, csrf, obstacle(Viewer.of(ctx), version.isEmpty()), refusal);
+        Model model =
+                new Model(namespace, values, viewer.facade().enrollment().defaults(), viewer.access(), csrf, refusal);
         pages.renderStatic(
-                ctx,
-                model.isNew() ? "Create a namespace" : "Configure " + name,
-                "namespaces",
-                "namespace-settings.jte",
-                model);
-    }
-
-    private static String obstacle(Viewer viewer, boolean isNew) {
-        if (!viewer.access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY)) {
-            return "Only an administrator of all namespaces can create and configure namespaces.";
-        }
-        return isNew && !viewer.facade().enrollment().isEnabled()
-                ? "This gateway has no master key, so it cannot issue credentials. Set master-key and restart the"
-                        + " gateway, or add a namespace with your own CA to the configuration file."
-                : "";
+                ctx, "Settings of " + namespace.name(), "ns:" + namespace.name(), "namespace/settings.jte", model);
     }
 }

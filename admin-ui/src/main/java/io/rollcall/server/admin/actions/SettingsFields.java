@@ -2,8 +2,8 @@ package io.rollcall.server.admin.actions;
 
 import io.javalin.http.Context;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.KubernetesRule;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.tenant.state.NodeIdRange;
 import io.rollcall.text.Durations;
 
@@ -23,7 +23,7 @@ public record SettingsFields(
         String jwks,
         String jwksCa) {
 
-    static SettingsFields of(NamespaceSettings settings, String bootstrapPolicy) {
+    static SettingsFields of(IssuanceRules settings, String bootstrapPolicy) {
         String lifetime = Durations.format(settings.credentialLifetime());
         KubernetesRule rule = settings.kubernetes();
         return rule == null
@@ -61,8 +61,8 @@ public record SettingsFields(
     }
 
     /** @throws IllegalArgumentException if a field is invalid; the message names it */
-    NamespaceSettings parse() {
-        return new NamespaceSettings(
+    IssuanceRules parse() {
+        return new IssuanceRules(
                 Parameters.duration("credential lifetime", lifetime),
                 certificateOnlyDiscovery,
                 hasKubernetesRule()

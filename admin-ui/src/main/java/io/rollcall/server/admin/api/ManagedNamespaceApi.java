@@ -10,12 +10,12 @@ import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
-import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NamespaceRecord;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.tenant.state.NodeIdRange;
 import java.time.Clock;
 import java.time.Duration;
@@ -55,16 +55,14 @@ public final class ManagedNamespaceApi {
         String name = body.parsed("name", RoleBindings::requireValidName).orElseThrow(() -> body.missing("name"));
 
         actions.perform(
-                ctx,
-                EnrollmentOperations.createNamespace(name, settings(body, NamespaceSettings.DEFAULT), own(body)),
-                "");
+                ctx, EnrollmentOperations.createNamespace(name, settings(body, IssuanceRules.DEFAULT), own(body)), "");
         respond(ctx.status(HttpStatus.CREATED), Viewer.of(ctx).managedNamespace(name));
     }
 
     private void configure(Context ctx) throws ActionRefusedException {
         JsonBody body = body(ctx, JsonBody.REASON);
         NamespaceRecord previous = Viewer.of(ctx).record(ctx.pathParam("name"));
-        NamespaceSettings issuing = ISSUING.stream().anyMatch(body::has)
+        IssuanceRules issuing = ISSUING.stream().anyMatch(body::has)
                 ? settings(body, requested(ctx).settings())
                 : null;
         actions.perform(
@@ -84,10 +82,10 @@ public final class ManagedNamespaceApi {
                 Streams.concat(Stream.of(otherField), ISSUING.stream(), own).toArray(String[]::new));
     }
 
-    private static OwnSettings own(JsonBody body) {
-        OwnSettings changes = OwnSettings.NONE;
+    private static NamespaceSettings own(JsonBody body) {
+        NamespaceSettings changes = NamespaceSettings.NONE;
         for (Setting<?> setting : Setting.ofNamespaces()) {
-            OwnSettings others = changes;
+            NamespaceSettings others = changes;
             changes = body.parsed(setting.field(), text -> others.with(setting, text))
                     .orElse(others);
         }
@@ -109,7 +107,7 @@ public final class ManagedNamespaceApi {
     }
 
     /** Returns {@code base} with the settings that the body contains. */
-    private static NamespaceSettings settings(JsonBody body, NamespaceSettings base) {
+    private static IssuanceRules settings(JsonBody body, IssuanceRules base) {
         Duration lifetime = body.seconds(LIFETIME).orElse(base.credentialLifetime());
         boolean certificateOnly =
                 body.parsed(DISCOVERY, ManagedNamespaceApi::isCertificateOnly).orElse(base.certificateOnlyDiscovery());
@@ -125,7 +123,7 @@ public final class ManagedNamespaceApi {
                 .map(fields -> body.validated(KUBERNETES, () -> rule(fields)))
                 .orElse(body.isNull(KUBERNETES) ? null : base.kubernetes());
 
-        return body.validated(LIFETIME, () -> new NamespaceSettings(lifetime, certificateOnly, rule));
+        return body.validated(LIFETIME, () -> new IssuanceRules(lifetime, certificateOnly, rule));
     }
 
     private static boolean isCertificateOnly(String credentials) {

@@ -4,9 +4,9 @@ import io.rollcall.join.JoinToken;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.tenant.state.Authority;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ record ManagedNamespaceJson(
     static final String CERTIFICATE = "certificate";
 
     static ManagedNamespaceJson of(ManagedNamespace namespace, EnrollmentFacade enrollment, Instant now) {
-        NamespaceSettings settings = namespace.settings();
+        IssuanceRules settings = namespace.settings();
         KubernetesRule rule = settings.kubernetes();
         List<EnrolledIdentity> identities = enrollment.identities(namespace.name());
         return new ManagedNamespaceJson(

@@ -3,7 +3,7 @@ package io.rollcall.server.admin.viewer;
 import io.rollcall.join.JoinToken;
 import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.base.config.NamespaceDefinition;
-import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.identity.NamespaceName;
@@ -14,13 +14,13 @@ import io.rollcall.server.tenant.namespace.NamespaceEditor;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.JoinTokens;
 import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NamespaceRecord;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -103,7 +103,7 @@ public final class EnrollmentFacade {
      * Returns where a change requires the administrator role. Tenants cannot change their quotas, which divide the
      * gateway's capacity, or their trust, because the gateway fetches the URL in a Kubernetes rule.
      */
-    public static String scope(NamespaceRecord namespace, OwnSettings changes, @Nullable NamespaceSettings issuing) {
+    public static String scope(NamespaceRecord namespace, NamespaceSettings changes, @Nullable IssuanceRules issuing) {
         return issuing != null || Setting.quotas().stream().anyMatch(changes::has)
                 ? NamespaceName.GATEWAY
                 : namespace.name();
@@ -115,7 +115,7 @@ public final class EnrollmentFacade {
      * @param previous the namespace as the user saw it
      */
     public void configureNamespace(
-            Actor actor, NamespaceRecord previous, OwnSettings changes, @Nullable NamespaceSettings issuing)
+            Actor actor, NamespaceRecord previous, NamespaceSettings changes, @Nullable IssuanceRules issuing)
             throws IOException, ActionRefusedException {
         access.require(Role.ADMINISTRATOR, scope(previous, changes, issuing));
         try {
@@ -129,8 +129,7 @@ public final class EnrollmentFacade {
         enrollment.applyChanges();
     }
 
-    private void requireUsableRule(NamespaceSettings previous, NamespaceSettings settings)
-            throws ChangeRefusedException {
+    private void requireUsableRule(IssuanceRules previous, IssuanceRules settings) throws ChangeRefusedException {
         KubernetesRule rule = settings.kubernetes();
         if (rule != null && !rule.equals(previous.kubernetes())) {
             enrollment.requireUsable(rule);
@@ -147,12 +146,12 @@ public final class EnrollmentFacade {
      *
      * @throws ActionRefusedException if the name is invalid or in use, or the master key is missing or wrong
      */
-    public void createNamespace(Actor actor, String name, NamespaceSettings settings, OwnSettings own)
+    public void createNamespace(Actor actor, String name, IssuanceRules settings, NamespaceSettings own)
             throws IOException, ActionRefusedException {
         access.require(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
         try {
-            requireUsableRule(NamespaceSettings.DEFAULT, settings);
-            OwnSettings initial = OwnSettings.NONE.merge(own, defaults());
+            requireUsableRule(IssuanceRules.DEFAULT, settings);
+            NamespaceSettings initial = NamespaceSettings.NONE.merge(own, defaults());
             enrollment
                     .state()
                     .namespaces()

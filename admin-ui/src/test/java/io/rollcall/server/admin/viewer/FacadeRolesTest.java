@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rollcall.server.admin.view.ActionRefusedException;
-import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.CertificateBlock;
@@ -31,7 +31,7 @@ class FacadeRolesTest {
     private static final Map<Class<?>, Object> ARGUMENTS = Map.ofEntries(
             Map.entry(String.class, "alpha"),
             Map.entry(int.class, 7),
-            Map.entry(OwnSettings.class, OwnSettings.NONE.with(Setting.QUOTA_NODES, "5")),
+            Map.entry(NamespaceSettings.class, NamespaceSettings.NONE.with(Setting.QUOTA_NODES, "5")),
             Map.entry(long.class, 1L),
             Map.entry(boolean.class, true),
             Map.entry(MemberCertificate.class, CERTIFICATE),

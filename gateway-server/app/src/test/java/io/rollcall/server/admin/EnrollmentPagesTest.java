@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.KubernetesRule;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.tenant.state.NodeIdRange;
 import io.rollcall.server.tenant.state.Revocation;
 import java.io.IOException;
@@ -121,8 +121,8 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
 
         KubernetesRule rule = new KubernetesRule(
                 "prod", "sa", "raft", new NodeIdRange(0, 7), "https://localhost:1", "https://localhost:1/keys", "");
-        NamespaceSettings settings = new NamespaceSettings(Duration.ofMinutes(5), true, rule);
-        assertThat(enrollment.namespace("beta").settings()).isEqualTo(NamespaceSettings.DEFAULT);
+        IssuanceRules settings = new IssuanceRules(Duration.ofMinutes(5), true, rule);
+        assertThat(enrollment.namespace("beta").settings()).isEqualTo(IssuanceRules.DEFAULT);
         assertThat(enrollment.namespace("alpha").settings()).isEqualTo(settings);
         assertResponse(
                 admin.get("/namespaces/alpha/configure"),

@@ -3,8 +3,8 @@ package io.rollcall.server.admin;
 import static io.rollcall.server.admin.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.KubernetesRule;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.tenant.state.NodeIdRange;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -85,7 +85,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
     private void manageWithMarkers(String namespace, int id) throws IOException {
         enrollment.create(namespace);
         KubernetesRule rule = new KubernetesRule(MARKER, MARKER, MARKER, new NodeIdRange(2, 3), "", "", "");
-        enrollment.configure(namespace, new NamespaceSettings(Duration.ofHours(1), false, rule));
+        enrollment.configure(namespace, new IssuanceRules(Duration.ofHours(1), false, rule));
         enrollment.enroll(
                 enrollment.addToken(namespace, Integer.toString(id), 2, Duration.ZERO), "node/" + id, Duration.ZERO);
     }

@@ -5,12 +5,12 @@ import io.rollcall.server.store.records.StoredRecords;
 import io.rollcall.server.tenant.state.Authority;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.MasterKey;
 import io.rollcall.server.tenant.state.NamespaceRecord;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.tenant.state.NodeIdRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,7 +46,7 @@ public record TestEnrollment(GatewayFixture fixture) {
         fixture.submit("/create-namespace", Map.of("name", name, "lifetime", "1h", "bootstrap_policy", "once"));
     }
 
-    public void configure(String name, NamespaceSettings settings) {
+    public void configure(String name, IssuanceRules settings) {
         put(Kind.NAMESPACE, name, record(name).with(namespace(name).withSettings(settings, Instant.now())));
     }
 

@@ -7,7 +7,7 @@ import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
 import io.rollcall.server.base.config.NamespaceDefinition;
-import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.registry.NamespaceRegistry;
@@ -77,7 +77,7 @@ public final class TestGateway implements AutoCloseable {
                         .editor()
                         .apply(
                                 new Administrator("test", List.of()),
-                                new NamespaceDefinition(namespace.trustOnDisk(), OwnSettings.NONE),
+                                new NamespaceDefinition(namespace.trustOnDisk(), NamespaceSettings.NONE),
                                 false,
                                 NamespaceEditor.Step.STORE,
                                 name -> List.of());

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.issuer.Credential;
-import io.rollcall.server.tenant.state.NamespaceSettings;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
@@ -128,7 +128,7 @@ class AdviceIT {
         try (EnrollingGateway enrolling = EnrollingGateway.start(GatewayBuilder.in(dir))) {
             InProcessGateway gateway = enrolling.gateway();
             ConsoleHttp admin = signIn(gateway);
-            String name = enrolling.newNamespace(new NamespaceSettings(Duration.ofMinutes(5), false, null));
+            String name = enrolling.newNamespace(new IssuanceRules(Duration.ofMinutes(5), false, null));
             String page = "/namespaces/" + name + "/nodes/7";
             EnrollmentClient.Reply old = new EnrollmentClient(name).enroll(gateway, enrolling.token(name, "node/7"));
             try (MemberChannel channel = old.connect(gateway)) {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.devcerts.NodeRange;
-import io.rollcall.server.base.config.OwnSettings;
-import io.rollcall.server.tenant.state.NamespaceSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
@@ -58,7 +58,7 @@ class ConsoleIsolationIT {
         enrolling
                 .admin()
                 .createNamespace(
-                        EnrollingGateway.ADMIN, MANAGED_NAMESPACE, NamespaceSettings.DEFAULT, OwnSettings.NONE);
+                        EnrollingGateway.ADMIN, MANAGED_NAMESPACE, IssuanceRules.DEFAULT, NamespaceSettings.NONE);
         new EnrollmentClient(MANAGED_NAMESPACE)
                 .enroll(gateway, enrolling.token(MANAGED_NAMESPACE, "node/" + OTHER_NODE_ID));
         ConsoleHttp admin = new ConsoleHttp(gateway);

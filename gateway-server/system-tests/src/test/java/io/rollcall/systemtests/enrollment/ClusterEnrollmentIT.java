@@ -10,7 +10,7 @@ import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.StatusRuntimeException;
 import io.rollcall.join.JoinToken;
-import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.tenant.state.IdentityName;
@@ -119,7 +119,7 @@ class ClusterEnrollmentIT {
                     .configureNamespace(
                             ADMIN,
                             admin.admin().record(namespace).orElseThrow(),
-                            OwnSettings.NONE.with(Setting.BOOTSTRAP_POLICY, "when-empty"),
+                            NamespaceSettings.NONE.with(Setting.BOOTSTRAP_POLICY, "when-empty"),
                             null);
             try (MemberChannel node = key.renew(second, "node/1").connect(second)) {
                 await("the other gateway to apply the policy")

@@ -4,11 +4,11 @@ import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
-import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.testing.SharedEtcd;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -79,7 +79,7 @@ class DamagedRecordsIT {
         try (EnrollingGateway gateway = EnrollingGateway.start(builder)) {
             admin = DeletionAdmin.signIn(gateway.gateway());
             for (String name : Iterables.concat(DAMAGED, List.of("intact"))) {
-                gateway.admin().createNamespace(ADMIN, name, NamespaceSettings.DEFAULT, OwnSettings.NONE);
+                gateway.admin().createNamespace(ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE);
                 refs.put(name, gateway.admin().namespace(name).orElseThrow().ref());
                 nodes.put(name, new EnrollmentClient(name));
                 assertThat(nodes.get(name)
@@ -113,7 +113,7 @@ class DamagedRecordsIT {
                         .contains("damaged");
 
                 assertThat(admin.tryDelete(name).status()).isLessThan(300);
-                gateway.admin().createNamespace(ADMIN, name, NamespaceSettings.DEFAULT, OwnSettings.NONE);
+                gateway.admin().createNamespace(ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE);
 
                 assertThat(new EnrollmentClient(name)
                                 .enroll(gateway.gateway(), gateway.token(name, 1))

@@ -15,8 +15,8 @@ import io.rollcall.issuer.PemText;
 import io.rollcall.join.JoinToken;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.tenant.state.NodeIdRange;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -289,7 +289,7 @@ class EnrollCommandIT {
     @CsvSource({"600, (clock_skew)", "200, are not valid until", "-200, expire at"})
     @Tag("long")
     void clockSkew_isReported_alsoIfTheGatewayToleratesIt(int seconds, String message) throws Exception {
-        token = admin.token(admin.newNamespace(new NamespaceSettings(Duration.ofSeconds(30), false, null)), 1);
+        token = admin.token(admin.newNamespace(new IssuanceRules(Duration.ofSeconds(30), false, null)), 1);
         gateway.clock().stepWallClock(Duration.ofSeconds(seconds));
         try {
             // A short timeout limits the retries. On a slow machine, it can also elapse before the reply.

@@ -17,7 +17,7 @@ import io.rollcall.client.NodeDescription;
 import io.rollcall.join.JoinToken;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.NamespaceSettings;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.systemtests.harness.ClientResources;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.GatewayExtension;
@@ -143,7 +143,7 @@ class JavaEnrollmentIT {
     @Test
     void aClientWithOnlyAnIdleWatch_renewsAndReconnects_andCloseReleasesItsThreads() throws Exception {
         ClientResources resources = new ClientResources();
-        namespace = admin.newNamespace(new NamespaceSettings(Duration.ofSeconds(30), false, null));
+        namespace = admin.newNamespace(new IssuanceRules(Duration.ofSeconds(30), false, null));
         enroll();
         List<String> events = new CopyOnWriteArrayList<>();
         try (Relay relay = new Relay(gateway.port());
@@ -242,7 +242,7 @@ class JavaEnrollmentIT {
 
     @Test
     void aClockThatIsAhead_stillRenewsBeforeTheExpiry() throws Exception {
-        namespace = admin.newNamespace(new NamespaceSettings(Duration.ofMinutes(6), false, null));
+        namespace = admin.newNamespace(new IssuanceRules(Duration.ofMinutes(6), false, null));
         Duration skew = Duration.ofMinutes(4);
         gateway.clock().stepWallClock(skew.negated());
         try {

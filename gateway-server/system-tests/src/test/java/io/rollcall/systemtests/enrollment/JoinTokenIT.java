@@ -13,10 +13,10 @@ import io.rollcall.net.HostPort;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
 import io.rollcall.server.admin.view.ActionRefusedException;
-import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.tenant.state.NodeIdRange;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -329,8 +329,8 @@ class JoinTokenIT {
                 .configureNamespace(
                         ADMIN,
                         admin.admin().record(namespace).orElseThrow(),
-                        OwnSettings.NONE,
-                        new NamespaceSettings(Duration.ofDays(1), false, null));
+                        NamespaceSettings.NONE,
+                        new IssuanceRules(Duration.ofDays(1), false, null));
 
         gateway.clock().stepWallClock(Duration.ofMinutes(59));
         Reply withOldCa = key.renew(gateway, "node/1");
@@ -438,7 +438,7 @@ class JoinTokenIT {
                 "Alpha",
                 "characters from a-z");
         problems.forEach((name, message) -> assertThatThrownBy(
-                        () -> admin.admin().createNamespace(ADMIN, name, NamespaceSettings.DEFAULT, OwnSettings.NONE))
+                        () -> admin.admin().createNamespace(ADMIN, name, IssuanceRules.DEFAULT, NamespaceSettings.NONE))
                 .as(name)
                 .isInstanceOf(ActionRefusedException.class)
                 .hasMessageContaining(message));

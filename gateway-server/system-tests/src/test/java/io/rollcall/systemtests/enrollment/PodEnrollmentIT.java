@@ -9,10 +9,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.server.admin.view.ActionRefusedException;
-import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.KubernetesRule;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.tenant.state.NodeIdRange;
 import io.rollcall.server.testing.FakeJwksServer;
 import io.rollcall.server.testing.ServiceAccountTokens;
@@ -79,17 +79,18 @@ class PodEnrollmentIT {
         await().until(() -> send(newKey(), "not a token").error().equals(REFUSED));
     }
 
-    private static NamespaceSettings rule(String jwks, String ca) {
+    private static IssuanceRules rule(String jwks, String ca) {
         String issuer = ServiceAccountTokens.ISSUER;
-        return new NamespaceSettings(
+        return new IssuanceRules(
                 Duration.ofHours(1),
                 false,
                 new KubernetesRule("shop", "frontend", "web", new NodeIdRange(10, 12), issuer, jwks, ca));
     }
 
-    private void configure(NamespaceSettings settings) throws Exception {
+    private void configure(IssuanceRules settings) throws Exception {
         admin.admin()
-                .configureNamespace(ADMIN, admin.admin().record(namespace).orElseThrow(), OwnSettings.NONE, settings);
+                .configureNamespace(
+                        ADMIN, admin.admin().record(namespace).orElseThrow(), NamespaceSettings.NONE, settings);
     }
 
     private EnrollmentClient newKey() {
@@ -173,7 +174,7 @@ class PodEnrollmentIT {
                 assertThat(send(other, forged).body()).isEqualTo(unavailable.body());
             }
         } finally {
-            configure(NamespaceSettings.DEFAULT);
+            configure(IssuanceRules.DEFAULT);
         }
     }
 
@@ -185,7 +186,7 @@ class PodEnrollmentIT {
         assertThat(send(key, token("web-0", "a", 0)).identity()).isEqualTo("node/10");
         assertThat(tenantsRecords()).hasSize(1);
         assertThat(key.renew(gateway, "node/10").error()).isEqualTo(REFUSED);
-        configure(NamespaceSettings.DEFAULT);
+        configure(IssuanceRules.DEFAULT);
         assertRefused(key, token("web-0", "a", 0), "has no Kubernetes rule");
     }
 
@@ -260,7 +261,7 @@ class PodEnrollmentIT {
 
     @Test
     void podsAndJoinTokensFromBeforeTheRule_doNotTakeEachOthersIds() throws Exception {
-        configure(NamespaceSettings.DEFAULT);
+        configure(IssuanceRules.DEFAULT);
         EnrollmentClient machine = newKey();
         assertThat(machine.enroll(gateway, admin.token(namespace, "node/10")).identity())
                 .isEqualTo("node/10");
@@ -277,7 +278,7 @@ class PodEnrollmentIT {
 
     @Test
     void aRuleThatCannotWork_isRefusedWhenItIsConfigured() {
-        Map<NamespaceSettings, String> problems = Map.of(
+        Map<IssuanceRules, String> problems = Map.of(
                 rule("http://keys.example.org/", ""), "invalid JWKS URL",
                 rule("https://user:secret@keys.example.org/", ""), "invalid JWKS URL",
                 rule("https://keys example", ""), "invalid JWKS URL",

@@ -12,7 +12,7 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.issuer.PemText;
 import io.rollcall.net.HostPort;
-import io.rollcall.server.tenant.state.NamespaceSettings;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
@@ -199,7 +199,7 @@ class RenewalIT {
                     .get(i)
                     .redirect(HostPort.parse(gateways.get(i).enrollAddress(), 1).port());
         }
-        namespace = standby.newNamespace(new NamespaceSettings(Duration.ofSeconds(30), false, null));
+        namespace = standby.newNamespace(new IssuanceRules(Duration.ofSeconds(30), false, null));
     }
 
     private ChildProcess startPython(Path interpreter, String program, String token, String name) throws Exception {

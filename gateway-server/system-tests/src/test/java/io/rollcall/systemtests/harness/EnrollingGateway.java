@@ -4,11 +4,11 @@ import io.rollcall.join.JoinToken;
 import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
-import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.MasterKey;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.tenant.state.NodeIdRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,12 +54,12 @@ public record EnrollingGateway(InProcessGateway gateway) implements AutoCloseabl
 
     /** Creates a managed namespace with a new name, and returns that name. */
     public String newNamespace() throws IOException, ActionRefusedException {
-        return newNamespace(NamespaceSettings.DEFAULT);
+        return newNamespace(IssuanceRules.DEFAULT);
     }
 
-    public String newNamespace(NamespaceSettings settings) throws IOException, ActionRefusedException {
+    public String newNamespace(IssuanceRules settings) throws IOException, ActionRefusedException {
         String name = "managed-" + NAMES.incrementAndGet();
-        admin().createNamespace(ADMIN, name, settings, OwnSettings.NONE);
+        admin().createNamespace(ADMIN, name, settings, NamespaceSettings.NONE);
         return name;
     }
 

@@ -29,7 +29,7 @@ public final class ConfigReader {
     /** The values that were parsed successfully. */
     private final Map<Setting<?>, Object> values = new HashMap<>();
 
-    private final Map<NamespaceName, OwnSettings> ownSettings = new HashMap<>();
+    private final Map<NamespaceName, NamespaceSettings> ownSettings = new HashMap<>();
 
     private ConfigReader(ConfigFile file, Map<String, String> options) {
         this.file = file;
@@ -264,7 +264,7 @@ public final class ConfigReader {
         }
         for (Map.Entry<String, JsonNode> entry : tree.properties()) {
             NamespaceReader reader = new NamespaceReader(entry.getKey(), entry.getValue(), file.directory(), problems);
-            OwnSettings own = reader.settings();
+            NamespaceSettings own = reader.settings();
             reader.trust().ifPresent(namespace -> {
                 found.add(namespace);
                 addSettings(namespace.name(), own);
@@ -273,10 +273,10 @@ public final class ConfigReader {
         return found;
     }
 
-    private void addSettings(NamespaceName name, OwnSettings own) {
+    private void addSettings(NamespaceName name, NamespaceSettings own) {
         try {
             if (values.keySet().containsAll(Setting.ofNamespaces())) {
-                ownSettings.put(name, OwnSettings.NONE.merge(own, Settings.of(values)));
+                ownSettings.put(name, NamespaceSettings.NONE.merge(own, Settings.of(values)));
             }
         } catch (IllegalArgumentException e) {
             problems.add(NAMESPACES + "." + name + "." + e.getMessage());

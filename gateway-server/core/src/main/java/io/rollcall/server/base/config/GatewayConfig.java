@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param ownSettings the quotas, bootstrap policy and lease timing of each namespace in the configuration file
  */
 public record GatewayConfig(
-        Settings settings, List<NamespaceConfig> namespaces, Map<NamespaceName, OwnSettings> ownSettings) {
+        Settings settings, List<NamespaceConfig> namespaces, Map<NamespaceName, NamespaceSettings> ownSettings) {
     /** The names of the files in the data directory that each hold an issued certificate together with its key. */
     public static final String ISSUED_SERVER_FILE = "issued-server.pem";
 

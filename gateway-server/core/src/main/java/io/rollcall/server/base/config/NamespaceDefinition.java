@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** One section of {@code namespaces:}, with the files that it names. */
-public record NamespaceDefinition(ExternalTrust trust, OwnSettings settings) {
+public record NamespaceDefinition(ExternalTrust trust, NamespaceSettings settings) {
     /** The section becomes part of a record, which must fit into one etcd request. */
     private static final int MAX_SECTION_LENGTH = 16 * 1024;
 
@@ -24,7 +24,7 @@ public record NamespaceDefinition(ExternalTrust trust, OwnSettings settings) {
             throw new ConfigException(List.of("the definition has more than " + MAX_SECTION_LENGTH + " characters"));
         }
         NamespaceReader reader = new NamespaceReader(name, section, Path.of(""), problems);
-        OwnSettings settings = reader.settings();
+        NamespaceSettings settings = reader.settings();
         Optional<NamespaceConfig> config = reader.trust();
         problems.throwIfAny();
         return new NamespaceDefinition(

@@ -37,8 +37,8 @@ final class NamespaceReader {
     }
 
     /** Returns the valid settings, and reports the others. Call this method first, so that their keys are known. */
-    OwnSettings settings() {
-        OwnSettings own = OwnSettings.NONE;
+    NamespaceSettings settings() {
+        NamespaceSettings own = NamespaceSettings.NONE;
         for (Setting<?> setting : Setting.ofNamespaces()) {
             JsonNode value = setting.isQuota() ? quotas.get(setting.quotaKey()) : keys.get(setting.name());
             try {

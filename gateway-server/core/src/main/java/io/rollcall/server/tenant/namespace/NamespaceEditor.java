@@ -6,7 +6,7 @@ import io.rollcall.server.base.config.ExternalTrust;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.config.NamespaceDefinition;
-import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.reload.WatchedFiles.Outcome;
@@ -14,10 +14,10 @@ import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.tenant.state.Administrator;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
 import io.rollcall.server.tenant.state.Conflicts;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.ManagedNamespaces.NameCheck;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.NamespaceRecord.Source;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.tenant.state.Namespaces;
 import io.rollcall.server.tenant.state.RandomIds;
 import io.rollcall.server.tenant.state.StoredTrust;
@@ -97,8 +97,8 @@ public final class NamespaceEditor {
             if (isNew && trustOnly) {
                 throw new ChangeRefusedException("the namespace " + trust.name() + " does not exist");
             }
-            OwnSettings settings = previous == null
-                    ? OwnSettings.NONE
+            NamespaceSettings settings = previous == null
+                    ? NamespaceSettings.NONE
                     : requireEditable(previous).settings();
             Draft draft = draft(
                     previous,
@@ -146,7 +146,8 @@ public final class NamespaceEditor {
         }
     }
 
-    private Draft draft(@Nullable NamespaceRecord previous, Source source, ExternalTrust trust, OwnSettings settings) {
+    private Draft draft(
+            @Nullable NamespaceRecord previous, Source source, ExternalTrust trust, NamespaceSettings settings) {
         if (previous != null && previous.issued() != null) {
             throw new IllegalArgumentException("namespaces." + trust.name() + " is refused, because a managed"
                     + " namespace has the same name, and Rollcall holds its CA;"
@@ -195,7 +196,7 @@ public final class NamespaceEditor {
      * @param issuing the new rules for the credentials of a managed namespace, or null to keep them
      */
     public void configure(
-            Administrator by, NamespaceRecord previous, OwnSettings changes, @Nullable NamespaceSettings issuing)
+            Administrator by, NamespaceRecord previous, NamespaceSettings changes, @Nullable IssuanceRules issuing)
             throws IOException, ChangeRefusedException {
         NamespaceRecord next =
                 requireEditable(previous).with(previous.settings().merge(changes, defaults()));

@@ -7,7 +7,7 @@ import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
 import io.rollcall.server.base.config.NamespaceDefinition;
-import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.reload.FileWatch;
@@ -48,7 +48,7 @@ public final class NamespaceImport implements Reloadable {
     private final Map<NamespaceName, Section> sections = new HashMap<>();
 
     /** A change to any of these values requires another import. */
-    private record Section(NamespaceConfig trust, OwnSettings settings, boolean dev) {}
+    private record Section(NamespaceConfig trust, NamespaceSettings settings, boolean dev) {}
 
     /**
      * Runs the first import.
@@ -80,7 +80,8 @@ public final class NamespaceImport implements Reloadable {
             throw new UncheckedIOException(e);
         }
         for (NamespaceConfig namespace : config.namespaces()) {
-            OwnSettings settings = Objects.requireNonNull(config.ownSettings().get(namespace.name()));
+            NamespaceSettings settings =
+                    Objects.requireNonNull(config.ownSettings().get(namespace.name()));
             Section section = new Section(namespace, settings, config.get(Setting.DEV));
             if (!section.equals(sections.put(namespace.name(), section))) {
                 watched.put(namespace.name(), watch(section));

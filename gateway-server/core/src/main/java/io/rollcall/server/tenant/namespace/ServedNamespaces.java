@@ -21,9 +21,9 @@ import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.reload.WatchedFiles.AlarmText;
 import io.rollcall.server.tenant.state.Authority;
 import io.rollcall.server.tenant.state.EnrollmentState;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NamespaceRecord;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import io.rollcall.server.tenant.state.Namespaces;
 import io.rollcall.server.tenant.state.SigningKeys;
 import java.io.IOException;
@@ -191,7 +191,7 @@ public final class ServedNamespaces {
                 Optional.of(SigningKeys.issuer(identity, name.value())),
                 true,
                 identity.audience(),
-                NamespaceSettings.MAX_CREDENTIAL_LIFETIME,
+                IssuanceRules.MAX_CREDENTIAL_LIFETIME,
                 () -> keys);
         return new TrustPolicy(
                 name,

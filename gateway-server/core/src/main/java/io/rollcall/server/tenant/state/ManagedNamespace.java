@@ -23,7 +23,7 @@ public record ManagedNamespace(
         String id,
         String createdBy,
         Instant createdAt,
-        NamespaceSettings settings,
+        IssuanceRules settings,
         List<Authority> authorities,
         Instant longerCredentialsUntil) {
 
@@ -64,7 +64,7 @@ public record ManagedNamespace(
         return expiry.isAfter(longerCredentialsUntil) ? expiry : longerCredentialsUntil;
     }
 
-    public ManagedNamespace withSettings(NamespaceSettings changed, Instant now) {
+    public ManagedNamespace withSettings(IssuanceRules changed, Instant now) {
         return new ManagedNamespace(name, id, createdBy, createdAt, changed, authorities, lastExpiry(now));
     }
 

@@ -1,6 +1,6 @@
 package io.rollcall.server.tenant.state;
 
-import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.WriteConflictException;
@@ -100,7 +100,7 @@ public final class ManagedNamespaces {
     }
 
     public void create(
-            Administrator by, NamespaceName name, NamespaceSettings settings, OwnSettings own, NameCheck otherUses)
+            Administrator by, NamespaceName name, IssuanceRules settings, NamespaceSettings own, NameCheck otherUses)
             throws IOException, ChangeRefusedException {
         Authorities keys = requireMasterKey();
         if (records.findLatest(name.value())

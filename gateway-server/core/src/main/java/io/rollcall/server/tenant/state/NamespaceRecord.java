@@ -1,7 +1,7 @@
 package io.rollcall.server.tenant.state;
 
 import com.google.common.collect.Sets;
-import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.config.Setting;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +21,7 @@ public record NamespaceRecord(
         String name,
         String id,
         Source source,
-        OwnSettings settings,
+        NamespaceSettings settings,
         @Nullable ManagedNamespace issued,
         @Nullable StoredTrust external) {
     /** Determines who may change the record. */
@@ -44,7 +44,7 @@ public record NamespaceRecord(
         return source != Source.RETIRED;
     }
 
-    public NamespaceRecord with(OwnSettings changed) {
+    public NamespaceRecord with(NamespaceSettings changed) {
         return new NamespaceRecord(name, id, source, changed, issued, external);
     }
 

@@ -13,12 +13,12 @@ import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.EnrolledIdentity.Pod;
 import io.rollcall.server.tenant.state.Identities;
 import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.JoinTokens;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
-import io.rollcall.server.tenant.state.NamespaceSettings;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.HashMap;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class IdentityLimitTest {
     private static final Authority CA = new Authority(1, "", "", "", NOW, null);
     private static final ManagedNamespace ALPHA =
-            new ManagedNamespace("alpha", "id", "admin", NOW, NamespaceSettings.DEFAULT, List.of(CA), NOW);
+            new ManagedNamespace("alpha", "id", "admin", NOW, IssuanceRules.DEFAULT, List.of(CA), NOW);
 
     private static final class MemoryStore implements RecordStore {
         private final Map<String, String> records = new HashMap<>();

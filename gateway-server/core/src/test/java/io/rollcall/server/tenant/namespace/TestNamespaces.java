@@ -8,7 +8,7 @@ import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.NamespaceConfig;
 import io.rollcall.server.base.config.NamespaceDefinition;
-import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.reload.Reloadable;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore;
@@ -57,7 +57,7 @@ public final class TestNamespaces implements Reloadable {
 
     public void importFiles(NamespaceConfig namespace) {
         try {
-            editor.importSection(new NamespaceDefinition(namespace.trustOnDisk(), OwnSettings.NONE));
+            editor.importSection(new NamespaceDefinition(namespace.trustOnDisk(), NamespaceSettings.NONE));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -3,7 +3,7 @@ package io.rollcall.server.tenant.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.devcerts.testing.TestClock;
-import io.rollcall.server.base.config.OwnSettings;
+import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore.Kind;
@@ -67,8 +67,8 @@ class EnrollmentStateTest {
                 .create(
                         ADMIN,
                         new NamespaceName(name),
-                        NamespaceSettings.DEFAULT,
-                        OwnSettings.NONE,
+                        IssuanceRules.DEFAULT,
+                        NamespaceSettings.NONE,
                         unused -> List.of());
         return state.namespaces().find(name).orElseThrow();
     }
@@ -179,7 +179,7 @@ class EnrollmentStateTest {
     void aRotation_waitsForCredentialsOfAnEarlierLongerLifetime_andEndsWithDeletingTheOldKeys() throws Exception {
         Instant start = clock.instant();
         NamespaceRecord alpha = record(create("alpha"));
-        NamespaceSettings shorter = new NamespaceSettings(Duration.ofMinutes(1), false, null);
+        IssuanceRules shorter = new IssuanceRules(Duration.ofMinutes(1), false, null);
         state.namespaces()
                 .records()
                 .put(alpha, alpha.with(alpha.issued().withSettings(shorter, start)), Map.of(), List.of());

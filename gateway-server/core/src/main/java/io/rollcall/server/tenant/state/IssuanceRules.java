@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
  * @param certificateOnlyDiscovery whether xDS accepts a client certificate without a token
  * @param kubernetes the rule by which pods enroll, or null if they cannot
  */
-public record NamespaceSettings(
+public record IssuanceRules(
         Duration credentialLifetime,
         boolean certificateOnlyDiscovery,
         @Nullable KubernetesRule kubernetes) {
 
     public static final Duration MAX_CREDENTIAL_LIFETIME = Duration.ofDays(7);
     private static final Duration MIN_CREDENTIAL_LIFETIME = Duration.ofSeconds(30);
-    public static final NamespaceSettings DEFAULT = new NamespaceSettings(Duration.ofHours(1), false, null);
+    public static final IssuanceRules DEFAULT = new IssuanceRules(Duration.ofHours(1), false, null);
 
     /** @throws IllegalArgumentException if the lifetime is out of range */
-    public NamespaceSettings {
+    public IssuanceRules {
         if (credentialLifetime.compareTo(MIN_CREDENTIAL_LIFETIME) < 0
                 || credentialLifetime.compareTo(MAX_CREDENTIAL_LIFETIME) > 0
                 || credentialLifetime.toNanosPart() != 0) {

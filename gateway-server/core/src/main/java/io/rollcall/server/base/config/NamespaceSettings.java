@@ -11,21 +11,21 @@ import java.util.Map;
  *
  * @param values the text of each value in configuration syntax, by the setting's name
  */
-public record OwnSettings(Map<String, String> values) {
-    public static final OwnSettings NONE = new OwnSettings(Map.of());
+public record NamespaceSettings(Map<String, String> values) {
+    public static final NamespaceSettings NONE = new NamespaceSettings(Map.of());
 
     /** The change that makes a namespace follow the gateway-wide value again. */
     public static final String DEFAULT = "default";
 
-    public OwnSettings {
+    public NamespaceSettings {
         values = ImmutableSortedMap.copyOf(values);
     }
 
     /** @throws IllegalArgumentException if the text is invalid; the message describes the expected format */
-    public OwnSettings with(Setting<?> setting, String text) {
+    public NamespaceSettings with(Setting<?> setting, String text) {
         Map<String, String> changed = new HashMap<>(values);
         changed.put(setting.name(), text.equals(DEFAULT) ? text : Settings.format(setting.parse(text, Path.of(""))));
-        return new OwnSettings(changed);
+        return new NamespaceSettings(changed);
     }
 
     public boolean has(Setting<?> setting) {
@@ -39,11 +39,11 @@ public record OwnSettings(Map<String, String> values) {
      * @param defaults the gateway-wide settings
      * @throws IllegalArgumentException if a timeout is out of bounds; the message starts with its name
      */
-    public OwnSettings merge(OwnSettings changes, Settings defaults) {
+    public NamespaceSettings merge(NamespaceSettings changes, Settings defaults) {
         Map<String, String> merged = new HashMap<>(values);
         merged.putAll(changes.values);
         merged.values().removeIf(DEFAULT::equals);
-        OwnSettings result = new OwnSettings(merged);
+        NamespaceSettings result = new NamespaceSettings(merged);
         Settings all = result.over(defaults);
         if (result.has(Setting.HEARTBEAT_INTERVAL) || result.has(Setting.NODE_TIMEOUT)) {
             LeaseTiming.forNamespace(all.get(Setting.HEARTBEAT_INTERVAL), all.get(Setting.NODE_TIMEOUT));

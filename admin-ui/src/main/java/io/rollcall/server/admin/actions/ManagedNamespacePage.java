@@ -1,0 +1,125 @@
+package io.rollcall.server.admin.actions;
+
+import io.javalin.config.RoutesConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.page.EnrollmentLinks;
+import io.rollcall.server.admin.page.FormVersion;
+import io.rollcall.server.admin.page.Operation;
+import io.rollcall.server.admin.page.PageUser;
+import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.page.QueryString;
+import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.tenant.state.IssuanceRules;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import io.rollcall.server.tenant.state.NamespaceRecord;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Serves the form that creates a managed namespace, and the same form for the settings of an existing one. */
+public final class ManagedNamespacePage {
+    /** This path is outside {@code /namespaces/}, where it would hide a namespace of the same name. */
+    private static final String CREATE = "/create-namespace";
+
+    private static final String CONFIGURE = "/namespaces/{name}/configure";
+
+    private final Pages pages;
+    private final AuditedActions actions;
+
+    public ManagedNamespacePage(Pages pages, AuditedActions actions) {
+        this.pages = pages;
+        this.actions = actions;
+    }
+
+    public void register(RoutesConfig routes) {
+        routes.get(CREATE, ctx -> {
+            String policy = Viewer.of(ctx).facade().enrollment().defaults().get(Setting.BOOTSTRAP_POLICY);
+            show(ctx, "", SettingsFields.of(IssuanceRules.DEFAULT, policy), "", "");
+        });
+        routes.post(CREATE, ctx -> {
+            String name = Parameters.formValue(ctx, "name");
+            submit(
+                    ctx,
+                    name,
+                    "",
+                    settings -> EnrollmentOperations.createNamespace(
+                            name, settings, NamespaceSettingsPage.submitted(ctx, Map.of())),
+                    "/connect" + new QueryString().with("namespace", name));
+        });
+        routes.get(CONFIGURE, ctx -> {
+            ManagedNamespace namespace = Viewer.of(ctx).managedNamespace(ctx.pathParam("name"));
+            show(ctx, namespace.name(), SettingsFields.of(namespace.settings(), ""), version(namespace), "");
+        });
+        routes.post(CONFIGURE, this::configure);
+    }
+
+    private void configure(Context ctx) {
+        NamespaceRecord record = Viewer.of(ctx).record(ctx.pathParam("name"));
+        ManagedNamespace namespace = Viewer.of(ctx).managedNamespace(ctx.pathParam("name"));
+        FormVersion.requireCurrent(ctx, version(namespace));
+        submit(
+                ctx,
+                namespace.name(),
+                version(namespace),
+                settings -> EnrollmentOperations.configureNamespace(record, NamespaceSettings.NONE, settings),
+                EnrollmentLinks.page(namespace.name()));
+    }
+
+    private static String version(ManagedNamespace namespace) {
+        return namespace.id() + "-"
+                + Integer.toHexString(namespace.settings().toString().hashCode());
+    }
+
+    private void submit(
+            Context ctx,
+            String name,
+            String version,
+            Function<IssuanceRules, Operation<?>> operation,
+            String nextPage) {
+        SettingsFields fields = SettingsFields.submitted(ctx);
+        Operation<?> requested;
+        try {
+            requested = operation.apply(fields.parse());
+        } catch (IllegalArgumentException e) {
+            ctx.status(HttpStatus.UNPROCESSABLE_CONTENT);
+            show(ctx, name, fields, version, "Nothing was changed: " + e.getMessage() + ".");
+            return;
+        }
+        try {
+            actions.perform(ctx, requested, "");
+            ctx.redirect(nextPage, HttpStatus.SEE_OTHER);
+        } catch (ActionRefusedException e) {
+            ctx.status(HttpStatus.CONFLICT);
+            show(ctx, name, fields, version, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void show(Context ctx, String name, SettingsFields fields, String version, String refusal) {
+        String csrf = PageUser.of(ctx).orElseThrow().csrf();
+        SettingsModel model =
+                new SettingsModel(name, fields, version, csrf, obstacle(Viewer.of(ctx), version.isEmpty()), refusal);
+        pages.renderStatic(
+                ctx,
+                model.isNew() ? "Create a namespace" : "Configure " + name,
+                "namespaces",
+                "namespace-settings.jte",
+                model);
+    }
+
+    private static String obstacle(Viewer viewer, boolean isNew) {
+        if (!viewer.access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY)) {
+            return "Only an administrator of all namespaces can create and configure namespaces.";
+        }
+        return isNew && !viewer.facade().enrollment().isEnabled()
+                ? "This gateway has no master key, so it cannot issue credentials. Set master-key and restart the"
+                        + " gateway, or add a namespace with your own CA to the configuration file."
+                : "";
+    }
+}
