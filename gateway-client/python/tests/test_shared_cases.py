@@ -9,6 +9,7 @@ import re
 import socket
 import subprocess
 import tempfile
+import time
 import unittest
 from pathlib import Path
 from unittest import mock
@@ -259,6 +260,22 @@ class SharedCasesTest(unittest.TestCase):
         self.assertTrue(float(minimum) <= wait.call_args.args[0] <= float(maximum), wait.call_args)
         self.assertEqual(float(lease), session.registration.node_timeout)
         self.assertEqual(gateway.serves_streams, gateway.streamed_heartbeats > 0)
+
+    def test_heartbeat_follows_each_registration_and_update_immediately(self):
+        gateway = self.gateway()
+        session = _register_without_thread(self.client(gateway.target))
+        loop = session._loop
+        self.assertLessEqual(loop._next_step_at, time.monotonic())
+        with mock.patch.object(loop, "_schedule") as wait:
+            loop._step()
+            self.assertGreater(wait.call_args.args[0], 0)
+            session.update(metadata={"zone": "b"})
+            self.assertEqual(0, wait.call_args.args[0])
+            # A session that ends at its first heartbeat must not cause a busy loop.
+            for is_immediate in (True, False):
+                gateway.ended = pb.EXPIRED
+                loop._step()
+                self.assertEqual(is_immediate, wait.call_args.args[0] == 0)
 
     @cases("combined-delays")
     def test_call_that_fails_everywhere_reports_the_longest_delay(self, first, second, reported):

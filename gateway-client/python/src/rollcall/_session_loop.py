@@ -74,6 +74,7 @@ class SessionLoop:
         self._next_step_at = 0.0
         self._retry_not_before = 0.0
         self._is_heartbeat_due = False  # Whether send_heartbeat_soon was called since the last heartbeat began.
+        self._awaits_first_heartbeat = False  # Whether no heartbeat has confirmed the latest registration.
         # The highest epoch of each registry that any reply has carried since the last heartbeat was scheduled.
         self._seen_epochs: Dict[str, int] = {}
         self._call_lock = threading.RLock()  # Serializes the session's registrations and heartbeats across threads.
@@ -181,7 +182,7 @@ class SessionLoop:
             elif self._state is SessionState.REGISTERED and _continues(self.registration, updated):
                 self.latest = updated
                 self._on_response()
-                self._schedule_heartbeat()
+                self.send_heartbeat_soon()  # The gateway ignores a broken stream unless it carried the latest renewal.
             else:
                 self._on_registered(updated)
         return updated
@@ -285,6 +286,7 @@ class SessionLoop:
         if reply.epoch > self.registration.revision.epoch:
             self._register_again()
         else:
+            self._awaits_first_heartbeat = False
             self._schedule_heartbeat()
         return True
 
@@ -391,6 +393,11 @@ class SessionLoop:
             return
         self._on_response()
         self.notifier.registered(registration)
+        # The first heartbeat opens the stream that reveals a crash. It waits only if the previous session ended at its
+        # first heartbeat, so that gateways with different registries cannot cause a busy loop.
+        if not self._awaits_first_heartbeat:
+            self._is_heartbeat_due = True
+        self._awaits_first_heartbeat = True
         self._schedule_heartbeat()
 
     def _schedule_heartbeat(self) -> None:

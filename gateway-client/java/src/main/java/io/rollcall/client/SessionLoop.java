@@ -81,6 +81,9 @@ final class SessionLoop {
     /** Whether {@link #sendHeartbeatSoon} was called since the last heartbeat began. */
     private volatile boolean isHeartbeatDue;
 
+    /** Whether no heartbeat has confirmed the latest registration. */
+    private volatile boolean awaitsFirstHeartbeat;
+
     SessionLoop(
             RetryingCalls calls,
             int nodeId,
@@ -256,6 +259,7 @@ final class SessionLoop {
         } else if (reply.getEpoch() > latest.epoch()) {
             registerAgain();
         } else {
+            awaitsFirstHeartbeat = false;
             scheduleHeartbeat();
         }
     }
@@ -420,6 +424,7 @@ final class SessionLoop {
             scheduleStep(Duration.ZERO);
         } else {
             registration = updated;
+            sendHeartbeatSoon(); // The gateway ignores a broken stream unless it carried the latest renewal.
         }
         return updated;
     }
@@ -438,6 +443,12 @@ final class SessionLoop {
         }
         recordResponse();
         notifier.registered(newRegistration);
+        // The first heartbeat opens the stream that reveals a crash. It waits only if the previous session ended at its
+        // first heartbeat, so that gateways with different registries cannot cause a busy loop.
+        if (!awaitsFirstHeartbeat) {
+            isHeartbeatDue = true;
+        }
+        awaitsFirstHeartbeat = true;
         scheduleHeartbeat();
     }
 

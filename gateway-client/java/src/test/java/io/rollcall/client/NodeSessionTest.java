@@ -69,9 +69,30 @@ class NodeSessionTest {
     }
 
     @Test
+    void heartbeat_followsEachRegistrationAndUpdateImmediately() {
+        NodeSession session = register();
+        assertImmediateHeartbeat(1);
+
+        session.update(NODE.metadata(Map.of("zone", "b")));
+        assertImmediateHeartbeat(2);
+
+        gateway.expire(7);
+        scheduler.runNext();
+        assertImmediateHeartbeat(3);
+    }
+
+    private void assertImmediateHeartbeat(int number) {
+        assertThat(scheduler.delay()).isZero();
+        scheduler.runNext();
+        assertThat(gateway.heartbeatCount(7)).isEqualTo(number);
+        assertThat(scheduler.delay()).isGreaterThanOrEqualTo(Duration.ofSeconds(9));
+    }
+
+    @Test
     void session_sendsHeartbeats_withinTenPercentOfTheGatewaysInterval() {
         register();
-        for (int heartbeat = 1; heartbeat <= 20; heartbeat++) {
+        scheduler.runNext();
+        for (int heartbeat = 2; heartbeat <= 20; heartbeat++) {
             assertThat(scheduler.delay()).isBetween(Duration.ofSeconds(9), Duration.ofSeconds(11));
             scheduler.runNext();
             assertThat(gateway.heartbeatCount(7)).isEqualTo(heartbeat);
@@ -642,19 +663,18 @@ class NodeSessionTest {
     /**
      * Verifies that a session registers again after its lease has expired (T2). The gateway reports the expiry by
      * sending {@code not_found} on the heartbeat stream, and then closes the stream. Closing the stream must not
-     * trigger an early heartbeat.
+     * trigger an early heartbeat. Nor does the registration, because the session ended at its first heartbeat.
      */
     @Test
     void session_thatGetsNotFoundOnAStream_registersAgain_andIgnoresTheStreamClosing() {
         register();
-        scheduler.runNext();
         gateway.expire(7);
         scheduler.runNext();
         assertThat(gateway.incarnations(7)).hasSize(2).doesNotHaveDuplicates();
         await().until(() -> gateway.openStreamCount() == 0);
         assertThat(scheduler.delay()).isGreaterThanOrEqualTo(Duration.ofSeconds(9));
         scheduler.runNext();
-        assertThat(gateway.heartbeatCount(7)).isEqualTo(2);
+        assertThat(gateway.heartbeatCount(7)).isEqualTo(1);
         assertThat(gateway.requestedStreamCount()).isEqualTo(2);
     }
 
