@@ -27,7 +27,7 @@
         <span class="small" id="bootstrap_policy-hint">With when-empty, a waiting node creates a new cluster when no ready member is left. <strong>Do not choose it for a cluster with disks:</strong> after an outage, an empty cluster could replace the old one, whose members are then refused.</span>
         @endif
         <label class="confirm"><input type="checkbox" name="certificate_only" value="yes" checked="${fields.certificateOnlyDiscovery()}" aria-describedby="certificate-only-hint"> Allow discovery without a token</label>
-        <span class="small" id="certificate-only-hint">xDS clients and Prometheus then need only a certificate to list the nodes.</span>
+        <span class="small" id="certificate-only-hint">xDS clients then need only a certificate to list the nodes.</span>
         <details class="options" open="${fields.hasKubernetesRule()}">
             <summary>Kubernetes rule</summary>
             <div class="form">

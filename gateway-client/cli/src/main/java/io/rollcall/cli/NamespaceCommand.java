@@ -31,7 +31,7 @@ final class NamespaceCommand {
 
     @Command(
             name = "create",
-            description = "Creates a namespace with its own CA.",
+            description = "Creates a namespace with its own CA, a 5s heartbeat-interval and a 30s node-timeout.",
             footer = {
                 "  rollcall namespace create alpha",
                 "  rollcall namespace create cache --bootstrap-policy when-empty",
@@ -103,7 +103,7 @@ final class NamespaceCommand {
             description = "Changes the given settings of a namespace, and keeps the others.",
             footer = {
                 "  rollcall namespace configure alpha --credential-lifetime 12h",
-                "  rollcall namespace configure alpha --set heartbeat-interval=5s --set node-timeout=30s",
+                "  rollcall namespace configure alpha --set heartbeat-interval=10s --set node-timeout=1m",
                 "  rollcall namespace configure alpha --kubernetes none"
             })
     static final class Configure extends NamespacedCommand {

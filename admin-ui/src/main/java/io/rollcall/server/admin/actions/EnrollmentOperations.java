@@ -35,7 +35,8 @@ public final class EnrollmentOperations {
 
     private EnrollmentOperations() {}
 
-    public static Operation<Done> createNamespace(String name, IssuanceRules settings, NamespaceSettings own) {
+    public static Operation<Done> createNamespace(String name, IssuanceRules settings, NamespaceSettings requested) {
+        NamespaceSettings own = requested.withInitialTimeouts();
         return Operation.withoutResult(
                 new UserAction("create-namespace", name + ": " + describe(settings, own.values())),
                 Role.ADMINISTRATOR,

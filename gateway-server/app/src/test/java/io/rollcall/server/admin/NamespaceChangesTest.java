@@ -120,6 +120,21 @@ class NamespaceChangesTest extends GatewayConsoleTest {
     }
 
     @Test
+    void aCreatedNamespace_hasShortTimeouts_unlessOthersAreRequested() throws IOException {
+        fixture.submit("/create-namespace", Map.of("name", "form", "lifetime", "1h"));
+        send(admin, "POST", "", "{'name': 'api'}");
+        send(admin, "POST", "", "{'name': 'slow', 'node_timeout': '1m'}");
+        send(admin, "POST", "", "{'name': 'wide', 'node_timeout': 'default', 'heartbeat_interval': 'default'}");
+        put("shop");
+
+        assertThat(send(admin, "GET", "form", "")).contains("'heartbeat_interval':5.0,'node_timeout':30.0");
+        assertThat(send(admin, "GET", "api", "")).contains("'heartbeat_interval':5.0,'node_timeout':30.0");
+        assertThat(send(admin, "GET", "slow", "")).contains("'heartbeat_interval':5.0,'node_timeout':60.0");
+        assertThat(send(admin, "GET", "wide", "")).contains("'node_timeout':15.0");
+        assertThat(send(admin, "GET", "shop", "")).contains("'node_timeout':15.0");
+    }
+
+    @Test
     void theForm_changesWhatTheUserMayChange_andAnEmptyFieldSelectsTheDefault() throws IOException {
         put("shop");
         Browser tenant = fixture.signedIn("anna", "administrator", "shop");

@@ -28,6 +28,14 @@ public record NamespaceSettings(Map<String, String> values) {
         return new NamespaceSettings(changed);
     }
 
+    /** Adds the timeouts with which a managed namespace starts, unless these values include them. */
+    public NamespaceSettings withInitialTimeouts() {
+        Map<String, String> initial = new HashMap<>(values);
+        initial.putIfAbsent(Setting.HEARTBEAT_INTERVAL.name(), "5s");
+        initial.putIfAbsent(Setting.NODE_TIMEOUT.name(), "30s");
+        return new NamespaceSettings(initial);
+    }
+
     public boolean has(Setting<?> setting) {
         return values.containsKey(setting.name());
     }
