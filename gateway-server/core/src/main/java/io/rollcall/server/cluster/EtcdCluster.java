@@ -1,6 +1,7 @@
 package io.rollcall.server.cluster;
 
 import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.collect.Comparators;
 import com.google.common.io.Closer;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.rollcall.server.base.alarm.Alarms;
@@ -57,6 +58,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,6 +72,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Gateways that share their state through etcd, and divide the namespaces among themselves. */
 final class EtcdCluster implements Cluster {
+    /** A load balancer must move nodes off a gateway that has lost etcd well within a new namespace's 30 s timeout. */
+    private static final Duration MAX_DEFAULT_GRACE = Duration.ofSeconds(5);
+
     private final GatewayConfig config;
     private final Clock clock;
     private final Ticker ticker;
@@ -110,7 +115,8 @@ final class EtcdCluster implements Cluster {
         EtcdKeys keys = new EtcdKeys(config.get(Setting.ETCD_PREFIX));
         SlotRules rules = SlotRules.of(
                 config.get(Setting.CLUSTER_LEASE_TTL),
-                config.get(Setting.CLUSTER_GRACE).orElse(config.get(Setting.HEARTBEAT_INTERVAL)));
+                config.get(Setting.CLUSTER_GRACE)
+                        .orElse(Comparators.min(config.get(Setting.HEARTBEAT_INTERVAL), MAX_DEFAULT_GRACE)));
         EtcdStore.TimeSource time = EtcdStore.TimeSource.real(ticker);
         // The ownership loop and the maintenance each have a dedicated thread, because they can block on etcd.
         SharedTimer ownershipTimer = new SharedTimer("gateway-claims");

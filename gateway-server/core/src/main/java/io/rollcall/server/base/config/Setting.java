@@ -159,7 +159,7 @@ public final class Setting<T> {
                     "",
                     (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(duration(text, "0s", "1h")),
                     "Additional time, beyond cluster-lease-ttl, for which a gateway keeps acknowledging"
-                            + " heartbeats while etcd is unreachable. Defaults to heartbeat-interval.",
+                            + " heartbeats while etcd is unreachable. Defaults to heartbeat-interval, but at most 5s.",
                     "DURATION")
             .clusterWide();
 
