@@ -150,10 +150,12 @@ class OpenApiIT {
         api.ok("POST /certificates/unblock", certificate);
         String ca = Base64.getEncoder()
                 .encodeToString(Files.readAllBytes(fixture.certs.dir().resolve("alpha/ca.pem")));
+        String keys = Base64.getEncoder()
+                .encodeToString(Files.readAllBytes(fixture.certs.dir().resolve("alpha/jwks.json")));
         api.ok(
                 "PUT /namespaces/applied",
-                "{'definition': {'trust-bundle': 'ca', 'jwks': 'https://localhost:1/keys', 'issuer': 'a'}, 'files': {'ca': '"
-                        + ca + "'}}");
+                "{'definition': {'trust-bundle': 'ca', 'jwks': 'keys', 'issuer': 'a'}, 'files': {'ca': '" + ca
+                        + "', 'keys': '" + keys + "'}}");
         api.ok("POST /namespaces/alpha/nodes/2/remove", reason);
         api.ok("POST /namespaces/alpha/clear-leader", "{'reason': 'a test'}");
         api.ok("POST /namespaces/alpha/reset", "{'epoch': 1, 'force': true, 'reason': 'a test'}");
