@@ -2,9 +2,11 @@
 
 import contextlib
 import pickle
+import socket
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
@@ -226,11 +228,32 @@ class MemberTest(GatewayCase):
     def test_b4_only_when_empty_bootstraps_again_after_all_members_have_gone(self):
         self.ready(1).close()
         member = self.join(2)
-        self.assert_waits_for(member, "a ready member of epoch 1; if that cluster is gone")
+        self.assert_waits_for(member, "with no time limit because the bootstrap policy is once")
         member.close()
         self.use_when_empty()
         start = self.join(2).wait_for_start()
         self.assertEqual((2, True), (start.epoch, start.is_bootstrap))
+
+    def test_b4_waiting_node_requests_the_epoch_when_the_last_member_leaves_unless_it_has_a_disk(self):
+        self.use_when_empty()
+        first, second = self.ready(1), self.join(2)
+        start = second.wait_for_start()
+        first.close()
+        eventually(lambda: second.has_ended(start), "the next epoch")
+        second.close()
+
+        self.ready(1, epoch_file=self.file).close()
+        self.assert_waits_for(self.join(2), "because the members have disks; if the cluster is gone, run 'rollcall")
+
+    def test_b4_connected_time_starts_again_after_an_outage(self):
+        relay = self.relay(self.gateway)
+        loop = self.ready(1, relay.target)._loop
+        relay.cut()
+        eventually(lambda: loop.connected_for == 0, "the outage")
+        restored_at = time.monotonic()
+        relay.restore()
+        eventually(lambda: loop.connected_for > 0, "the recovery")
+        self.assertLessEqual(loop.connected_for, time.monotonic() - restored_at)
 
     def test_b7_member_of_an_ended_epoch_stops_and_keeps_its_file(self):
         listener, operator = RecordingListener(), self.operator(self.gateway)
@@ -402,12 +425,18 @@ class MemberTest(GatewayCase):
             self.assertEqual([(2, False), (2, True)], sorted(executor.map(start, waiting)))
 
     @long_form
-    def test_b4_when_empty_bootstraps_again_after_the_lease_of_a_lost_member_has_expired(self):
+    def test_b4_when_empty_bootstraps_again_only_after_an_expired_member_has_become_unreachable(self):
         self.gateway = self.start(*SHORT_LEASES, "--bootstrap-policy", "when-empty")
         relay, listener = self.relay(self.gateway), RecordingListener()
-        self.ready(1, relay.target, listener=listener)
-        relay.cut()
-        member = self.join(2)
+        with socket.create_server(("127.0.0.1", 0)) as server:
+            lost = self.client(1, relay.target).join(*server.getsockname(), listener=listener)
+            lost.report_ready(lost.wait_for_start())
+            relay.cut()
+            operator = self.operator(self.gateway)
+            eventually(lambda: not list(operator.nodes()), "the expiry")
+            member = self.join(2)
+            self.assert_waits_for(member, " s left); if the cluster is gone, run 'rollcall reset-bootstrap --force")
+            self.assert_waits_for(member, "node 1 to reconnect to the gateway, for as long as 127.0.0.1 accepts")
         eventually(lambda: member.wait_for_start().is_bootstrap, "the next epoch")
         relay.restore()
         eventually(lambda: listener.events[-1] == "epoch ended", "the lost member is refused")

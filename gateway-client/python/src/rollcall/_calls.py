@@ -48,6 +48,7 @@ KEEP_ALIVE = Method("KeepAlive", pb.HeartbeatResponse)
 WATCH_NODES = Method("WatchNodes", pb.WatchNodesResponse)
 RESET_BOOTSTRAP = Method("ResetBootstrap", pb.ResetBootstrapResponse)
 REPORT_READY = Method("ReportReady", pb.ReportReadyResponse)
+REQUEST_EPOCH = Method("RequestEpoch", pb.RequestEpochResponse)
 
 
 class Attempts:

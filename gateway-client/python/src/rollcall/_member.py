@@ -9,6 +9,7 @@ from . import _arguments
 from ._calls import Calls
 from ._description import NodeDescription
 from ._epoch_file import Content, EpochFile, State
+from ._epoch_requester import EpochRequester
 from ._errors import EpochEndedError, GatewayError
 from ._member_reports import MemberReports, is_same_cluster
 from ._model import ClusterStart
@@ -66,11 +67,13 @@ class ClusterMember:
         self._wakeups = Wakeups()
         self._loop = SessionLoop(calls, node_id, description, listener, on_event=self._on_session_event)
         self._reports = MemberReports(calls, self._loop, self._wakeups.notify)
+        self._requester = EpochRequester(calls, self._loop, lambda: self.view)
         self._watch = ClusterWatch(calls, reads, on_change=self._on_change, max_backlog=0)
         self._lock = threading.Lock()  # Guards the fields below.
         self._stored: Optional[ClusterStart] = None  # The start that the epoch file records.
         self._latest: Optional[ClusterStart] = None
         self._has_been_ready = False
+        self._loop.has_disk = epoch_file is not None
         content = None if epoch_file is None else epoch_file._read()
         if content is not None:
             self._remember(content)
@@ -165,6 +168,7 @@ class ClusterMember:
         self._wakeups.notify()
         self._watch.close()
         self._reports.close()
+        self._requester.close()
         self._on_close(self)
 
     def __enter__(self) -> "ClusterMember":
@@ -226,6 +230,7 @@ class ClusterMember:
             self._loop.send_heartbeat_soon()  # The response states why the session has ended.
         if view is not None:
             self._reports.on_view(view.term, view.revision.number)
+        self._requester.on_change()
         self._wakeups.notify()
 
     def _store(self, epoch: int, state: State) -> None:
@@ -257,7 +262,9 @@ class ClusterMember:
 
     def _describe_wait(self) -> str:
         view = self.view
-        return self._describe_gateway() if self._loop.notifier.outage or view is None else describe_wait(view)
+        if self._loop.notifier.outage or view is None:
+            return self._describe_gateway()
+        return self._requester.describe_wait() or describe_wait(view)
 
     def _describe_gateway(self) -> str:
         outage = self._loop.notifier.outage or self._reports.failure

@@ -145,6 +145,7 @@ class MemberReports:
             incarnation=registration.incarnation,
             epoch=report.start.epoch,
             bootstrapped=report.start.is_bootstrap,
+            has_disk=self._loop.has_disk,
         )
         try:
             self._calls.call(REPORT_READY, request)

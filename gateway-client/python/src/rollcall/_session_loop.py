@@ -55,6 +55,7 @@ class SessionLoop:
         self.notifier = SessionNotifier(node_id, listener, self._thread, on_event)
         self.incarnation = _fresh_incarnation()
         self.member_of_epoch = 0
+        self.has_disk = False
         self.latest: Optional[Registration] = None
         """The most recent successful registration, or None before the first one."""
         self.latest_revision: Optional[Revision] = None
@@ -63,6 +64,7 @@ class SessionLoop:
         self._accepted_description = description  # Differs from _description after an update failed transiently.
         self._is_joining = False
         self._on_end = on_end
+        self._connected_since = 0.0
         self._heartbeats = HeartbeatSender(calls, self._on_stream_broken)
         self._state = SessionState.REJOINING
         self._failures = 0
@@ -86,6 +88,12 @@ class SessionLoop:
     def registration(self) -> Registration:
         assert self.latest is not None, "the session has not registered yet"
         return self.latest
+
+    @property
+    def connected_for(self) -> float:
+        """The seconds for which the session has been registered without a failed heartbeat."""
+        is_connected = self._state is SessionState.REGISTERED and self.notifier.outage is None
+        return time.monotonic() - self._connected_since if is_connected else 0.0
 
     @property
     def heartbeat_interval(self) -> float:
@@ -360,6 +368,7 @@ class SessionLoop:
             capabilities=self._description.capabilities,
             metadata=self._description.metadata,
             incarnation=self.incarnation,
+            has_disk=self.has_disk,
             member_of_epoch=self.member_of_epoch,
             joining=self._is_joining,
             leader_ineligible=not self._description.leader_eligible,
@@ -385,6 +394,7 @@ class SessionLoop:
         return pb.HeartbeatRequest(node_id=self.node_id, incarnation=self.incarnation)
 
     def _on_registered(self, registration: Registration) -> None:
+        self._connected_since = time.monotonic()
         self.latest = registration
         self.latest_revision = registration.revision
         if not self._transition_to(SessionState.REGISTERED):
@@ -431,6 +441,8 @@ class SessionLoop:
         self._schedule(self._backoff(cause, self.heartbeat_interval))
 
     def _on_response(self) -> None:
+        if self.notifier.outage is not None:
+            self._connected_since = time.monotonic()
         self._failures = 0
         self.notifier.record_response()
 

@@ -26,6 +26,19 @@ def is_outdated(registration: Registration, view: ClusterView) -> bool:
     return _includes(view, registration) and (view.epoch != registration.revision.epoch or not is_listed)
 
 
+def is_stalled(registration: Registration, view: ClusterView) -> bool:
+    """Returns whether a leader-eligible joining node has neither a ready member nor an active bootstrap node."""
+    if not _includes(view, registration) or is_outdated(registration, view):
+        return False
+    node = view.all_nodes[registration.node_id]
+    if not (node.joining and node.leader_eligible):
+        return False
+    if view.is_bootstrapped:
+        return not view.ready_members
+    holder = None if view.bootstrap_node_id is None else view.all_nodes.get(view.bootstrap_node_id)
+    return holder is not None and holder.status == "suspected"
+
+
 def _includes(view: ClusterView, registration: Registration) -> bool:
     """Returns whether the view is at least as recent as the registration."""
     registered = registration.revision
@@ -37,7 +50,4 @@ def describe_wait(view: ClusterView) -> str:
     if not view.is_bootstrapped:
         holder = "a node" if view.bootstrap_node_id is None else f"node {view.bootstrap_node_id}"
         return f"{holder} to bootstrap the cluster"
-    return (
-        f"a ready member of epoch {view.epoch}; if that cluster is gone, its leases must expire and the namespace"
-        " needs bootstrap-policy: when-empty, or an operator must reset it"
-    )
+    return f"a ready member of epoch {view.epoch}"

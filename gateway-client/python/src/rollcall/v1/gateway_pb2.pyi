@@ -281,8 +281,18 @@ class Position(_message.Message):
     revision: int
     def __init__(self, revision: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
 
+class ProbeTarget(_message.Message):
+    __slots__ = ["host", "node_id", "port"]
+    HOST_FIELD_NUMBER: _ClassVar[int]
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    PORT_FIELD_NUMBER: _ClassVar[int]
+    host: str
+    node_id: int
+    port: int
+    def __init__(self, node_id: _Optional[int] = ..., host: _Optional[str] = ..., port: _Optional[int] = ...) -> None: ...
+
 class RegisterNodeRequest(_message.Message):
-    __slots__ = ["capabilities", "incarnation", "ip_address", "joining", "leader_ineligible", "member_of_epoch", "metadata", "node_id", "nodes_limit", "port"]
+    __slots__ = ["capabilities", "has_disk", "incarnation", "ip_address", "joining", "leader_ineligible", "member_of_epoch", "metadata", "node_id", "nodes_limit", "port"]
     class MetadataEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -291,6 +301,7 @@ class RegisterNodeRequest(_message.Message):
         value: str
         def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
     CAPABILITIES_FIELD_NUMBER: _ClassVar[int]
+    HAS_DISK_FIELD_NUMBER: _ClassVar[int]
     INCARNATION_FIELD_NUMBER: _ClassVar[int]
     IP_ADDRESS_FIELD_NUMBER: _ClassVar[int]
     JOINING_FIELD_NUMBER: _ClassVar[int]
@@ -301,6 +312,7 @@ class RegisterNodeRequest(_message.Message):
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     PORT_FIELD_NUMBER: _ClassVar[int]
     capabilities: _containers.RepeatedScalarFieldContainer[str]
+    has_disk: bool
     incarnation: int
     ip_address: str
     joining: bool
@@ -310,7 +322,7 @@ class RegisterNodeRequest(_message.Message):
     node_id: int
     nodes_limit: int
     port: int
-    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., member_of_epoch: _Optional[int] = ..., nodes_limit: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ...) -> None: ...
+    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., member_of_epoch: _Optional[int] = ..., nodes_limit: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., has_disk: bool = ...) -> None: ...
 
 class RegisterNodeResponse(_message.Message):
     __slots__ = ["branch", "epoch", "heartbeat_interval_ms", "is_bootstrap", "leader", "message", "node_id", "node_timeout_ms", "nodes", "registry_id", "registry_version", "revision", "status", "term"]
@@ -373,16 +385,18 @@ class RemoveNodeResponse(_message.Message):
     def __init__(self, status: _Optional[str] = ..., node_id: _Optional[int] = ..., message: _Optional[str] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
 
 class ReportReadyRequest(_message.Message):
-    __slots__ = ["bootstrapped", "epoch", "incarnation", "node_id"]
+    __slots__ = ["bootstrapped", "epoch", "has_disk", "incarnation", "node_id"]
     BOOTSTRAPPED_FIELD_NUMBER: _ClassVar[int]
     EPOCH_FIELD_NUMBER: _ClassVar[int]
+    HAS_DISK_FIELD_NUMBER: _ClassVar[int]
     INCARNATION_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     bootstrapped: bool
     epoch: int
+    has_disk: bool
     incarnation: int
     node_id: int
-    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., epoch: _Optional[int] = ..., bootstrapped: bool = ...) -> None: ...
+    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., epoch: _Optional[int] = ..., bootstrapped: bool = ..., has_disk: bool = ...) -> None: ...
 
 class ReportReadyResponse(_message.Message):
     __slots__ = ["branch", "epoch", "registry_id", "revision"]
@@ -395,6 +409,40 @@ class ReportReadyResponse(_message.Message):
     registry_id: str
     revision: int
     def __init__(self, revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
+
+class RequestEpochRequest(_message.Message):
+    __slots__ = ["connected_ms", "incarnation", "node_id", "probe_id"]
+    CONNECTED_MS_FIELD_NUMBER: _ClassVar[int]
+    INCARNATION_FIELD_NUMBER: _ClassVar[int]
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    PROBE_ID_FIELD_NUMBER: _ClassVar[int]
+    connected_ms: int
+    incarnation: int
+    node_id: int
+    probe_id: int
+    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., connected_ms: _Optional[int] = ..., probe_id: _Optional[int] = ...) -> None: ...
+
+class RequestEpochResponse(_message.Message):
+    __slots__ = ["branch", "epoch", "probe_id", "registry_id", "remedy", "revision", "time_left_ms", "to_probe", "waiting_for"]
+    BRANCH_FIELD_NUMBER: _ClassVar[int]
+    EPOCH_FIELD_NUMBER: _ClassVar[int]
+    PROBE_ID_FIELD_NUMBER: _ClassVar[int]
+    REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    REMEDY_FIELD_NUMBER: _ClassVar[int]
+    REVISION_FIELD_NUMBER: _ClassVar[int]
+    TIME_LEFT_MS_FIELD_NUMBER: _ClassVar[int]
+    TO_PROBE_FIELD_NUMBER: _ClassVar[int]
+    WAITING_FOR_FIELD_NUMBER: _ClassVar[int]
+    branch: int
+    epoch: int
+    probe_id: int
+    registry_id: str
+    remedy: str
+    revision: int
+    time_left_ms: int
+    to_probe: _containers.RepeatedCompositeFieldContainer[ProbeTarget]
+    waiting_for: str
+    def __init__(self, waiting_for: _Optional[str] = ..., time_left_ms: _Optional[int] = ..., remedy: _Optional[str] = ..., to_probe: _Optional[_Iterable[_Union[ProbeTarget, _Mapping]]] = ..., probe_id: _Optional[int] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
 
 class ResetBootstrapRequest(_message.Message):
     __slots__ = ["epoch", "force", "reason"]

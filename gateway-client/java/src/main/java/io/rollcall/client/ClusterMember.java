@@ -50,6 +50,7 @@ public final class ClusterMember implements AutoCloseable {
     private final Waiter waiter;
     private final SessionLoop loop;
     private final MemberReports reports;
+    private final EpochRequester requester;
     private final ClusterWatch watch;
     private final Consumer<Revision> observer;
     private final Consumer<ClusterMember> onClose;
@@ -84,13 +85,16 @@ public final class ClusterMember implements AutoCloseable {
         this.waiter = new Waiter(nodeId);
         this.loop = client.newLoop(description, listener, new SystemScheduler(), new SecureRandom());
         this.reports = new MemberReports(calls, loop, new SystemScheduler(), new SecureRandom());
+        this.requester = new EpochRequester(calls, loop, new SystemScheduler());
         this.observer = loop::onRevision;
+        loop.setHasDisk(epochFile != null);
         content.ifPresent(this::remember);
         this.watch = client.watch(new WatchListener() {
             @Override
             public void snapshot(ClusterView view) {
                 loop.onRevision(view.revision());
                 reports.onView(view);
+                requester.onView(view);
                 onChange(Optional.of(view));
             }
 
@@ -118,6 +122,7 @@ public final class ClusterMember implements AutoCloseable {
                 && StartFinder.isOutdated(registration.get(), view.get())) {
             loop.sendHeartbeatSoon(); // The response states why the session has ended.
         }
+        requester.onChange();
         waiter.wakeUp();
     }
 
@@ -198,7 +203,7 @@ public final class ClusterMember implements AutoCloseable {
 
     private String describeWait() {
         return view().filter(view -> loop.outage().isEmpty())
-                .map(StartFinder::describeWait)
+                .map(view -> requester.describeWait().orElseGet(() -> StartFinder.describeWait(view)))
                 .orElseGet(this::describeGateway);
     }
 
@@ -346,6 +351,7 @@ public final class ClusterMember implements AutoCloseable {
         calls.removeObserver(observer);
         loop.closeAndLeave();
         reports.close();
+        requester.close();
         watch.close();
         waiter.wakeUp();
         onClose.accept(this);

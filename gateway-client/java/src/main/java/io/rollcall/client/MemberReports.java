@@ -168,6 +168,7 @@ final class MemberReports {
                 .setIncarnation(registration.incarnation())
                 .setEpoch(report.start().epoch())
                 .setBootstrapped(report.start().bootstrap())
+                .setHasDisk(loop.hasDisk())
                 .build();
         try {
             calls.call(GatewayServiceGrpc.getReportReadyMethod(), request);

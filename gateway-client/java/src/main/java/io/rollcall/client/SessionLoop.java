@@ -69,6 +69,10 @@ final class SessionLoop {
     private volatile long incarnation;
     private volatile long memberOfEpoch;
     private volatile boolean isJoining;
+    private volatile boolean hasDisk;
+
+    /** The {@link SessionScheduler#nanoTime} at which the session began or last recovered from an outage. */
+    private volatile long connectedSince;
     /**
      * The earliest time at which the next call may be made, as a {@link SessionScheduler#nanoTime} value. It is set
      * when the gateway requests a retry delay. Guarded by {@code this}.
@@ -377,6 +381,7 @@ final class SessionLoop {
                 .setIncarnation(incarnation)
                 .setMemberOfEpoch(memberOfEpoch)
                 .setJoining(isJoining)
+                .setHasDisk(hasDisk)
                 .setLeaderIneligible(!details.leaderEligible())
                 .build();
     }
@@ -432,6 +437,7 @@ final class SessionLoop {
     }
 
     private void onRegistered(Registration newRegistration) {
+        connectedSince = scheduler.nanoTime();
         registration = newRegistration;
         if (!transitionTo(SessionState.REGISTERED)) {
             return;
@@ -457,6 +463,9 @@ final class SessionLoop {
     }
 
     private void recordResponse() {
+        if (outage().isPresent()) {
+            connectedSince = scheduler.nanoTime();
+        }
         backoff.reset();
         notifier.recordResponse();
     }
@@ -527,6 +536,25 @@ final class SessionLoop {
 
     void setMemberOfEpoch(long epoch) {
         memberOfEpoch = epoch;
+    }
+
+    boolean isMember() {
+        return memberOfEpoch != 0;
+    }
+
+    void setHasDisk(boolean value) {
+        hasDisk = value;
+    }
+
+    boolean hasDisk() {
+        return hasDisk;
+    }
+
+    /** Returns how long the session has been registered without a failed heartbeat. */
+    Duration connectedFor() {
+        return state() == SessionState.REGISTERED
+                ? Duration.ofNanos(scheduler.nanoTime() - connectedSince)
+                : Duration.ZERO;
     }
 
     SessionState state() {

@@ -37,6 +37,27 @@ final class StartFinder {
                                 .isEmpty());
     }
 
+    /** Returns whether a leader-eligible joining node has neither a ready member nor an active bootstrap node. */
+    static boolean isStalled(Registration registration, ClusterView view) {
+        if (!includes(view, registration)
+                || isOutdated(registration, view)
+                || view.find(registration.nodeId())
+                        .filter(self -> self.joining() && self.leaderEligible())
+                        .isEmpty()) {
+            return false;
+        }
+        return view.bootstrap().confirmed()
+                ? view.readyMembers().isEmpty()
+                : view.find(view.bootstrap().nodeId().orElse(-1))
+                        .filter(holder -> holder.status() == NodeStatus.SUSPECTED)
+                        .isPresent();
+    }
+
+    static boolean hasLiveMember(ClusterView view) {
+        return view.allNodes().values().stream()
+                .anyMatch(node -> node.isLive() && node.leaderEligible() && !node.joining());
+    }
+
     /** Returns whether the view is at least as recent as the registration. */
     private static boolean includes(ClusterView view, Registration registration) {
         return view.revision().registryId().equals(registration.revision().registryId())
@@ -49,7 +70,6 @@ final class StartFinder {
             OptionalInt holder = view.bootstrap().nodeId();
             return (holder.isPresent() ? "node " + holder.getAsInt() : "a node") + " to bootstrap the cluster";
         }
-        return "a ready member of epoch " + view.bootstrap().epoch() + "; if that cluster is gone, its leases must"
-                + " expire and the namespace needs bootstrap-policy: when-empty, or an operator must reset it";
+        return "a ready member of epoch " + view.bootstrap().epoch();
     }
 }

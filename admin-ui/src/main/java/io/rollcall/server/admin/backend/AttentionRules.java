@@ -10,7 +10,6 @@ import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeRole;
-import io.rollcall.server.registry.OpenEpochIfEmpty;
 import io.rollcall.server.registry.StoreHealth;
 import io.rollcall.server.registry.leader.LeaderConflict;
 import io.rollcall.server.registry.leader.LeaderRegister;
@@ -93,7 +92,7 @@ public final class AttentionRules {
     /** Under when-empty, a cluster that is gone needs no attention, because a new one forms automatically. */
     private static Optional<Issue> ofMissingLeader(NamespaceState state, BootstrapPolicy policy) {
         LeaderRegister leader = state.leader();
-        if (policy == BootstrapPolicy.ONCE && OpenEpochIfEmpty.appliesTo(state)) {
+        if (policy == BootstrapPolicy.ONCE && state.isClusterGone() && state.hasLiveNode(NodeRole.JOINING)) {
             return Optional.of(new Issue(
                     Severity.PROBLEM,
                     "nodes are waiting to join, but no ready member is left",

@@ -4,16 +4,33 @@ import io.grpc.Status;
 import io.rollcall.v1.BootstrapState;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.ReportReadyRequest;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The bootstrap state of the fake gateway's namespace.
  *
  * @param holder the node that received the bootstrap grant, as it registered, or null if there is none
+ * @param expired the members whose lease has expired, and that no session has replaced (B4)
  */
-record FakeBootstrap(long epoch, @Nullable NodeInfo holder, boolean isConfirmed) {
+record FakeBootstrap(
+        long epoch, @Nullable NodeInfo holder, boolean isConfirmed, boolean hasDisks, List<NodeInfo> expired) {
+
+    FakeBootstrap(long epoch, @Nullable NodeInfo holder, boolean isConfirmed) {
+        this(epoch, holder, isConfirmed, false, List.of());
+    }
+
     static FakeBootstrap open(long epoch) {
         return new FakeBootstrap(epoch, null, false);
+    }
+
+    FakeBootstrap withMember(boolean hasDisk) {
+        return new FakeBootstrap(epoch, holder, isConfirmed, hasDisks || hasDisk, expired);
+    }
+
+    FakeBootstrap withExpired(Stream<NodeInfo> members) {
+        return new FakeBootstrap(epoch, holder, isConfirmed, hasDisks, members.toList());
     }
 
     boolean isOpen() {
@@ -41,7 +58,7 @@ record FakeBootstrap(long epoch, @Nullable NodeInfo holder, boolean isConfirmed)
             throw FaultInjection.refusal(Status.Code.FAILED_PRECONDITION, "EPOCH_ENDED");
         }
         if (isHeldBy(node.getIncarnation())) {
-            return new FakeBootstrap(epoch, holder, true);
+            return new FakeBootstrap(epoch, holder, true, hasDisks, expired);
         }
         if (!isConfirmed && !node.getLeaderIneligible()) {
             throw FaultInjection.refusal(Status.Code.FAILED_PRECONDITION, "BOOTSTRAP_PENDING");

@@ -11,12 +11,15 @@ import io.rollcall.v1.HeartbeatRequest;
 import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.LeaderState;
 import io.rollcall.v1.NodeInfo;
+import io.rollcall.v1.ProbeTarget;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RegisterNodeResponse;
 import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.v1.RemoveNodeResponse;
 import io.rollcall.v1.ReportReadyRequest;
 import io.rollcall.v1.ReportReadyResponse;
+import io.rollcall.v1.RequestEpochRequest;
+import io.rollcall.v1.RequestEpochResponse;
 import io.rollcall.v1.SessionEnd;
 import io.rollcall.v1.UpdateLeaderRequest;
 import io.rollcall.v1.UpdateLeaderResponse;
@@ -30,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The state of the fake gateway's namespace. Guarded by {@code this}. */
@@ -100,12 +104,44 @@ final class FakeNamespace {
         bootstrapsWhenEmpty = true;
     }
 
-    /** Ends a session, and opens the next epoch if the cluster has ended with that session (B3, B4). */
+    /** Ends a session, and opens the next epoch if that session held an unconfirmed grant (B3). */
     synchronized void endSession(int nodeId, SessionEnd reason) {
         NodeInfo node = drop(nodeId, reason);
-        if (holdsUnconfirmedGrant(node) || (mayBootstrapAgain() && hasEligibleNode(true))) {
+        if (holdsUnconfirmedGrant(node)) {
             incrementEpoch();
+        } else if (reason == SessionEnd.EXPIRED && isMember(node)) {
+            bootstrap = bootstrap.withExpired(Stream.concat(bootstrap.expired().stream(), Stream.of(node)));
         }
+    }
+
+    /** Unlike a real gateway, probes only registered ports, and treats any new session of a node as its replacement. */
+    synchronized RequestEpochResponse requestEpoch(RequestEpochRequest request) {
+        RequestEpochResponse.Builder reply = RequestEpochResponse.newBuilder();
+        if (isLive(request.getNodeId(), request.getIncarnation()) && mayBootstrapAgain()) {
+            long left = heartbeatInterval.toMillis() * 10 - request.getConnectedMs();
+            List<ProbeTarget> toProbe = bootstrap.expired().stream()
+                    .filter(member -> nodes.values().stream()
+                            .noneMatch(node -> node.getPort() == member.getPort()
+                                    && node.getIpAddress().equals(member.getIpAddress())))
+                    .map(member -> ProbeTarget.newBuilder()
+                            .setNodeId(member.getNodeId())
+                            .setHost(member.getIpAddress())
+                            .setPort(member.getPort())
+                            .build())
+                    .toList();
+            if (!bootstrap.expired().isEmpty() && left > 0) {
+                reply.setTimeLeftMs(left);
+            } else if (!toProbe.isEmpty() && request.getProbeId() != revision) {
+                reply.addAllToProbe(toProbe).setProbeId(revision).setRemedy("to end the wait, call reset()");
+            } else {
+                incrementEpoch();
+            }
+        }
+        return reply.setRevision(revision)
+                .setEpoch(bootstrap.epoch())
+                .setRegistryId("registry-" + registry)
+                .setBranch(branch)
+                .build();
     }
 
     private boolean holdsUnconfirmedGrant(NodeInfo node) {
@@ -113,11 +149,14 @@ final class FakeNamespace {
     }
 
     private boolean mayBootstrapAgain() {
-        return bootstrapsWhenEmpty && bootstrap.isConfirmed() && !hasEligibleNode(false);
+        return bootstrapsWhenEmpty
+                && bootstrap.isConfirmed()
+                && !bootstrap.hasDisks()
+                && nodes.values().stream().noneMatch(this::isMember);
     }
 
-    private boolean hasEligibleNode(boolean isJoining) {
-        return nodes.values().stream().anyMatch(node -> isEligible(node) && node.getJoining() == isJoining);
+    private boolean isMember(NodeInfo node) {
+        return isEligible(node) && !node.getJoining();
     }
 
     private boolean isEligible(NodeInfo node) {
@@ -276,7 +315,10 @@ final class FakeNamespace {
         if (earlier != null && isRetry && earlier.getEpoch() == bootstrap.epoch()) {
             isJoining = earlier.getJoining(); // Repeating a registration does not undo a ready report.
         } else if (!request.getLeaderIneligible()) {
+            bootstrap = bootstrap.withExpired(
+                    bootstrap.expired().stream().filter(member -> member.getNodeId() != request.getNodeId()));
             decideBootstrap(request);
+            bootstrap = bootstrap.withMember(request.getHasDisk() && request.getMemberOfEpoch() != 0);
         }
         put(NodeInfo.newBuilder()
                 .setJoining(isJoining)
@@ -317,7 +359,7 @@ final class FakeNamespace {
             }
             return;
         }
-        if (request.getJoining() && mayBootstrapAgain()) {
+        if (request.getJoining() && mayBootstrapAgain() && bootstrap.expired().isEmpty()) {
             incrementEpoch();
         }
         if (bootstrap.isOpen()) {
@@ -338,7 +380,7 @@ final class FakeNamespace {
         if (node.getJoining()) {
             put(node.toBuilder().setJoining(false));
         }
-        setBootstrap(next);
+        setBootstrap(next.withMember(request.getHasDisk() && isEligible(node)));
         return ReportReadyResponse.newBuilder()
                 .setRevision(revision)
                 .setEpoch(bootstrap.epoch())

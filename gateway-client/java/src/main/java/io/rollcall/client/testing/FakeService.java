@@ -19,6 +19,8 @@ import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.v1.RemoveNodeResponse;
 import io.rollcall.v1.ReportReadyRequest;
 import io.rollcall.v1.ReportReadyResponse;
+import io.rollcall.v1.RequestEpochRequest;
+import io.rollcall.v1.RequestEpochResponse;
 import io.rollcall.v1.UpdateLeaderRequest;
 import io.rollcall.v1.UpdateLeaderResponse;
 import io.rollcall.v1.WatchNodesRequest;
@@ -48,6 +50,11 @@ final class FakeService extends GatewayServiceImplBase {
     @Override
     public void reportReady(ReportReadyRequest request, StreamObserver<ReportReadyResponse> responseObserver) {
         faults.respond(responseObserver, () -> namespace.reportReady(request));
+    }
+
+    @Override
+    public void requestEpoch(RequestEpochRequest request, StreamObserver<RequestEpochResponse> responseObserver) {
+        faults.respond(responseObserver, () -> namespace.requestEpoch(request));
     }
 
     @Override

@@ -169,7 +169,8 @@ public final class GatewayFixture implements AutoCloseable {
                             gateway.clock.instant(),
                             node.role(),
                             BootstrapPolicy.ONCE,
-                            leaseTiming)))
+                            leaseTiming,
+                            false)))
                     .toList()
                     .forEach(CompletableFuture::join);
             List<LeaseVerdict> expired = new ArrayList<>();

@@ -69,8 +69,8 @@ public final class GatewayService implements BindableService {
         LeaseRenewer renewer = new LeaseRenewer(leases, forwarding.leases(readiness::isServing), threads.lists);
         LostBranchDetector lostBranches = new LostBranchDetector(base.alarms(), ticker);
         threads.repeat(lostBranches::expire, Duration.ofSeconds(5));
-        SplitDetector splits = new SplitDetector(ticker);
-        threads.repeat(new ClusterChecks(registry, quotas, splits, clock)::run, ClusterChecks.INTERVAL);
+        SplitDetector splits = nodes.splits();
+        threads.repeat(new ClusterChecks(registry, splits)::run, ClusterChecks.INTERVAL);
         return new GatewayService(
                 new RegistryService(
                         registry, leases, renewer, settings, quotas, lostBranches, threads.lists, clock, ticker),
@@ -105,6 +105,7 @@ public final class GatewayService implements BindableService {
         return EncodedReplies.of(GatewayServiceGrpc.getServiceDescriptor())
                 .unary(GatewayServiceGrpc.getRegisterNodeMethod(), registry::registerNode)
                 .plain(GatewayServiceGrpc.getReportReadyMethod(), asyncUnaryCall(registry::reportReady))
+                .plain(GatewayServiceGrpc.getRequestEpochMethod(), asyncUnaryCall(registry::requestEpoch))
                 .plain(GatewayServiceGrpc.getRemoveNodeMethod(), asyncUnaryCall(registry::removeNode))
                 .unary(GatewayServiceGrpc.getGetNodesMethod(), registry::getNodes)
                 .plain(GatewayServiceGrpc.getGetStatsMethod(), asyncUnaryCall(registry::getStats))

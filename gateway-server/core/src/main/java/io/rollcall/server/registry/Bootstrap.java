@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   granted   → granted:    another holder's session has ended, and a new session receives the grant in the next epoch
  *   open      → confirmed:  a node registers as a member of a cluster that already exists
  *   granted   → confirmed:  likewise, which voids the grant
- *   confirmed → open:       under when-empty, a node waits and no ready member is left, which starts the next epoch
+ *   confirmed → open:       under when-empty, a node waits and the cluster is gone, which starts the next epoch
  *   any       → open:       an operator resets the bootstrap state, which starts the next epoch
  * </pre>
  *
@@ -25,8 +25,13 @@ import org.jspecify.annotations.Nullable;
  * @param bootstrapNode the session that holds this epoch's grant. Null if there has been no grant yet, or if the
  *     cluster was bootstrapped before this registry existed
  * @param confirmed whether the bootstrap is final, so that no other node can receive a grant in this epoch (B4)
+ * @param hasDisks whether a member has kept the cluster's state on disk, so that only a reset ends the epoch (B4)
  */
-public record Bootstrap(long epoch, @Nullable Session bootstrapNode, boolean confirmed) {
+public record Bootstrap(long epoch, @Nullable Session bootstrapNode, boolean confirmed, boolean hasDisks) {
+
+    public Bootstrap(long epoch, @Nullable Session bootstrapNode, boolean confirmed) {
+        this(epoch, bootstrapNode, confirmed, false);
+    }
 
     static Bootstrap open(long epoch) {
         return new Bootstrap(epoch, null, false);
@@ -47,7 +52,12 @@ public record Bootstrap(long epoch, @Nullable Session bootstrapNode, boolean con
     }
 
     Bootstrap asConfirmed() {
-        return new Bootstrap(epoch, bootstrapNode, true);
+        return new Bootstrap(epoch, bootstrapNode, true, hasDisks);
+    }
+
+    /** Returns the state after a node has become a member. */
+    Bootstrap withMember(boolean hasDisk) {
+        return new Bootstrap(epoch, bootstrapNode, confirmed, hasDisks || hasDisk);
     }
 
     /** Returns the open state of the following epoch. */

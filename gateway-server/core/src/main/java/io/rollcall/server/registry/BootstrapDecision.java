@@ -2,6 +2,7 @@ package io.rollcall.server.registry;
 
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.Session;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -38,8 +39,29 @@ record BootstrapDecision(Outcome outcome, Bootstrap after) {
         boolean mayBootstrapAgain = request.policy() == BootstrapPolicy.WHEN_EMPTY
                 && request.role() == NodeRole.JOINING
                 && request.memberOfEpoch() == 0
-                && state.withoutSessionOf(session.node()).isClusterGone();
+                && isClusterGoneAfter(request, session, state);
         return mayBootstrapAgain ? grant(state.bootstrap().next(), session) : join(state.bootstrap());
+    }
+
+    /** The new session may replace the last member, whether that member is live or has expired. */
+    private static boolean isClusterGoneAfter(RegisterNode request, Session session, NamespaceState state) {
+        Draft trial = new Draft(state);
+        Instant now = request.now();
+        long epoch = state.bootstrap().epoch();
+        trial.register(
+                new Node(
+                        session,
+                        request.details(),
+                        NodeStatus.ACTIVE,
+                        now,
+                        epoch,
+                        now,
+                        0,
+                        request.role(),
+                        request.timing()),
+                now);
+        return trial.state().isClusterGone()
+                && EpochWait.in(trial.state(), request.policy()).isEmpty();
     }
 
     private static BootstrapDecision beforeConfirmation(RegisterNode request, Session session, NamespaceState state) {

@@ -6,7 +6,7 @@ import java.util.Arrays;
 public enum BootstrapPolicy {
     /** Only an operator's reset ends a confirmed epoch. For clusters that keep their state on disk. */
     ONCE("once"),
-    /** A confirmed epoch ends when a node waits to join and no ready member is left. For in-memory clusters. */
+    /** A confirmed epoch ends when a node waits to join and no member is running. For in-memory clusters. */
     WHEN_EMPTY("when-empty");
 
     private final String wireName;

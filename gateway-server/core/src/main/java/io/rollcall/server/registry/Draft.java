@@ -127,8 +127,11 @@ public final class Draft {
         vacateLeaderOf(node, now);
     }
 
-    private static Optional<SessionEnd> end(Node node, SessionEnd.Reason reason) {
-        return Optional.of(new SessionEnd(node.session().incarnation(), reason));
+    private Optional<SessionEnd> end(Node node, SessionEnd.Reason reason) {
+        ExpiredMember expired = reason == SessionEnd.Reason.EXPIRED && node.role() == NodeRole.MEMBER
+                ? ExpiredMember.of(node)
+                : ExpiredMember.find(state, node.id()).orElse(null);
+        return Optional.of(new SessionEnd(node.session().incarnation(), reason, expired));
     }
 
     /** Records that there is no leader if the ended session was the leader's (L3). */

@@ -25,8 +25,13 @@ public record EndedSessions(HashPMap<NodeId, PStack<SessionEnd>> byNode) {
     }
 
     EndedSessions plus(NodeId node, SessionEnd end) {
-        PStack<SessionEnd> newestFirst =
-                byNode.getOrDefault(node, ConsPStack.empty()).plus(end);
+        PStack<SessionEnd> earlier = byNode.getOrDefault(node, ConsPStack.empty());
+        if (!earlier.isEmpty()) { // Keep at most one address per node.
+            earlier = earlier.with(
+                    0,
+                    new SessionEnd(earlier.get(0).incarnation(), earlier.get(0).reason()));
+        }
+        PStack<SessionEnd> newestFirst = earlier.plus(end);
         int limit = limitPerNode(Math.max(1, byNode.size()));
         return new EndedSessions(byNode.plus(
                 node, newestFirst.size() > limit ? ConsPStack.from(newestFirst.subList(0, limit)) : newestFirst));

@@ -187,18 +187,13 @@ public record NamespaceState(
     }
 
     /** Returns whether a node of the current epoch has this role and holds a lease. */
-    boolean hasLiveNode(NodeRole role) {
+    public boolean hasLiveNode(NodeRole role) {
         for (Node node : nodes.values()) {
             if (node.role() == role && node.isLive() && node.epoch() == bootstrap.epoch()) {
                 return true;
             }
         }
         return false;
-    }
-
-    /** Returns the state as it would be without the node, for a decision about that node's next session. */
-    NamespaceState withoutSessionOf(NodeId id) {
-        return live(id).isPresent() ? without(id, revision) : this;
     }
 
     NamespaceState with(Node node) {

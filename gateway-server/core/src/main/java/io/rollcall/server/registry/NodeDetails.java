@@ -84,6 +84,15 @@ public record NodeDetails(String host, int port, List<String> capabilities, Map<
         return HostPort.parsePort(metadata.getOrDefault(PORT_PREFIX + use, ""));
     }
 
+    /** Returns the TCP port that accepts connections while the node runs. A node that uses UDP can declare one (B4). */
+    int probePort() {
+        return port("probe").orElse(port);
+    }
+
+    String probeAddress() {
+        return HostPort.text(host, probePort());
+    }
+
     /** Returns the total size of the metadata, capabilities and host, in UTF-8 bytes. */
     public int bytes() {
         int bytes = bytes(host) + metadataBytes();

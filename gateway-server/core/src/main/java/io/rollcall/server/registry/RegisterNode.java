@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param quotas the namespace's quotas
  * @param now the wall-clock time, for display
  * @param timing the timing of a new session. A repeated registration keeps the session's timing (T1)
+ * @param hasDisk whether the node keeps its cluster's state on disk
  */
 public record RegisterNode(
         NodeId id,
@@ -33,7 +34,8 @@ public record RegisterNode(
         Instant now,
         NodeRole role,
         BootstrapPolicy policy,
-        LeaseTiming timing)
+        LeaseTiming timing,
+        boolean hasDisk)
         implements Command<RegisterNode.Registration> {
 
     /**
@@ -120,7 +122,7 @@ public record RegisterNode(
             draft.removeLegacyNodes(now);
         }
         draft.register(node, now);
-        draft.set(decision.after(), now);
+        draft.set(decision.after().withMember(hasDisk && memberOfEpoch != 0 && role.isLeaderEligible()), now);
         if (decision.outcome() == Outcome.ADOPT) {
             // The holder may already have created a second cluster. The epoch may stay the same, so only the end of its
             // session can notify the holder. This change comes last, so that it is never committed without the

@@ -24,6 +24,7 @@ public record RegistryPart(
         LeaseSweeper sweeper,
         Feed feed,
         LeaderClaims claims,
+        SplitDetector splits,
         DuplicateNodeDetector duplicates) {
     /**
      * Loads the registry and starts its writer. The sweeper is not started, because it depends on the node port.
@@ -44,9 +45,10 @@ public record RegistryPart(
         Ticker ticker = base.ticker();
         Leases leases = new Leases(ticker);
         LeaderClaims claims = new LeaderClaims();
+        SplitDetector splits = new SplitDetector(ticker);
         Feed feed = new Feed(maxWatchers, base.threads().watchers, ticker);
         DuplicateNodeDetector duplicates = new DuplicateNodeDetector(base.alarms(), ticker);
-        List<RegistryListener> listeners = new ArrayList<>(List.of(leases, claims, feed, duplicates));
+        List<RegistryListener> listeners = new ArrayList<>(List.of(leases, claims, splits, feed, duplicates));
         listeners.addAll(otherListeners);
         Registry registry =
                 base.lifecycle().register(Registry.open(store, audit, served, listeners, base.clock(), ticker));
@@ -57,6 +59,6 @@ public record RegistryPart(
         base.threads().repeat(duplicates::check, Duration.ofSeconds(2));
         base.watchdog().watch(registry.writerHeartbeat());
         base.watchdog().watch(sweeper.threadHeartbeat());
-        return new RegistryPart(registry, leases, leaseSettings, sweeper, feed, claims, duplicates);
+        return new RegistryPart(registry, leases, leaseSettings, sweeper, feed, claims, splits, duplicates);
     }
 }

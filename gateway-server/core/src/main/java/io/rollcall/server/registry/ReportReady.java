@@ -13,9 +13,11 @@ import java.util.Map;
  *
  * @param epoch the epoch of the cluster that the node has created or joined
  * @param bootstrapped whether the node created that cluster and has not received an acknowledgment yet
+ * @param hasDisk whether the node keeps its cluster's state on disk
  * @param now the wall-clock time, for display
  */
-public record ReportReady(NodeId id, long incarnationNumber, long epoch, boolean bootstrapped, Instant now)
+public record ReportReady(
+        NodeId id, long incarnationNumber, long epoch, boolean bootstrapped, boolean hasDisk, Instant now)
         implements Command<NamespaceState> {
     @Override
     public String name() {
@@ -61,8 +63,8 @@ public record ReportReady(NodeId id, long incarnationNumber, long epoch, boolean
         if (node.role().isJoining()) {
             draft.put(node.asReady());
         }
-        if (isHolder) {
-            draft.set(bootstrap.asConfirmed(), now);
+        if (node.role().isLeaderEligible()) {
+            draft.set(bootstrap.asConfirmed().withMember(hasDisk), now);
         }
         return draft.state();
     }

@@ -1,9 +1,19 @@
 package io.rollcall.server.registry;
 
 import io.rollcall.server.base.identity.Incarnation;
+import org.jspecify.annotations.Nullable;
 
-/** Records how a session ended, so that the session cannot be revived (T2). */
-public record SessionEnd(Incarnation incarnation, Reason reason) {
+/**
+ * Records how a session ended, so that the session cannot be revived (T2).
+ *
+ * @param expiredMember this session or an earlier one of the same node, if it may still be running as a member
+ */
+public record SessionEnd(
+        Incarnation incarnation, Reason reason, @Nullable ExpiredMember expiredMember) {
+
+    public SessionEnd(Incarnation incarnation, Reason reason) {
+        this(incarnation, reason, null);
+    }
 
     /**
      * The reason why a session ended. Each value maps to the protocol's {@code SessionEnd} constant of the same name.

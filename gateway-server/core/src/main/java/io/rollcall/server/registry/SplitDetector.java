@@ -7,8 +7,10 @@ import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.leader.LeaderConflict;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -24,12 +26,13 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>The times of the reports are held only in the memory of the namespace's owner. After a restart or failover, a
  * conflict clears and is detected again within two heartbeat intervals. Thread-safe.
  */
-public final class SplitDetector {
+public final class SplitDetector implements RegistryListener {
     /** A node has stopped reporting if it has skipped this many heartbeat intervals. */
     private static final int MAX_MISSED_REPORTS = 3;
 
     private final Ticker ticker;
     private final Map<Key, Reports> reports = new ConcurrentHashMap<>();
+    private final Set<NamespaceName> inConflict = ConcurrentHashMap.newKeySet();
 
     private record Key(NamespaceName namespace, NodeId node) {}
 
@@ -72,6 +75,30 @@ public final class SplitDetector {
                 && rival.isPresent()
                 && rival.get().first() - claimant.get().latest() < 0
                 && claimant.get().latest() - rival.get().latest() < 0;
+    }
+
+    @Override
+    public void promoted(NamespaceName namespace, NamespaceState state, Ownership ownership) {
+        committed(namespace, state, List.of());
+    }
+
+    @Override
+    public void committed(NamespaceName namespace, NamespaceState after, List<LogEntry> entries) {
+        if (after.leader().conflict() == null) {
+            end(namespace);
+        } else {
+            inConflict.add(namespace);
+        }
+    }
+
+    @Override
+    public void end(NamespaceName namespace) {
+        inConflict.remove(namespace);
+    }
+
+    /** Returns the namespaces that have a conflict, including all those that this gateway owns. */
+    public Set<NamespaceName> inConflict() {
+        return Set.copyOf(inConflict);
     }
 
     /** Returns whether the namespace has a conflict without terms in which one node no longer reports itself. */

@@ -28,7 +28,8 @@ class CommandAuditTest {
                 SynchronousNamespace.NOW,
                 NodeRole.MEMBER,
                 BootstrapPolicy.ONCE,
-                TestSettings.TIMING);
+                TestSettings.TIMING,
+                false);
         assertThat(registration.name()).isEqualTo("RegisterNode");
         assertThat(registration.parameters()).isEqualTo(Map.of("node", 3, "incarnation", 33L, "member_of_epoch", 2L));
     }

@@ -41,7 +41,8 @@ class DecisionTest {
                             Instant.EPOCH,
                             NodeRole.MEMBER,
                             BootstrapPolicy.ONCE,
-                            TestSettings.TIMING)
+                            TestSettings.TIMING,
+                            false)
                     .decide(draft);
             state = draft.state();
         }
@@ -111,7 +112,8 @@ class DecisionTest {
                         Instant.EPOCH,
                         NodeRole.MEMBER,
                         BootstrapPolicy.ONCE,
-                        TestSettings.TIMING));
+                        TestSettings.TIMING,
+                        false));
         for (Command<?> command : commands) {
             Decision whole = Decision.of(
                     alpha, new Pending<>(CallIdentity.GATEWAY, command, new CompletableFuture<>()), waiting.state());

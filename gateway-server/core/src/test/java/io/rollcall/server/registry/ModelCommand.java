@@ -5,6 +5,7 @@ import io.rollcall.server.base.error.RefusedException;
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,8 @@ interface ModelCommand {
                         Instant.ofEpochSecond(now),
                         NodeRole.of(isJoining, isEligible),
                         isWhenEmpty ? BootstrapPolicy.WHEN_EMPTY : BootstrapPolicy.ONCE,
-                        TestSettings.TIMING));
+                        TestSettings.TIMING,
+                        false));
                 return (registration.isNew() ? "registered" : "updated")
                         + (registration.isBootstrapNode() ? ", bootstrap" : ", join");
             } catch (RefusedException e) {
@@ -62,8 +64,8 @@ interface ModelCommand {
         @Override
         public String runOn(SynchronousNamespace server, long now) {
             try {
-                server.decide(
-                        new ReportReady(NodeId.of(node), incarnation, epoch, bootstrapped, Instant.ofEpochSecond(now)));
+                server.decide(new ReportReady(
+                        NodeId.of(node), incarnation, epoch, bootstrapped, false, Instant.ofEpochSecond(now)));
                 return "ready";
             } catch (RefusedException e) {
                 return e.refusal().name();
@@ -76,16 +78,33 @@ interface ModelCommand {
         }
     }
 
-    /** The periodic check of the policy when-empty. */
-    record OpenIfEmpty() implements ModelCommand {
+    /** A node requests the next epoch under when-empty, and reaches none of the members that it probes. */
+    record Request(int node, long incarnation, boolean hasWaited, boolean hasProbed) implements ModelCommand {
         @Override
         public String runOn(SynchronousNamespace server, long now) {
-            return server.decide(new OpenEpochIfEmpty(Instant.ofEpochSecond(now))) ? "opened" : "unchanged";
+            Duration connected = TestSettings.TIMING.nodeTimeout().minusMillis(hasWaited ? 0 : 1);
+            NamespaceState before = server.state();
+            long probeId = EpochWait.in(before, BootstrapPolicy.WHEN_EMPTY)
+                    .filter(wait -> hasProbed)
+                    .map(EpochWait::probeId)
+                    .orElse(0L);
+            try {
+                server.decide(new RequestEpoch(
+                        NodeId.of(node),
+                        incarnation,
+                        connected,
+                        probeId,
+                        BootstrapPolicy.WHEN_EMPTY,
+                        Instant.ofEpochSecond(now)));
+                return server.state().equals(before) ? "unchanged" : "opened";
+            } catch (RefusedException e) {
+                return e.refusal().name();
+            }
         }
 
         @Override
         public String runOn(RegistryModel model, long now) {
-            return model.openIfEmpty();
+            return model.requestEpoch(this);
         }
     }
 

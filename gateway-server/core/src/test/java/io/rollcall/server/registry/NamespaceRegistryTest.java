@@ -81,7 +81,8 @@ class NamespaceRegistryTest {
                         Instant.EPOCH,
                         NodeRole.MEMBER,
                         BootstrapPolicy.ONCE,
-                        TestSettings.TIMING));
+                        TestSettings.TIMING,
+                        false));
     }
 
     @Test
@@ -133,7 +134,8 @@ class NamespaceRegistryTest {
                 Instant.EPOCH,
                 NodeRole.MEMBER,
                 BootstrapPolicy.ONCE,
-                TestSettings.TIMING);
+                TestSettings.TIMING,
+                false);
     }
 
     @Test

@@ -31,7 +31,8 @@ class NodeQueryTest {
                             Instant.EPOCH,
                             NodeRole.MEMBER,
                             BootstrapPolicy.ONCE,
-                            TestSettings.TIMING)
+                            TestSettings.TIMING,
+                            false)
                     .decide(draft);
             state = draft.state();
         }

@@ -45,7 +45,8 @@ class NodeQuotaTest {
                 SynchronousNamespace.NOW,
                 NodeRole.MEMBER,
                 BootstrapPolicy.ONCE,
-                TestSettings.TIMING));
+                TestSettings.TIMING,
+                false));
     }
 
     @Test

@@ -2,11 +2,11 @@ package io.rollcall.server.registry;
 
 import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.registry.ModelCommand.EndConflict;
-import io.rollcall.server.registry.ModelCommand.OpenIfEmpty;
 import io.rollcall.server.registry.ModelCommand.Ready;
 import io.rollcall.server.registry.ModelCommand.Register;
 import io.rollcall.server.registry.ModelCommand.Remove;
 import io.rollcall.server.registry.ModelCommand.Report;
+import io.rollcall.server.registry.ModelCommand.Request;
 import io.rollcall.server.registry.ModelCommand.Reset;
 import io.rollcall.server.registry.ModelCommand.Sweep;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ final class RandomCommands {
             return new Reset(random.nextBoolean(), Math.max(0, epoch));
         }
         if (kind < 84 && isWhenEmpty) {
-            return new OpenIfEmpty();
+            return new Request(node, incarnation(node, 5), random.nextInt(4) > 0, random.nextInt(4) > 0);
         }
         if (kind == 84 && model.term == 0) {
             return new EndConflict();

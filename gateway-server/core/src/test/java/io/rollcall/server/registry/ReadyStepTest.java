@@ -59,24 +59,6 @@ class ReadyStepTest {
     }
 
     @Test
-    void b4_whenEmpty_opensAnEpochOnlyIfANodeWaits_andNoReadyMemberHoldsALease() {
-        alpha.policy = BootstrapPolicy.WHEN_EMPTY;
-        formCluster();
-        alpha.suspect(1);
-        assertThat(alpha.register(2, 22, 0, JOINING).isBootstrapNode()).isFalse();
-        assertThat(openIfEmpty()).as("a suspected member holds a lease").isFalse();
-        alpha.remove(2, 22);
-        alpha.expire(1);
-        assertThat(openIfEmpty()).as("nobody waits").isFalse();
-        alpha.register(1, 12, 1, MEMBER);
-        alpha.register(2, 23, 0, JOINING);
-        assertThat(openIfEmpty()).as("the member has returned").isFalse();
-        alpha.expire(1);
-        assertThat(openIfEmpty()).isTrue();
-        assertThat(bootstrap()).isEqualTo(Bootstrap.open(2));
-    }
-
-    @Test
     void b4_whenTheLastMemberRestarts_itBootstrapsAgain_onlyUnderWhenEmpty() {
         formCluster();
         assertThat(alpha.register(1, 12, 0, JOINING).isBootstrapNode()).isFalse();
@@ -127,7 +109,7 @@ class ReadyStepTest {
         assertThat(bootstrap().confirmed()).isFalse();
         alpha.register(4, 44, 0, JOINING);
         alpha.expire(2);
-        assertThat(openIfEmpty()).isTrue();
+        assertThat(alpha.state().isClusterGone()).isTrue();
     }
 
     @Test
@@ -144,10 +126,6 @@ class ReadyStepTest {
     private void formCluster() {
         alpha.register(1, 11, 0, JOINING);
         alpha.ready(1, 11, 1, true);
-    }
-
-    private boolean openIfEmpty() {
-        return alpha.decide(new OpenEpochIfEmpty(SynchronousNamespace.NOW));
     }
 
     private Bootstrap bootstrap() {

@@ -35,7 +35,8 @@ public final class Registrations {
                         Instant.EPOCH,
                         NodeRole.MEMBER,
                         BootstrapPolicy.ONCE,
-                        TestSettings.TIMING))
+                        TestSettings.TIMING,
+                        false))
                 .join()
                 .isBootstrapNode();
     }
@@ -56,7 +57,8 @@ public final class Registrations {
                 Instant.EPOCH,
                 NodeRole.MEMBER,
                 BootstrapPolicy.ONCE,
-                timing);
+                timing,
+                false);
     }
 
     /** Returns a command in which a node reports itself as leader for a term. */
@@ -84,7 +86,8 @@ public final class Registrations {
                                 Instant.EPOCH,
                                 NodeRole.MEMBER,
                                 BootstrapPolicy.ONCE,
-                                TestSettings.TIMING))
+                                TestSettings.TIMING,
+                                false))
                 .join()
                 .isBootstrapNode();
     }
@@ -109,7 +112,8 @@ public final class Registrations {
                                         Instant.EPOCH,
                                         NodeRole.MEMBER,
                                         BootstrapPolicy.ONCE,
-                                        TestSettings.TIMING),
+                                        TestSettings.TIMING,
+                                        false),
                                 Refusal.RATE_EXCEEDED.because("write rate exceeded"),
                                 RegisterNode.Registration::isIncarnationOnly))
                 .join()

@@ -180,7 +180,7 @@ final class RegistryInvariants {
         int registering =
                 command instanceof ModelCommand.Register register && register.isWhenEmpty() ? register.node() : -1;
         require(
-                registering >= 0 || command instanceof ModelCommand.OpenIfEmpty,
+                registering >= 0 || command instanceof ModelCommand.Request,
                 "B4: only when-empty ends a confirmed epoch",
                 command);
         require(

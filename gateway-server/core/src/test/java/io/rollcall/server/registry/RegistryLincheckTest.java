@@ -70,7 +70,8 @@ public class RegistryLincheckTest {
                     Instant.EPOCH,
                     NodeRole.MEMBER,
                     BootstrapPolicy.ONCE,
-                    TestSettings.TIMING));
+                    TestSettings.TIMING,
+                    false));
             return (registration.isNew() ? "registered" : "updated")
                     + (registration.isBootstrapNode() ? ", bootstrap" : ", join");
         } catch (CompletionException e) {

@@ -37,6 +37,9 @@ final class RegistryModel {
 
     final Map<Integer, Entry> entries = new TreeMap<>();
 
+    /** The ports of the expired members of this epoch. Each node has its own host. */
+    private final Map<Integer, Integer> expiredPorts = new HashMap<>();
+
     /** The ended sessions of each node, oldest first. */
     final Map<Integer, List<Session>> ended = new HashMap<>();
 
@@ -153,7 +156,11 @@ final class RegistryModel {
             return;
         }
         boolean isHolderLost = !isConfirmed && bootstrapNode != null && !isLive(bootstrapNode); // B3
-        if (isHolderLost || (request.isWhenEmpty() && request.isJoining() && isClusterGone())) {
+        boolean mustWait = bootstrapNode == null
+                || expiredPorts.keySet().stream()
+                        .anyMatch(node ->
+                                node == request.node() ? expiredPorts.get(node) != request.port() : mayBeRunning(node));
+        if (isHolderLost || (request.isWhenEmpty() && request.isJoining() && isClusterGone() && !mustWait)) {
             openEpoch(epoch + 1);
         }
         if (!isConfirmed && bootstrapNode == null) {
@@ -198,13 +205,31 @@ final class RegistryModel {
         return "ready";
     }
 
-    /** B4: the periodic check of the policy when-empty. */
-    String openIfEmpty() {
-        if (!isClusterGone() || eligibleInEpoch().noneMatch(entry -> entry.isJoining)) {
+    /** B4: a waiting node ends the epoch under when-empty. */
+    String requestEpoch(ModelCommand.Request request) {
+        Entry entry = live(request.node());
+        if (entry == null || entry.session.incarnation != request.incarnation()) {
+            return "SESSION_ENDED";
+        }
+        if (!entry.isEligible) {
+            return "BAD_FIELD";
+        }
+        boolean mustProbe = expiredPorts.keySet().stream().anyMatch(this::mayBeRunning);
+        boolean mustWait = mustProbe || bootstrapNode == null;
+        if (entry.epoch != epoch
+                || !isClusterGone()
+                || (mustWait && !request.hasWaited())
+                || (mustProbe && !request.hasProbed())) {
             return "unchanged";
         }
         openEpoch(epoch + 1);
         return "opened";
+    }
+
+    private boolean mayBeRunning(int node) {
+        Entry entry = live(node);
+        return expiredPorts.containsKey(node)
+                && (entry == null || (entry.port != expiredPorts.get(node) && (entry.isJoining || !entry.isEligible)));
     }
 
     private boolean isClusterGone() {
@@ -309,6 +334,7 @@ final class RegistryModel {
     /** B5: a legacy client registers again only after its session has ended. */
     private void openEpoch(long number) {
         epoch = number;
+        expiredPorts.clear();
         bootstrapNode = null;
         isConfirmed = false;
         term = 0;
@@ -345,6 +371,9 @@ final class RegistryModel {
                 case "EXPIRE" -> {
                     end(session);
                     entry.setStatus("failed", now);
+                    if (entry.isEligible && !entry.isJoining && entry.epoch == epoch) {
+                        expiredPorts.put(session.node, entry.port);
+                    }
                 }
                 default -> entries.remove(session.node);
             }
@@ -370,6 +399,9 @@ final class RegistryModel {
     }
 
     private void end(Session session) {
+        if (!mayBeRunning(session.node)) {
+            expiredPorts.remove(session.node);
+        }
         List<Session> sessions = endedOf(session.node);
         sessions.add(session);
         if (sessions.size() > RETAINED_SESSIONS) {

@@ -84,7 +84,8 @@ class SessionsTest {
                         SynchronousNamespace.NOW,
                         NodeRole.MEMBER,
                         BootstrapPolicy.ONCE,
-                        TestSettings.TIMING))
+                        TestSettings.TIMING,
+                        false))
                 .isIncarnationOnly();
     }
 

@@ -111,7 +111,8 @@ class SharedStoreTest {
                                 Instant.EPOCH,
                                 NodeRole.MEMBER,
                                 BootstrapPolicy.ONCE,
-                                TestSettings.TIMING));
+                                TestSettings.TIMING,
+                                false));
     }
 
     private static Refusal refusalOf(CompletableFuture<?> reply) throws InterruptedException {
@@ -145,7 +146,8 @@ class SharedStoreTest {
                             Instant.EPOCH,
                             NodeRole.MEMBER,
                             BootstrapPolicy.ONCE,
-                            TestSettings.TIMING)
+                            TestSettings.TIMING,
+                            false)
                     .decide(draft);
             entries.addAll(draft.entries());
             state = draft.state();

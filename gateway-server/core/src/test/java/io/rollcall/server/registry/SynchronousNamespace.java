@@ -6,6 +6,7 @@ import io.rollcall.server.base.identity.Incarnation;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.LeaseVerdict.Kind;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ public final class SynchronousNamespace {
     static final Instant NOW = Instant.parse("2026-11-01T12:00:00Z");
 
     public LeaseTiming timing = TestSettings.TIMING;
+    boolean hasDisk;
     BootstrapPolicy policy = BootstrapPolicy.ONCE;
 
     private NamespaceState state = NamespaceState.empty(NOW);
@@ -47,6 +49,11 @@ public final class SynchronousNamespace {
 
     RegisterNode.Registration register(int node, long incarnation, long memberOfEpoch, NodeRole role) {
         NodeDetails details = new NodeDetails("10.0.0." + node, 5000, List.of("raft"), Map.of());
+        return register(node, incarnation, memberOfEpoch, role, details);
+    }
+
+    RegisterNode.Registration register(
+            int node, long incarnation, long memberOfEpoch, NodeRole role, NodeDetails details) {
         return decide(new RegisterNode(
                 NodeId.of(node),
                 details,
@@ -56,11 +63,16 @@ public final class SynchronousNamespace {
                 NOW,
                 role,
                 policy,
-                timing));
+                timing,
+                hasDisk));
     }
 
     NamespaceState ready(int node, long incarnation, long epoch, boolean bootstrapped) {
-        return decide(new ReportReady(NodeId.of(node), incarnation, epoch, bootstrapped, NOW));
+        return decide(new ReportReady(NodeId.of(node), incarnation, epoch, bootstrapped, hasDisk, NOW));
+    }
+
+    RequestEpoch.Result requestEpoch(int node, long incarnation, Duration connected, long probeId) {
+        return decide(new RequestEpoch(NodeId.of(node), incarnation, connected, probeId, policy, NOW));
     }
 
     RemoveNode.Removal remove(int node, long incarnation) {
@@ -138,6 +150,7 @@ public final class SynchronousNamespace {
                 NOW,
                 role,
                 BootstrapPolicy.ONCE,
-                timing));
+                timing,
+                hasDisk));
     }
 }

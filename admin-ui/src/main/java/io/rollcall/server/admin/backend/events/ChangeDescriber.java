@@ -152,7 +152,7 @@ final class ChangeDescriber {
                 return Clause.ofCluster(
                         "was adopted from a returning member of " + epoch + ", which voided any bootstrap grant");
             }
-            return Clause.ofCluster((method.equals("OpenEpochIfEmpty") ? "had no ready member left and " : "")
+            return Clause.ofCluster((method.equals("RequestEpoch") ? "had no ready member left and " : "")
                     + "began waiting for a bootstrap node in " + epoch);
         }
         return isConfirmed

@@ -33,7 +33,7 @@ class ChangeDescriberTest {
 
     @Test
     void aNewEpochOfAnEmptyCluster_namesItsCause() {
-        assertThat(summary("OpenEpochIfEmpty", List.of(Map.of("epoch", 2, "confirmed", false))))
+        assertThat(summary("RequestEpoch", List.of(Map.of("epoch", 2, "confirmed", false))))
                 .isEqualTo("the cluster had no ready member left and began waiting for a bootstrap node in epoch 2");
     }
 

@@ -95,7 +95,7 @@ class ReplicatedEventsTest extends AuditTrailFixture {
         Instant now = clock.instant();
 
         owner.registerAs(NodeRole.MEMBER, 3, 1);
-        owner.decide(new ReportReady(NodeId.of(2), 2, 1, false, now));
+        owner.decide(new ReportReady(NodeId.of(2), 2, 1, false, false, now));
         owner.report(2, 2, 2, 0);
         assertThat(owner.decide(new ReportLeader(NodeId.of(3), 3, NodeId.of(3), 0, now, true))
                         .accepted())

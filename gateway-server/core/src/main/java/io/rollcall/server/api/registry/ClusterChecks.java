@@ -1,62 +1,46 @@
 package io.rollcall.server.api.registry;
 
-import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.ClearConflict;
 import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
-import io.rollcall.server.registry.OpenEpochIfEmpty;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.SplitDetector;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Makes the changes that no request causes: a new epoch under the policy {@code when-empty} (B4), and the end of a
- * conflict without terms (L5). Must be used by one thread at a time.
- */
+/** Ends conflicts without terms, which no request does (L5). Must be used by one thread at a time. */
 public final class ClusterChecks {
     public static final Duration INTERVAL = Duration.ofMillis(250);
 
     private static final Logger log = LoggerFactory.getLogger(ClusterChecks.class);
 
     private final Registry registry;
-    private final NamespaceQuotas quotas;
     private final SplitDetector splits;
-    private final Clock clock;
 
     /** The namespaces whose change is still being committed. Skipping them avoids adding load to a slow store. */
     private final Set<NamespaceName> pending = ConcurrentHashMap.newKeySet();
 
-    public ClusterChecks(Registry registry, NamespaceQuotas quotas, SplitDetector splits, Clock clock) {
+    public ClusterChecks(Registry registry, SplitDetector splits) {
         this.registry = registry;
-        this.quotas = quotas;
         this.splits = splits;
-        this.clock = clock;
     }
 
-    /** Checks every namespace that this gateway owns. Does not wait for the changes to be committed. */
+    /** Checks the namespaces that have a conflict. Does not wait for the changes to be committed. */
     public void run() {
         splits.expire();
-        for (NamespaceRegistry namespace : registry.all()) {
-            if (namespace.isOwner() && quotas.isKnown(namespace.name())) {
-                check(namespace);
-            }
-        }
+        splits.inConflict()
+                .forEach(name ->
+                        registry.find(name).filter(NamespaceRegistry::isOwner).ifPresent(this::check));
     }
 
     private void check(NamespaceRegistry namespace) {
         NamespaceState state = namespace.state();
-        if (quotas.bootstrapPolicy(namespace.name()) == BootstrapPolicy.WHEN_EMPTY
-                && OpenEpochIfEmpty.appliesTo(state)) {
-            submit(namespace, new OpenEpochIfEmpty(clock.instant()));
-        } else if (splits.hasConflictEnded(namespace, state.leader())) {
+        if (splits.hasConflictEnded(namespace, state.leader())) {
             submit(namespace, new ClearConflict(state.leader()));
         }
     }

@@ -8,6 +8,8 @@ import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.RequestEpoch;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.v1.BootstrapState;
@@ -16,6 +18,7 @@ import io.rollcall.v1.LeaderConflict;
 import io.rollcall.v1.LeaderState;
 import io.rollcall.v1.NodeInfo;
 import io.rollcall.v1.RemoveNodeRequest;
+import io.rollcall.v1.RequestEpochResponse;
 import io.rollcall.v1.WatchChange;
 import java.time.Clock;
 import java.time.Duration;
@@ -98,6 +101,30 @@ public final class RegistryMessages {
             throw new IllegalStateException("no protobuf mapping for change " + change);
         }
         return message.build();
+    }
+
+    RequestEpochResponse.Builder epochWait(NamespaceName namespace, RequestEpoch.Result result) {
+        RequestEpochResponse.Builder response = RequestEpochResponse.newBuilder();
+        result.remaining().ifPresent(wait -> {
+            Duration left = result.untilProbe();
+            Node holder = wait.leaseHolder();
+            if (holder != null && holder.status() == NodeStatus.SUSPECTED) {
+                Instant now = clock.instant();
+                left = holder.timing()
+                        .nodeTimeout()
+                        .minus(Duration.between(leases.lastSeen(namespace, holder, now), now));
+            } else if (left.isZero()) {
+                response.setProbeId(wait.probeId());
+                wait.toProbe().forEach(member -> response.addToProbeBuilder()
+                        .setNodeId(member.session().node().value())
+                        .setHost(member.host())
+                        .setPort(member.port()));
+            }
+            response.setWaitingFor(wait.waitingFor())
+                    .setRemedy(wait.remedy())
+                    .setTimeLeftMs(Math.max(0, left.toMillis()));
+        });
+        return response;
     }
 
     private static OptionalInt idOf(@Nullable Session session) {

@@ -27,6 +27,7 @@ import io.rollcall.server.registry.RegisterNode;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.RemoveNode;
 import io.rollcall.server.registry.ReportReady;
+import io.rollcall.server.registry.RequestEpoch;
 import io.rollcall.server.registry.ResetBootstrap;
 import io.rollcall.server.registry.liveness.LeaseRenewer;
 import io.rollcall.server.registry.liveness.Leases;
@@ -40,6 +41,8 @@ import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.v1.RemoveNodeResponse;
 import io.rollcall.v1.ReportReadyRequest;
 import io.rollcall.v1.ReportReadyResponse;
+import io.rollcall.v1.RequestEpochRequest;
+import io.rollcall.v1.RequestEpochResponse;
 import io.rollcall.v1.ResetBootstrapRequest;
 import io.rollcall.v1.ResetBootstrapResponse;
 import java.time.Clock;
@@ -53,8 +56,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements RegisterNode, ReportReady, RemoveNode, GetNodes, GetStats and ResetBootstrap. The caller's identity comes
- * from the current gRPC context. Thread-safe.
+ * Implements RegisterNode, ReportReady, RequestEpoch, RemoveNode, GetNodes, GetStats and ResetBootstrap. The caller's
+ * identity comes from the current gRPC context. Thread-safe.
  */
 public final class RegistryService {
     private static final Logger log = LoggerFactory.getLogger(RegistryService.class);
@@ -127,7 +130,8 @@ public final class RegistryService {
                         clock.instant(),
                         role,
                         quotas.bootstrapPolicy(namespace),
-                        request.getIncarnation() == 0 ? settings.legacyTiming(namespace) : settings.timing(namespace)),
+                        request.getIncarnation() == 0 ? settings.legacyTiming(namespace) : settings.timing(namespace),
+                        request.getHasDisk()),
                 RegisterNode.Registration::isIncarnationOnly);
         CompletableFuture<Renewed> registered = registry.of(namespace)
                 .submit(CurrentCall.identity(), command)
@@ -191,12 +195,36 @@ public final class RegistryService {
         Command<NamespaceState> command = RateLimitedCommand.wrapIfLimited(
                 DeferredRefusal.current(),
                 new ReportReady(
-                        caller.node(), request.getIncarnation(), epoch, request.getBootstrapped(), clock.instant()),
+                        caller.node(),
+                        request.getIncarnation(),
+                        epoch,
+                        request.getBootstrapped(),
+                        request.getHasDisk(),
+                        clock.instant()),
                 state -> false);
         Replies.send(
                 reply,
                 registry.of(caller.namespace()).submit(CurrentCall.identity(), command),
                 state -> envelope.stamp(ReportReadyResponse.newBuilder(), state).build());
+    }
+
+    public void requestEpoch(RequestEpochRequest request, StreamObserver<RequestEpochResponse> reply) {
+        Caller.NodeCaller caller = CurrentCall.node();
+        NamespaceName namespace = caller.namespace();
+        Duration connected = Duration.ofMillis(NodeFields.atLeast("connected_ms", request.getConnectedMs(), 0));
+        BootstrapPolicy policy = quotas.bootstrapPolicy(namespace);
+        // Even a request that changes nothing scans the nodes on the writer thread.
+        DeferredRefusal.current().ifPresent(refusal -> {
+            throw refusal;
+        });
+        RequestEpoch command = new RequestEpoch(
+                caller.node(), request.getIncarnation(), connected, request.getProbeId(), policy, clock.instant());
+        Replies.send(
+                reply,
+                registry.of(namespace).submit(CurrentCall.identity(), command),
+                result -> envelope.stamp(messages.epochWait(namespace, result), result.state())
+                        .build(),
+                listExecutor);
     }
 
     public void removeNode(RemoveNodeRequest request, StreamObserver<RemoveNodeResponse> reply) {

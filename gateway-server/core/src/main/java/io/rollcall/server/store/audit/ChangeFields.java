@@ -74,6 +74,7 @@ public final class ChangeFields {
                 "bootstrap_node",
                 bootstrapNode == null ? null : bootstrapNode.node().value());
         put("confirmed", bootstrap.confirmed());
+        put("has_disks", bootstrap.hasDisks() ? true : null);
     }
 
     private void ended(SessionEnd end) {

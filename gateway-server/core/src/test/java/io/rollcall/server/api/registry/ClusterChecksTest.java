@@ -1,38 +1,29 @@
 package io.rollcall.server.api.registry;
 
-import static io.rollcall.server.api.registry.ServedNamespace.ALPHA;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rollcall.server.access.limits.NamespaceQuotas;
-import io.rollcall.server.base.config.Setting;
-import io.rollcall.server.base.config.TestSettings;
-import io.rollcall.server.registry.LeaseVerdict.Kind;
 import io.rollcall.server.registry.Registrations;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetLeaderResponse;
-import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.UpdateLeaderRequest;
 import io.rollcall.v1.UpdateLeaderResponse;
 import java.time.Duration;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the detection of conflicts without terms (L5), and the periodic check of when-empty (B4). */
+/** Tests the detection of conflicts without terms (L5). */
 class ClusterChecksTest {
     private static final int FIRST_LEGACY_NODE = 7;
 
-    private final NamespaceQuotas quotas = new NamespaceQuotas(Map.of(ALPHA, TestSettings.DEFAULTS));
     private ServedNamespace alpha;
     private ClusterChecks checks;
 
     @BeforeEach
     void open() throws Exception {
         alpha = new ServedNamespace();
-        checks = new ClusterChecks(alpha.registry, quotas, alpha.splits, alpha.clock);
+        checks = new ClusterChecks(alpha.registry, alpha.splits);
     }
 
     @AfterEach
@@ -79,27 +70,6 @@ class ClusterChecksTest {
         assertThat(reply.getLeader().getNodeId()).isEqualTo(leader);
         assertThat(reply.getConflict().getClaimantId()).isEqualTo(claimant);
         assertThat(reply.getConflict().getLeaderId()).isEqualTo(claimant == 0 ? 0 : leader);
-    }
-
-    @Test
-    void b4_theNextEpochOpens_onceThePolicyIsReloadedAsWhenEmpty() {
-        Registrations.register(alpha.namespace(), 1, 1);
-        alpha.registerNode(
-                ServedNamespace.node(2),
-                RegisterNodeRequest.newBuilder()
-                        .setNodeId(2)
-                        .setIpAddress("10.0.0.2")
-                        .setPort(5000)
-                        .setIncarnation(2)
-                        .setJoining(true)
-                        .build());
-        alpha.applyVerdict(Kind.EXPIRE, 1);
-        runChecks();
-        assertThat(alpha.namespace().state().bootstrap().epoch()).isEqualTo(1);
-
-        quotas.replace(Map.of(ALPHA, TestSettings.DEFAULTS.with(Setting.BOOTSTRAP_POLICY, "when-empty")));
-        runChecks();
-        assertThat(alpha.namespace().state().bootstrap().epoch()).isEqualTo(2);
     }
 
     private void runChecks() {

@@ -47,7 +47,8 @@ class GetNodesTest {
                             Instant.EPOCH,
                             NodeRole.MEMBER,
                             BootstrapPolicy.ONCE,
-                            TestSettings.TIMING))
+                            TestSettings.TIMING,
+                            false))
                     .join();
         }
         alpha.applyVerdict(Kind.SUSPECT, 4);

@@ -79,7 +79,7 @@ final class ServedNamespace implements AutoCloseable {
                 new InMemoryStore(new SecureRandom()),
                 new DiscardingAuditSink(),
                 List.of(ALPHA),
-                List.of(leases, claims),
+                List.of(leases, splits, claims),
                 clock,
                 System::nanoTime);
         service = new RegistryService(

@@ -8,7 +8,6 @@ import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.LeaseVerdict;
 import io.rollcall.server.registry.Node;
-import io.rollcall.server.registry.OpenEpochIfEmpty;
 import io.rollcall.server.registry.RemoveNode;
 import io.rollcall.server.registry.ResetBootstrap;
 import io.rollcall.server.registry.simulation.SimulatedMember.Storage;
@@ -22,9 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Simulates nodes that form a cluster while processes crash, disks and messages are lost, leases expire, an operator
- * resets the namespace, and the registry is lost. {@link SafetyChecker} checks every step. After the faults have
- * stopped, all nodes must serve in one cluster.
+ * Simulates nodes that form a cluster while processes crash, disks and messages are lost, leases expire, the network
+ * splits, addresses are reused, an operator resets the namespace, and the registry is lost. {@link SafetyChecker}
+ * checks every step. After the faults have stopped, all nodes must serve in one cluster.
  *
  * <p>{@code -Drollcall.seeds} sets the number of runs, and {@code -Drollcall.seed} repeats one run.
  */
@@ -34,7 +33,7 @@ class BootstrapSimulationTest {
     private static final int MAX_STEPS_TO_FORM = 20_000;
 
     @ParameterizedTest
-    @CsvSource({"ONCE, true", "ONCE, false", "WHEN_EMPTY, false"})
+    @CsvSource({"ONCE, true", "ONCE, false", "WHEN_EMPTY, false", "WHEN_EMPTY, true"})
     void b1_b3_b4_b7_exactlyOneClusterForms_despiteFaults(BootstrapPolicy policy, boolean hasDisks) {
         Long seed = Long.getLong("rollcall.seed");
         long formed = (seed == null ? LongStream.range(0, SEEDS) : LongStream.of(seed))
@@ -48,20 +47,24 @@ class BootstrapSimulationTest {
     private static final class Run {
         private final long seed;
         private final boolean hasDisks;
+        private final boolean needsReset;
         private final Random random;
         private final SimulatedGateway gateway;
         private final SafetyChecker checker;
         private final List<SimulatedMember> members = new ArrayList<>();
+        private final List<SimulatedMember> stopped = new ArrayList<>();
 
         Run(long seed, BootstrapPolicy policy, boolean hasDisks) {
             this.seed = seed;
             this.hasDisks = hasDisks;
             this.random = new Random(new Random(seed).nextLong()); // Consecutive seeds start with similar numbers.
             this.gateway = new SimulatedGateway(policy, random);
-            this.checker = new SafetyChecker(gateway);
+            this.needsReset = policy == BootstrapPolicy.ONCE || hasDisks;
+            this.checker = new SafetyChecker(gateway, needsReset);
             for (int id = 0, nodes = 2 + random.nextInt(3); id < nodes; id++) {
                 boolean isEligible = id == 0 || random.nextInt(6) > 0;
-                members.add(new SimulatedMember(NodeId.of(id), isEligible, hasDisks, new Storage(), gateway, random));
+                members.add(new SimulatedMember(
+                        NodeId.of(id), isEligible, hasDisks, freePort(), new Storage(), gateway, random));
             }
         }
 
@@ -103,10 +106,9 @@ class BootstrapSimulationTest {
                     case 2, 3, 4 -> runApplication(member);
                     default -> gateway.deliver();
                 }
-                if (gateway.policy == BootstrapPolicy.WHEN_EMPTY && random.nextInt(10) == 0) {
-                    checker.check(before, false, members);
-                    before = gateway.state.bootstrap();
-                    gateway.commit(new OpenEpochIfEmpty(Instant.EPOCH));
+                if (random.nextInt(gateway.state.isClusterGone() ? 3 : 30) == 0) {
+                    member.session.hasWaited |= random.nextInt(3) == 0;
+                    member.requestEpoch(members, checker);
                 }
             }
             checker.check(before, checker.resets > resetsBefore, members);
@@ -125,25 +127,35 @@ class BootstrapSimulationTest {
         }
 
         private void injectFault(SimulatedMember member) {
-            int kind = random.nextInt(40);
+            int kind = random.nextInt(56);
             if (kind < 16) {
                 restart(member, kind < 2);
             } else if (kind < 31) {
                 expireIf(member, node -> true);
             } else if (kind < 33) {
+                member.session.isDismissed |= gateway.state.live(member.id).isPresent();
                 gateway.commit(new RemoveNode(member.id, 0, true, Instant.EPOCH));
             } else if (kind < 34) {
                 reset();
-            } else {
+            } else if (kind < 40) {
                 gateway.loseRegistry();
                 checker.onRegistryLost();
+            } else if (kind < 46) {
+                member.session.isCutOff = !member.session.isCutOff;
+                expireIf(member, node -> member.session.isCutOff);
+            } else if (kind < 52) {
+                member.session.isIsolated = !member.session.isIsolated;
+            } else {
+                gateway.state.node(member.id).ifPresent(node -> apply(node, LeaseVerdict.Kind.FORGET));
             }
         }
 
-        /** Expires the leases of dead processes. Under once, an operator resets a cluster that no node holds. */
+        /** Repairs the network, and expires dead processes. If needed, an operator resets a cluster that is lost. */
         private void repair(SimulatedMember member) {
+            member.session.isCutOff = false;
+            member.session.isIsolated = false;
             expireIf(member, node -> !node.session().incarnation().matches(member.session.incarnation));
-            if (gateway.policy == BootstrapPolicy.ONCE
+            if (needsReset
                     && gateway.state.bootstrap().confirmed()
                     && members.stream().noneMatch(each -> each.isEligible && holdsConfirmedCluster(each))) {
                 reset();
@@ -152,17 +164,43 @@ class BootstrapSimulationTest {
 
         private void restart(SimulatedMember member, boolean deletesData) {
             Storage storage = hasDisks && !deletesData ? member.storage : new Storage();
+            int port = random.nextBoolean() ? member.session.port : freePort();
+            stopped.add(member);
             members.set(
                     member.id.value(),
-                    new SimulatedMember(member.id, member.isEligible, hasDisks, storage, gateway, random));
+                    new SimulatedMember(member.id, member.isEligible, hasDisks, port, storage, gateway, random));
         }
 
         private void expireIf(SimulatedMember member, Predicate<Node> condition) {
-            gateway.state
-                    .live(member.id)
-                    .filter(condition)
-                    .ifPresent(node -> gateway.commit(new ApplyLeaseVerdicts(
-                            List.of(new LeaseVerdict(node.session(), LeaseVerdict.Kind.EXPIRE)), Instant.EPOCH)));
+            gateway.state.live(member.id).filter(condition).ifPresent(node -> {
+                if (gateway.processes.get(member.id) == member.session) {
+                    outlastPredecessors(member);
+                }
+                apply(node, LeaseVerdict.Kind.EXPIRE);
+            });
+        }
+
+        /** A process that expires has run for a node timeout, so other nodes that had its address are suspected. */
+        private void outlastPredecessors(SimulatedMember member) {
+            for (SimulatedMember earlier : stopped) {
+                if (earlier.session.port == member.session.port && !earlier.id.equals(member.id)) {
+                    earlier.session.isLongGone = true;
+                    gateway.state
+                            .live(earlier.id)
+                            .filter(node -> node.details().port() == member.session.port)
+                            .ifPresent(node -> apply(node, LeaseVerdict.Kind.SUSPECT));
+                }
+            }
+        }
+
+        private void apply(Node node, LeaseVerdict.Kind kind) {
+            gateway.commit(new ApplyLeaseVerdicts(List.of(new LeaseVerdict(node.session(), kind)), Instant.EPOCH));
+        }
+
+        /** There are few ports, so that nodes often take over each other's addresses. */
+        private int freePort() {
+            int port = 5000 + random.nextInt(6);
+            return members.stream().anyMatch(member -> member.session.port == port) ? freePort() : port;
         }
 
         private void reset() {

@@ -1,13 +1,13 @@
 package io.rollcall.server.registry.simulation;
 
 import io.rollcall.server.registry.Bootstrap;
-import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.simulation.SimulatedMember.Cluster;
 import io.rollcall.server.registry.simulation.SimulatedMember.Storage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +28,17 @@ final class SafetyChecker {
 
     int resets;
 
+    /** The sessions that the request of the current step could not have detected, which B4 does not cover. */
+    Set<Long> cutOffFromBoth = Set.of();
+
+    private final boolean needsReset;
     private final SimulatedGateway gateway;
     private final TreeMap<Long, Cluster> confirmed = new TreeMap<>();
     private final Map<Long, Cluster> served = new HashMap<>();
     private boolean awaitsAdoption;
 
-    SafetyChecker(SimulatedGateway gateway) {
+    SafetyChecker(SimulatedGateway gateway, boolean needsReset) {
+        this.needsReset = needsReset;
         this.gateway = gateway;
     }
 
@@ -58,10 +63,7 @@ final class SafetyChecker {
         // A lost registry cannot confirm that a bootstrap node whose acknowledgment was lost had created the cluster.
         boolean isUnverifiable = gateway.registryId > 0 && !storage.hasBeenReady;
         require(
-                resets > 0
-                        || gateway.policy == BootstrapPolicy.WHEN_EMPTY
-                        || isUnverifiable
-                        || !confirmed.containsValue(storage.cluster),
+                resets > 0 || !needsReset || isUnverifiable || !confirmed.containsValue(storage.cluster),
                 "B3: without a reset, no node has to give up a confirmed cluster");
     }
 
@@ -93,11 +95,17 @@ final class SafetyChecker {
                 require(
                         !(isReplaced && holdsLease && member.isEligible && storage.epoch == before.epoch()),
                         "B4: an epoch lasts while a serving member holds a lease");
+                boolean isDetectable =
+                        !member.session.isDismissed && !cutOffFromBoth.contains(member.session.listedIncarnation);
+                require(
+                        !(isReplaced && isDetectable && member.isEligible && storage.epoch == before.epoch()),
+                        "B4: an epoch lasts while a ready member is running and reachable from the requesting node");
             }
         }
+        cutOffFromBoth = Set.of();
         require(
-                gateway.policy == BootstrapPolicy.WHEN_EMPTY || served.size() <= 1 + resets,
-                "B4: under once, only a reset allows another cluster to serve");
+                !needsReset || served.size() <= 1 + resets,
+                "B4: under once or with disks, only a reset allows another cluster to serve");
     }
 
     private void require(boolean condition, String guarantee) {

@@ -2,13 +2,16 @@ package io.rollcall.server.registry.simulation;
 
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.error.RefusedException;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.Command;
 import io.rollcall.server.registry.Draft;
 import io.rollcall.server.registry.NamespaceState;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -19,6 +22,9 @@ final class SimulatedGateway {
     NamespaceState state = NamespaceState.empty(Instant.EPOCH);
     int registryId;
     boolean isReliable;
+
+    /** The process that registered last for each node. */
+    final Map<NodeId, SimulatedSession> processes = new HashMap<>();
 
     private final Random random;
     private final List<Runnable> messages = new ArrayList<>();
@@ -75,5 +81,6 @@ final class SimulatedGateway {
     void loseRegistry() {
         state = NamespaceState.empty(Instant.EPOCH);
         registryId++;
+        processes.values().forEach(process -> process.isDismissed = true);
     }
 }

@@ -1,14 +1,20 @@
 package io.rollcall.server.registry.simulation;
 
+import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.error.Refusal;
 import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.EpochWait;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.ReportReady;
+import io.rollcall.server.registry.RequestEpoch;
 import io.rollcall.server.registry.simulation.SimulatedSession.Registration;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,17 +47,24 @@ final class SimulatedMember {
     private final Random random;
     private List<NodeId> peers = List.of();
     private boolean isReporting;
+    private boolean isRequesting;
     private boolean isAcknowledged;
 
     SimulatedMember(
-            NodeId id, boolean isEligible, boolean hasDisk, Storage storage, SimulatedGateway gateway, Random random) {
+            NodeId id,
+            boolean isEligible,
+            boolean hasDisk,
+            int port,
+            Storage storage,
+            SimulatedGateway gateway,
+            Random random) {
         this.id = id;
         this.isEligible = isEligible;
         this.hasDisk = hasDisk;
         this.storage = storage;
         this.gateway = gateway;
         this.random = random;
-        this.session = new SimulatedSession(id, isEligible, gateway, random);
+        this.session = new SimulatedSession(id, isEligible, hasDisk, port, gateway, random);
         declareStoredEpoch();
     }
 
@@ -75,6 +88,49 @@ final class SimulatedMember {
             // The list may be stale, and the process at that address may by now be in another cluster.
             storage.cluster = all.get(peers.get(random.nextInt(peers.size())).value()).storage.cluster;
         }
+    }
+
+    /** Follows the rules of the Java client's {@code EpochRequester}. The watch may lag, so any time is possible. */
+    void requestEpoch(List<SimulatedMember> all, SafetyChecker checker) {
+        if (session.isRegistered && !session.isCutOff && isEligible && session.memberOfEpoch == 0 && !isRequesting) {
+            sendRequest(0, Set.of(), all, checker);
+        }
+    }
+
+    /** @param unreachable the incarnations of the processes that the network separated from this node at the probe */
+    private void sendRequest(long probeId, Set<Long> unreachable, List<SimulatedMember> all, SafetyChecker checker) {
+        isRequesting = true;
+        Duration connected = session.hasWaited ? TestSettings.TIMING.nodeTimeout() : Duration.ZERO;
+        RequestEpoch request =
+                new RequestEpoch(id, session.incarnation, connected, probeId, gateway.policy, Instant.EPOCH);
+        gateway.call(
+                () -> {
+                    // Members that can reach the gateway return within a node timeout, so only a node that has waited
+                    // for that long may take an unreachable member for one that is cut off from both.
+                    checker.cutOffFromBoth = connected.isZero() ? Set.of() : unreachable;
+                    return gateway.commit(request);
+                },
+                result -> {
+                    isRequesting = false;
+                    result.remaining()
+                            .filter(wait -> probeId == 0
+                                    && result.untilProbe().isZero()
+                                    && !wait.toProbe().isEmpty())
+                            .ifPresent(wait -> probe(wait, all, checker));
+                },
+                refusal -> isRequesting = false);
+    }
+
+    private void probe(EpochWait wait, List<SimulatedMember> all, SafetyChecker checker) {
+        Set<Long> unreachable = new HashSet<>();
+        for (SimulatedMember other : all) {
+            if (other != this && (session.isIsolated || other.session.isIsolated)) {
+                unreachable.add(other.session.listedIncarnation);
+            } else if (wait.toProbe().stream().anyMatch(member -> member.port() == other.session.port)) {
+                return;
+            }
+        }
+        sendRequest(wait.probeId(), unreachable, all, checker);
     }
 
     private void awaitStart() {
@@ -101,13 +157,13 @@ final class SimulatedMember {
     }
 
     private void reportReady(Cluster cluster, SafetyChecker checker) {
-        if (isReporting || session.latest == null) {
+        if (isReporting || session.isCutOff || session.latest == null) {
             return;
         }
         isReporting = true;
         boolean bootstrapped = storage.isBootstrap && !storage.hasBeenReady;
         ReportReady report =
-                new ReportReady(id, session.latest.incarnation(), storage.epoch, bootstrapped, Instant.EPOCH);
+                new ReportReady(id, session.latest.incarnation(), storage.epoch, bootstrapped, hasDisk, Instant.EPOCH);
         gateway.call(
                 () -> checker.onReadyAccepted(gateway.commit(report), cluster),
                 state -> {

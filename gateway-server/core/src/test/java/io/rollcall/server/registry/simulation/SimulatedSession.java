@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps one process registered, by the rules of the Java client's {@code SessionLoop}. */
 final class SimulatedSession {
-    private static final NodeDetails DETAILS = new NodeDetails("10.0.0.1", 5000, List.of(), Map.of());
 
     record Registration(long incarnation, long epoch, boolean isBootstrap, int registryId, long revision) {}
 
@@ -29,27 +28,50 @@ final class SimulatedSession {
     boolean isRegistered;
     boolean isEvicted;
     boolean hasEpochEnded;
+    final int port;
+
+    /** Whether the process cannot reach the gateway. */
+    boolean isCutOff;
+
+    /** Whether the process cannot reach the other nodes. */
+    boolean isIsolated;
+
+    /** Whether the process stopped more than a node timeout ago, so that none of its requests is still in transit. */
+    boolean isLongGone;
+
+    /** Whether the session has been connected for a whole node timeout. */
+    boolean hasWaited;
+
+    /** Whether the latest session was removed, replaced or lost with the registry, which B4 does not cover. */
+    boolean isDismissed;
+
+    /** The incarnation that the gateway accepted last. */
+    long listedIncarnation;
 
     @Nullable
     Registration latest;
 
     private final NodeId id;
     private final boolean isEligible;
+    private final boolean hasDisk;
     private final SimulatedGateway gateway;
     private final Random random;
     private boolean isCalling;
     private boolean isInDoubt;
 
-    SimulatedSession(NodeId id, boolean isEligible, SimulatedGateway gateway, Random random) {
+    SimulatedSession(
+            NodeId id, boolean isEligible, boolean hasDisk, int port, SimulatedGateway gateway, Random random) {
         this.id = id;
         this.isEligible = isEligible;
+        this.hasDisk = hasDisk;
+        this.port = port;
         this.gateway = gateway;
         this.random = random;
         this.incarnation = random.nextLong();
     }
 
     void step() {
-        if (isCalling || isEvicted || hasEpochEnded) {
+        if (isCalling || isCutOff || isEvicted || hasEpochEnded) {
             return;
         }
         isCalling = true;
@@ -60,17 +82,27 @@ final class SimulatedSession {
         }
         RegisterNode request = new RegisterNode(
                 id,
-                DETAILS,
+                new NodeDetails("10.0.0.1", port, List.of(), Map.of()),
                 session,
                 memberOfEpoch,
                 Registrations.UNBOUNDED,
                 Instant.EPOCH,
                 NodeRole.of(isJoining, isEligible),
                 gateway.policy,
-                TestSettings.TIMING);
+                TestSettings.TIMING,
+                hasDisk);
         gateway.call(
                 () -> {
+                    if (isLongGone) {
+                        throw Refusal.NOT_READY.because("the request was lost");
+                    }
                     RegisterNode.Registration reply = gateway.commit(request);
+                    SimulatedSession previous = gateway.processes.put(id, this);
+                    if (previous != null && previous != this) {
+                        previous.isDismissed = true;
+                    }
+                    isDismissed = false;
+                    listedIncarnation = session;
                     return new Registration(
                             session,
                             reply.node().epoch(),
@@ -82,6 +114,7 @@ final class SimulatedSession {
                     isCalling = false;
                     isRegistered = true;
                     latest = registration;
+                    hasWaited = false;
                 },
                 this::onFailure);
     }

@@ -84,7 +84,7 @@ class StoredFormatTest {
                 Row.NAMESPACE,
                 new NamespaceBody(9, 3, 1, new Bootstrap(2, SESSION, true), LEADER, 2),
                 "{\"revision\":9,\"nodes\":3,\"ended\":1,\"bootstrap\":{\"epoch\":2,\"bootstrapNode\":" + SESSION_TEXT
-                        + ",\"confirmed\":true},\"leader\":" + LEADER_TEXT + ",\"branches\":2}");
+                        + ",\"confirmed\":true,\"hasDisks\":false},\"leader\":" + LEADER_TEXT + ",\"branches\":2}");
     }
 
     @Test
@@ -92,7 +92,7 @@ class StoredFormatTest {
         assertRoundTrip(
                 Row.NAMESPACE,
                 new NamespaceBody(0, 0, 0, new Bootstrap(1, null, false), LeaderRegister.empty(AT), 0),
-                "{\"revision\":0,\"nodes\":0,\"ended\":0,\"bootstrap\":{\"epoch\":1,\"confirmed\":false},"
+                "{\"revision\":0,\"nodes\":0,\"ended\":0,\"bootstrap\":{\"epoch\":1,\"confirmed\":false,\"hasDisks\":false},"
                         + "\"leader\":{\"term\":0,\"since\":\"2026-11-01T12:00:00.000000001Z\"},\"branches\":0}");
     }
 
@@ -119,7 +119,7 @@ class StoredFormatTest {
         assertEntryRoundTrip(new Change.LeaderChanged(9, LEADER), "{\"epoch\":2,\"leader\":" + LEADER_TEXT + "}");
         assertEntryRoundTrip(
                 new Change.BootstrapChanged(9, new Bootstrap(2, null, false)),
-                "{\"epoch\":2,\"bootstrap\":{\"epoch\":2,\"confirmed\":false}}");
+                "{\"epoch\":2,\"bootstrap\":{\"epoch\":2,\"confirmed\":false,\"hasDisks\":false}}");
     }
 
     @Test

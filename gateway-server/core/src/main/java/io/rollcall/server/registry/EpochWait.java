@@ -1,0 +1,115 @@
+package io.rollcall.server.registry;
+
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What prevents a joining node from starting the next epoch (B3, B4).
+ *
+ * @param waitingFor completes the sentence "The node is waiting for"
+ * @param leaseHolder the node whose lease must end first, or null unless the kind is {@code LEASE}
+ * @param toProbe the members to probe, ordered by node id. Empty unless the kind is {@code PROBE}
+ */
+public record EpochWait(
+        Kind kind, String waitingFor, @Nullable Node leaseHolder, List<ExpiredMember> toProbe) {
+
+    /** Bounds the size of a response and the duration of a probe. */
+    static final int MAX_PROBED = 1_024;
+
+    public enum Kind {
+        /** The bootstrap node or a member holds a lease. */
+        LEASE,
+        /** The waiting node must stay connected for a node timeout, and then find no expired member running. */
+        PROBE,
+        /** No request can end the epoch. */
+        RESET
+    }
+
+    /** Returns the wait, or empty if the epoch may end immediately. Scans the namespace's nodes. */
+    public static Optional<EpochWait> in(NamespaceState state, BootstrapPolicy policy) {
+        Bootstrap bootstrap = state.bootstrap();
+        if (!bootstrap.confirmed()) {
+            return state.joiningBootstrapNode()
+                    .map(node -> forLease(node, " to bootstrap the cluster"))
+                    .or(() -> Optional.of(forReset("a node to bootstrap the cluster")));
+        }
+        Optional<Node> member = state.liveNodes()
+                .filter(node -> node.role() == NodeRole.MEMBER && node.epoch() == bootstrap.epoch())
+                .max(Comparator.comparing(Node::revision)); // The last one to be suspected usually expires last.
+        if (policy == BootstrapPolicy.ONCE || bootstrap.hasDisks()) {
+            String example = member.map(Node::session)
+                    .or(() -> expiredMembers(state).stream().findFirst().map(ExpiredMember::session))
+                    .map(session -> ", such as node " + session.node())
+                    .orElse("");
+            return Optional.of(forReset("a ready member of epoch " + bootstrap.epoch() + example
+                    + ", with no time limit because "
+                    + (bootstrap.hasDisks()
+                            ? "the members have disks"
+                            : "the bootstrap policy is once, not when-empty")));
+        }
+        return member.map(node -> forLease(node, " to become ready or lose its lease"))
+                .or(() -> forExpired(state));
+    }
+
+    private static Optional<EpochWait> forExpired(NamespaceState state) {
+        List<ExpiredMember> expired = expiredMembers(state);
+        // A registry that has adopted the cluster does not know the members that have not returned yet (B7).
+        if (expired.isEmpty() && state.bootstrap().bootstrapNode() != null) {
+            return Optional.empty();
+        }
+        // A suspected node may have stopped before the member began to use the address.
+        Set<String> takenOver = state.liveNodes()
+                .filter(node -> node.role().isJoining() && node.status() == NodeStatus.ACTIVE)
+                .map(node -> node.details().probeAddress())
+                .collect(Collectors.toSet());
+        List<ExpiredMember> toProbe = expired.stream()
+                .filter(member -> !takenOver.contains(member.address()))
+                .toList();
+        if (toProbe.size() > MAX_PROBED) {
+            return Optional.of(forReset("one of " + toProbe.size() + " expired members, which are too many to probe"));
+        }
+        String member = toProbe.isEmpty()
+                ? "a member"
+                : "node " + toProbe.get(0).session().node();
+        return Optional.of(new EpochWait(Kind.PROBE, member + " to reconnect to the gateway", null, toProbe));
+    }
+
+    private static List<ExpiredMember> expiredMembers(NamespaceState state) {
+        return state.endedSessions().byNode().keySet().stream()
+                .flatMap(id -> ExpiredMember.find(state, id).stream())
+                .sorted(Comparator.comparingInt(
+                        member -> member.session().node().value()))
+                .toList();
+    }
+
+    private static EpochWait forLease(Node node, String event) {
+        return new EpochWait(Kind.LEASE, "node " + node.id() + event, node, List.of());
+    }
+
+    private static EpochWait forReset(String waitingFor) {
+        return new EpochWait(Kind.RESET, waitingFor, null, List.of());
+    }
+
+    /** Returns how an operator can end the wait. */
+    public String remedy() {
+        return leaseHolder == null
+                ? "if the cluster is gone, run 'rollcall reset-bootstrap --force --reason TEXT'"
+                : "if that node is gone, run 'rollcall remove " + leaseHolder.id() + "'";
+    }
+
+    /** Identifies the sessions to probe. A member that returns and expires again has another session. */
+    public long probeId() {
+        Hasher hasher = Hashing.sha256().newHasher();
+        for (ExpiredMember member : toProbe) {
+            hasher.putInt(member.session().node().value())
+                    .putLong(member.session().incarnation().number());
+        }
+        return hasher.hash().asLong();
+    }
+}
