@@ -3,17 +3,21 @@ package io.rollcall.client;
 import static io.rollcall.client.Eventually.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.grpc.Status;
 import io.rollcall.client.testing.FakeGateway;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -265,6 +269,28 @@ class ClusterMemberTest {
 
         until(() -> second.hasEnded(join));
         assertThat(second.awaitStart(TIMEOUT)).isEqualTo(bootstrap(2));
+    }
+
+    @Test
+    void b4_whenEmpty_aWaitingNodeBootstrapsOnlyOnceAnExpiredMemberRefusesConnections() throws Exception {
+        gateway.bootstrapWhenEmpty();
+        ClusterMember waiting;
+        try (ServerSocket running = new ServerSocket(0, 1_000, InetAddress.getByName("127.0.0.1"))) {
+            // The scheduler never runs, so this member does not return after its expiry.
+            client(1)
+                    .newLoop(
+                            NodeDescription.of("127.0.0.1", running.getLocalPort()),
+                            listener,
+                            new ManualScheduler(),
+                            new Random(1))
+                    .join(TIMEOUT);
+            gateway.expire(1);
+            gateway.heartbeatInterval(FAST);
+            waiting = inMemory(2);
+            until(() -> String.valueOf(catchThrowable(() -> waiting.awaitStart(Duration.ZERO)))
+                    .contains("127.0.0.1 accepts connections"));
+        }
+        assertThat(waiting.awaitStart(TIMEOUT)).isEqualTo(bootstrap(2));
     }
 
     @Test

@@ -546,6 +546,29 @@ class NodeSessionTest {
     }
 
     @Test
+    void b4_theConnectedTime_startsAgainAfterAnOutage_andWithANewSession() {
+        SessionLoop loop = client.newLoop(NODE, listener, scheduler, new Random(1));
+        loop.startJoining(() -> {});
+        for (int step = 0; step < 4; step++) {
+            scheduler.runNext();
+        }
+        assertThat(loop.connectedFor()).isGreaterThan(INTERVAL);
+
+        gateway.fail();
+        scheduler.runNext();
+        assertThat(loop.connectedFor()).isZero();
+        gateway.recover();
+        scheduler.runNext();
+        assertThat(loop.connectedFor()).isZero();
+        scheduler.runNext();
+        assertThat(loop.connectedFor()).isPositive();
+
+        gateway.expire(7);
+        scheduler.runNext();
+        assertThat(loop.connectedFor()).isZero();
+    }
+
+    @Test
     void b3_aReadyReportOfThePreviousSession_doesNotMakeTheNodeAMember() {
         SessionLoop loop = client.newLoop(NODE, listener, scheduler, new Random(1));
         loop.startJoining(() -> {});

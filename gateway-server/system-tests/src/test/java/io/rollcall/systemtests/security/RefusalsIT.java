@@ -27,6 +27,7 @@ import io.rollcall.v1.HeartbeatResponse;
 import io.rollcall.v1.RegisterNodeRequest;
 import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.v1.ReportReadyRequest;
+import io.rollcall.v1.RequestEpochRequest;
 import io.rollcall.v1.ResetBootstrapRequest;
 import io.rollcall.v1.UpdateLeaderRequest;
 import java.time.Instant;
@@ -142,6 +143,8 @@ class RefusalsIT {
                     stub.removeNode(RemoveNodeRequest.newBuilder().setNodeId(2).build()));
             assertDenied(() -> stub.reportReady(
                     ReportReadyRequest.newBuilder().setNodeId(2).setEpoch(1).build()));
+            assertDenied(() -> stub.requestEpoch(
+                    RequestEpochRequest.newBuilder().setNodeId(2).build()));
         }
     }
 

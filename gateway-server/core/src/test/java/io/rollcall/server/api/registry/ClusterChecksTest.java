@@ -2,7 +2,9 @@ package io.rollcall.server.api.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rollcall.server.registry.Ownership;
 import io.rollcall.server.registry.Registrations;
+import io.rollcall.server.registry.SplitDetector;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetLeaderResponse;
 import io.rollcall.v1.UpdateLeaderRequest;
@@ -10,6 +12,7 @@ import io.rollcall.v1.UpdateLeaderResponse;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -70,6 +73,18 @@ class ClusterChecksTest {
         assertThat(reply.getLeader().getNodeId()).isEqualTo(leader);
         assertThat(reply.getConflict().getClaimantId()).isEqualTo(claimant);
         assertThat(reply.getConflict().getLeaderId()).isEqualTo(claimant == 0 ? 0 : leader);
+    }
+
+    @Test
+    void l5_aNewOwner_clearsAStoredConflictThatNobodyRepeats() {
+        l5_onlyNodesThatKeepReportingThemselves_areInConflict("1 2 1 2", 1, 2);
+        SplitDetector restarted = new SplitDetector(alpha.ticker);
+        restarted.promoted(alpha.namespace().name(), alpha.namespace().state(), Ownership.PERMANENT);
+        checks = new ClusterChecks(alpha.registry, restarted);
+
+        runChecks();
+
+        assertThat(alpha.namespace().state().leader().conflict()).isNull();
     }
 
     private void runChecks() {

@@ -130,6 +130,7 @@ class BootstrapSimulationTest {
             int kind = random.nextInt(56);
             if (kind < 16) {
                 restart(member, kind < 2);
+                members.get(member.id.value()).session.isCutOff = random.nextInt(4) == 0;
             } else if (kind < 31) {
                 expireIf(member, node -> true);
             } else if (kind < 33) {
@@ -199,7 +200,7 @@ class BootstrapSimulationTest {
 
         /** There are few ports, so that nodes often take over each other's addresses. */
         private int freePort() {
-            int port = 5000 + random.nextInt(6);
+            int port = 5000 + random.nextInt(members.size() + 1);
             return members.stream().anyMatch(member -> member.session.port == port) ? freePort() : port;
         }
 

@@ -68,7 +68,7 @@ class BackupArchiveTest {
         assertThat(read(zip(manifest, registry))).isEqualTo(State.of(SampleData.NEW));
         assertThatThrownBy(() -> read(zip("{\"format\":6,\"other\":1}", registry)))
                 .hasMessageContaining("written by a newer version");
-        assertThatThrownBy(() -> read(zip(manifest.replace(":4,", ":3,"), registry)))
+        assertThatThrownBy(() -> read(zip(manifest.replace(":5,", ":4,"), registry)))
                 .hasMessageContaining("written by an unreleased build");
         assertThatThrownBy(() -> BackupArchive.read(registry)).hasMessageContainingAll("SQLite database", "unreleased");
         assertThatThrownBy(() -> read(zip("{\"format\":5}", registry))).hasMessageContaining("is incomplete");
