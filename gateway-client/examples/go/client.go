@@ -148,12 +148,13 @@ func (path tokenFile) GetRequestMetadata(context.Context, ...string) (map[string
 
 func (tokenFile) RequireTransportSecurity() bool { return true }
 
-// StayRegistered keeps the node registered until ctx is canceled, and then deregisters the node. It returns REPLACED if
-// another process registers as this node, and REMOVED if an operator removes the node. It calls onRegistered after each
-// registration; the callback should bootstrap the cluster if IsBootstrap is true, and otherwise join the listed nodes.
-// If the epoch has changed since the previous call, the callback must first leave the old cluster.
-func (c *Client) StayRegistered(ctx context.Context, node *pb.RegisterNodeRequest,
-	onRegistered func(*pb.RegisterNodeResponse)) (pb.SessionEnd, error) {
+// Starter must create the cluster if isBootstrap is true, and otherwise join the members, within the node timeout. If
+// it is called again, it must first leave the previous cluster.
+type Starter func(isBootstrap bool, members []*pb.NodeInfo)
+
+// Join creates or joins the cluster, and deregisters the node when ctx is canceled. It returns REPLACED if another
+// process registers as this node, and REMOVED if an operator removes the node.
+func (c *Client) Join(ctx context.Context, node *pb.RegisterNodeRequest, start Starter) (pb.SessionEnd, error) {
 	node.NodeId = c.NodeID
 	// The response to the node's latest registration, or nil if the node does not belong to a cluster yet.
 	var membership *pb.RegisterNodeResponse
@@ -161,11 +162,8 @@ func (c *Client) StayRegistered(ctx context.Context, node *pb.RegisterNodeReques
 		// The incarnation is a random session ID. Retries of the registration below must send the same value.
 		node.Incarnation = incarnation()
 		node.MemberOfEpoch = membership.GetEpoch()
-		var session *pb.RegisterNodeResponse
-		err := c.retry(ctx, func(ctx context.Context, gateway pb.GatewayServiceClient, trailer grpc.CallOption) (err error) {
-			session, err = gateway.RegisterNode(ctx, node, trailer)
-			return err
-		})
+		node.Joining = membership == nil
+		session, err := c.register(ctx, node, start)
 		var ended pb.SessionEnd
 		if status.Code(err) == codes.FailedPrecondition {
 			// Either the epoch of this node's cluster has ended, or an earlier attempt to register succeeded but its
@@ -178,12 +176,7 @@ func (c *Client) StayRegistered(ctx context.Context, node *pb.RegisterNodeReques
 			} else if isReset(membership, reply) {
 				ended, err = pb.SessionEnd_RESET, nil
 			} // Any other refusal, such as EPOCH_UNKNOWN, needs an operator.
-		} else if err == nil && isReset(membership, session) {
-			// This node's cluster has been reset. A node that sends MemberOfEpoch never becomes the bootstrap node,
-			// so register again without that field to become eligible to bootstrap the new cluster.
-			ended = pb.SessionEnd_RESET
 		} else if err == nil {
-			onRegistered(session)
 			// Remember this response, so that later registrations send its epoch as MemberOfEpoch. MemberOfEpoch tells
 			// the gateway that this node already belongs to a cluster and must not be chosen to bootstrap another.
 			membership = session
@@ -200,6 +193,43 @@ func (c *Client) StayRegistered(ctx context.Context, node *pb.RegisterNodeReques
 			membership = nil
 		}
 	}
+}
+
+// register registers the node. A joining node then waits for the grant or a ready member, starts, and reports ready.
+func (c *Client) register(ctx context.Context, node *pb.RegisterNodeRequest,
+	start Starter) (session *pb.RegisterNodeResponse, err error) {
+	for {
+		// Repeating the registration renews the lease, and can obtain the grant if the bootstrap node has failed.
+		err = c.retry(ctx, func(ctx context.Context, gateway pb.GatewayServiceClient, trailer grpc.CallOption) (err error) {
+			session, err = gateway.RegisterNode(ctx, node, trailer)
+			return err
+		})
+		if err != nil || !node.Joining {
+			return session, err
+		}
+		var members []*pb.NodeInfo
+		for _, other := range session.Nodes {
+			if other.Status == "active" && other.Epoch == session.Epoch && !other.Joining && !other.LeaderIneligible {
+				members = append(members, other)
+			}
+		}
+		if session.IsBootstrap || len(members) > 0 {
+			start(session.IsBootstrap, members)
+			return session, c.reportReady(ctx, session, node.Incarnation)
+		}
+		if err := sleep(ctx, time.Duration(session.HeartbeatIntervalMs)*time.Millisecond); err != nil {
+			return nil, err
+		}
+	}
+}
+
+func (c *Client) reportReady(ctx context.Context, session *pb.RegisterNodeResponse, incarnation uint64) error {
+	report := &pb.ReportReadyRequest{
+		NodeId: c.NodeID, Incarnation: incarnation, Epoch: session.Epoch, Bootstrapped: session.IsBootstrap}
+	return c.retry(ctx, func(ctx context.Context, gateway pb.GatewayServiceClient, trailer grpc.CallOption) error {
+		_, err := gateway.ReportReady(ctx, report, trailer)
+		return err
+	})
 }
 
 // epochReply is any gateway response that carries the current epoch and the registry ID.

@@ -51,11 +51,11 @@ func main() {
 	}()
 
 	node := &pb.RegisterNodeRequest{IpAddress: host, Port: int32(portNumber), Capabilities: []string{"raft"}}
-	ended, err := client.StayRegistered(ctx, node, func(session *pb.RegisterNodeResponse) {
-		if session.IsBootstrap {
+	ended, err := client.Join(ctx, node, func(isBootstrap bool, members []*pb.NodeInfo) {
+		if isBootstrap {
 			fmt.Printf("node %d bootstraps the cluster\n", client.NodeID)
 		} else {
-			fmt.Printf("node %d joins %d other nodes\n", client.NodeID, len(session.Nodes))
+			fmt.Printf("node %d joins %d other nodes\n", client.NodeID, len(members))
 		}
 	})
 	if err == nil {

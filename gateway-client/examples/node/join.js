@@ -15,9 +15,9 @@ for (const name of ['SIGINT', 'SIGTERM']) {
   process.once(name, () => stop.abort());
 }
 
-function onRegistered(session) {
-  const others = session.nodes.map((node) => node.nodeId);
-  console.log(`node ${client.nodeId} ${session.isBootstrap ? 'bootstraps the cluster' : `joins ${others}`}`);
+function onStart(start) {
+  const others = start.nodes.map((node) => node.nodeId);
+  console.log(`node ${client.nodeId} ${start.isBootstrap ? 'bootstraps the cluster' : `joins ${others}`}`);
 }
 
 async function follow() {
@@ -27,7 +27,7 @@ async function follow() {
 }
 
 const description = {ipAddress, port: Number(port), capabilities: ['raft']};
-const membership = client.stayRegistered(description, onRegistered, stop.signal);
+const membership = client.join(description, onStart, stop.signal);
 const results = await Promise.allSettled([membership, follow()].map((task) => task.finally(() => stop.abort())));
 client.close();
 for (const {value, reason} of results) {

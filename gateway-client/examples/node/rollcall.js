@@ -89,35 +89,27 @@ export class GatewayClient {
   }
 
   /**
-   * Keeps the node registered until `signal` aborts, and then deregisters the node. Returns REPLACED if another process
+   * Creates or joins the cluster, and deregisters the node when `signal` aborts. Returns REPLACED if another process
    * registers as this node, and REMOVED if an operator removes the node.
    *
    * @param node the node's ipAddress, port, capabilities and metadata
-   * @param onRegistered called after each registration. The callback should bootstrap the cluster if isBootstrap is
-   *     true, and otherwise join the listed nodes. If the epoch has changed, it must first leave the old cluster.
+   * @param onStart must create the cluster if isBootstrap is true, and otherwise join the listed nodes, within the node
+   *     timeout. If it is called again, it must first leave the previous cluster.
    */
-  async stayRegistered(node, onRegistered, signal) {
+  async join(node, onStart, signal) {
     const {nodeId} = this;
     // The response to the node's latest registration. Epoch 0 means that the node does not belong to a cluster yet.
     let member = {epoch: '0'};
     for (;;) {
       // The incarnation is a random session ID. Retries of the registration below must send the same value.
       const incarnation = String(randomBytes(8).readBigUInt64LE() || 1n);
-      const request = {...node, nodeId, incarnation, memberOfEpoch: member.epoch};
+      const request = {...node, nodeId, incarnation, memberOfEpoch: member.epoch, joining: member.epoch === '0'};
       let ended;
       try {
-        const session = await this.call('registerNode', request, signal);
-        if (isReset(member, session)) {
-          // This node's cluster has been reset. A node that sends a nonzero memberOfEpoch is never chosen as the
-          // bootstrap node, so register again with 0 to become eligible to bootstrap the new cluster.
-          ended = 'RESET';
-        } else {
-          await onRegistered(session);
-          // Remember this response, so that later registrations send its epoch as memberOfEpoch. memberOfEpoch tells
-          // the gateway that this node already belongs to a cluster and must not be chosen to bootstrap another.
-          member = session;
-          ended = await this.#heartbeats(session, incarnation, signal);
-        }
+        // Later registrations send this response's epoch as memberOfEpoch, which declares that the node already
+        // belongs to a cluster and must not be chosen to bootstrap another.
+        member = await this.#register(request, onStart, signal);
+        ended = await this.#heartbeats(member, incarnation, signal);
       } catch (error) {
         if (error.code !== FAILED_PRECONDITION) {
           await this.#leave(incarnation);
@@ -140,6 +132,27 @@ export class GatewayClient {
       if (ended === 'RESET') {
         member = {epoch: '0'};
       }
+    }
+  }
+
+  /** Registers the node. A joining node then waits for the grant or a ready member, starts, and reports ready. */
+  async #register(request, onStart, signal) {
+    for (;;) {
+      // Repeating the registration renews the lease, and can obtain the grant if the bootstrap node has failed.
+      const session = await this.call('registerNode', request, signal);
+      if (!request.joining) {
+        return session;
+      }
+      const {nodeId, epoch, isBootstrap} = session;
+      const nodes = session.nodes.filter(
+          (node) => node.status === 'active' && node.epoch === epoch && !node.joining && !node.leaderIneligible);
+      if (isBootstrap || nodes.length > 0) {
+        await onStart({isBootstrap, nodes});
+        const report = {nodeId, incarnation: request.incarnation, epoch, bootstrapped: isBootstrap};
+        await this.call('reportReady', report, signal);
+        return session;
+      }
+      await sleep(Number(session.heartbeatIntervalMs), undefined, {signal});
     }
   }
 

@@ -58,12 +58,12 @@ class AsyncioTest(GatewayCase):
     @on_event_loop
     async def test_session_keeps_its_heartbeats_while_the_event_loop_is_blocked(self):
         async with self.async_client(1) as client, client.watch() as watch:
-            waiting = await suspended(watch.wait_for(lambda view: view.term == 4))
+            waiting = await suspended(watch.wait_for(lambda view: 1 in view.nodes and view.nodes[1].metadata))
             async with await client.register("10.0.0.1", 5000, ["raft"]) as session:
                 await session.update(metadata={"round": "1"})
-                self.assertTrue((await session.report_leader(1, term=4)).accepted)
-                self.assertEqual({"round": "1"}, (await waiting).leader.metadata)
-                self.assertEqual((1, 4), ((await client.leader()).leader.id, (await client.stats()).term))
+                self.assertEqual({"round": "1"}, (await waiting).nodes[1].metadata)
+                self.assertIsNone((await client.leader()).leader)
+                self.assertFalse((await client.stats()).bootstrap_initiated)
                 session._session.heartbeat_interval = 0.02
                 await_heartbeats(session._session, 2)
             self.assertEqual([], await client.nodes())
@@ -77,7 +77,7 @@ class AsyncioTest(GatewayCase):
             self.assertEqual("snapshot", (await watch.__anext__()).kind)
             pending = await suspended(watch.__anext__())
             # The change arrives while the event loop is blocked, so the task is canceled after its wakeup.
-            self.client(2, self.shared().target).register("10.0.0.2", 5000, leader_eligible=False)
+            self.client(2, self.shared().target).register("10.0.0.2", 5000)
             watch._watch.wait_for(lambda view: view.nodes, TIMEOUT)
             await self.assert_canceled(pending)
             self.assertEqual(set(), watch._watch._wakeups._callbacks)
@@ -103,6 +103,19 @@ class AsyncioTest(GatewayCase):
             self.assertEqual((False, [1]), (start.is_restart, [node.id for node in start.members]))
             await second.report_ready(start)
             self.assertTrue(file.has_been_ready())
+
+    @on_event_loop
+    async def test_b3_canceled_start_closes_the_member_and_a_started_member_ends_with_its_epoch(self):
+        async with self.async_client(1) as one, self.async_client(2) as two:
+            first = one.join("10.0.0.1", 5000)
+            async with first.start() as start:
+                self.assertTrue(start.is_bootstrap)
+                second = two.join("10.0.0.2", 5000)
+                await self.assert_canceled(await suspended(second.start().__aenter__()))
+                self.assertIs(rollcall.SessionState.CLOSED, second.state)
+            end = await suspended(first.wait_for_end())
+            self.operator(self.shared()).reset_bootstrap("test", force=True)
+            self.assertIs(rollcall.SessionState.EPOCH_ENDED, await end)
 
     @on_event_loop
     async def test_canceled_registration_removes_the_node_despite_a_second_cancellation(self):

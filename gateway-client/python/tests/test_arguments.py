@@ -65,7 +65,7 @@ class ArgumentTest(unittest.TestCase):
         ):
             gateway.lease = 36_000
             address = {"host": "10.0.0.1", "port": 5000}
-            session, member, watch = client.register(**address), client.join(**address), client.watch()
+            session, member, watch = client._register_eligible(**address), client.join(**address), client.watch()
             eventually(
                 lambda: watch.view and member.view and member._loop.latest, "the member and the watch have started"
             )
@@ -85,7 +85,7 @@ class ArgumentTest(unittest.TestCase):
                     ("metadata", {"path": "\udcff"}, ValueError),
                     *(("listener", value, TypeError) for value in (SessionListener, print, AsyncListener())),
                 )
-            self.assert_refused(client.register, address, *timeouts, ("member_of_epoch", -1, ValueError))
+            self.assert_refused(client.register, address, *timeouts)
             self.assert_refused(client.remove, {}, ("node_id", "1", TypeError), ("node_id", 2**31, ValueError))
             self.assert_refused(
                 client.reset_bootstrap,

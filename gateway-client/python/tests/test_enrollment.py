@@ -83,7 +83,7 @@ class EnrollmentTest(GatewayCase):
         relay, listener, changes = self.relay(self.gateway), RecordingListener(), queue.SimpleQueue()
         with mock.patch("rollcall._renewal._POLL_INTERVAL", 0.02), mock.patch("rollcall._watch._log") as watch_log:
             node, observer = (self.client_of(directory, relay.target) for directory in directories)
-            session = node.register("10.0.0.1", 5000, listener=listener)
+            session = node._register_eligible("10.0.0.1", 5000, listener=listener)
             session.heartbeat_interval = 0.05
             watch = observer.watch()
             watcher = threading.Thread(target=lambda: [changes.put(change) for change in watch])

@@ -120,6 +120,22 @@ class MemberTest(GatewayCase):
             self.addCleanup(cleanup)
         return process
 
+    def test_b8_registered_nodes_leave_the_bootstrap_to_the_first_node_that_joins(self):
+        for node_id in (1, 2):
+            self.client(node_id, self.gateway.target).register("10.0.0.1", 5000).update(metadata={"zone": "a"})
+        self.assertFalse(self.operator(self.gateway).stats().bootstrap_initiated)
+        with self.join(3).start() as start:
+            self.assertEqual((1, True), (start.epoch, start.is_bootstrap))
+
+    def test_b3_b4_a_failed_start_releases_the_grant_and_a_successful_one_confirms_it(self):
+        first = self.join(1)
+        with self.assertRaisesRegex(OSError, "port in use"), first.start():
+            raise OSError("port in use")
+        self.assertIs(SessionState.CLOSED, first.state)
+        with self.join(2) as second, second.start() as start:
+            self.assertEqual((2, True), (start.epoch, start.is_bootstrap))
+        self.assert_waits_for(self.join(3), "a ready member")
+
     def test_metadata_update_keeps_the_member_ready_and_is_transient_before_the_registration(self):
         relay = self.relay(self.gateway)
         relay.cut()
@@ -135,7 +151,7 @@ class MemberTest(GatewayCase):
         self.assertEqual([({"round": "7"}, False)], [(node.metadata, node.joining) for node in nodes])
 
     def test_b3_b8_nodes_join_only_through_ready_leader_eligible_members(self):
-        service = self.client(0, self.gateway.target).register("10.0.0.0", 80, leader_eligible=False)
+        service = self.client(0, self.gateway.target).register("10.0.0.0", 80)
         service.update(metadata={"path": "/"})
         first = self.join(1)
         start = first.wait_for_start()
@@ -331,7 +347,7 @@ class MemberTest(GatewayCase):
 
     def test_l1_report_is_repeated_after_an_operator_has_cleared_the_leader(self):
         member = self.ready(1)
-        other = self.client(2, self.gateway.target).register("10.0.0.2", 5000)
+        other = self.client(2, self.gateway.target)._register_eligible("10.0.0.2", 5000)
         member.report_leader(1, term=3)
         eventually(lambda: member._reports._settled_in, "the report is accepted")
         for term in (3, 4):  # The report of term 4 is refused at first.

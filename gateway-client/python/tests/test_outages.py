@@ -51,9 +51,9 @@ class OutageTest(GatewayCase):
     def test_member_registers_again_without_bootstrapping_after_the_store_is_lost(self):
         gateway = self.shared()
         relay = self.relay(self.shared(SHORT_LEASES))
-        session = self.register(relay.target)
-        self.assertTrue(session.is_bootstrap)
-        session.mark_joined()
+        session = self.client(1, relay.target)._register_eligible("10.0.0.1", 5000, listener=self.listener)
+        self.assertTrue(session.registration.is_bootstrap)
+        session.report_leader(1, term=1)
         registry = session.registration.revision.registry_id
         relay.cut()
         eventually(lambda: session.disconnected_since, "the outage is noticed", SOON)
@@ -62,7 +62,7 @@ class OutageTest(GatewayCase):
         eventually(lambda: self.listener.events.count("registered") > registrations, "a new registration", SOON)
         self.assert_recovers(session, gateway)
         self.assertNotEqual(registry, session.registration.revision.registry_id)
-        self.assertFalse(session.is_bootstrap, "a member must not bootstrap a second cluster")
+        self.assertFalse(session.registration.is_bootstrap, "a member must not bootstrap a second cluster")
         self.assertEqual(registrations + 1, self.listener.events.count("registered"), self.listener.events)
 
     @long_form

@@ -20,8 +20,8 @@ CLIENTS = ROOT / "gateway-client"
 CLIENT_GUIDE = ROOT / "docs" / "guides" / "writing-a-client.md"
 GO_PACKAGES = "golang-github-golang-protobuf-1-5-dev golang-google-grpc-dev golang-go protoc-gen-go protoc-gen-go-grpc"
 # The example programs print the member list in slightly different formats. These patterns match every format.
-ONE_MEMBER = r"members: \[?1\]?; leader: 1"
-TWO_MEMBERS = r"members: \[?1,? ?2\]?; leader: 1"
+ONE_MEMBER = r"members: \[?1\]?; leader: none"
+TWO_MEMBERS = r"members: \[?1,? ?2\]?; leader: none"
 needs_node = needs("nodejs npm", "node", "npm")
 needs_go = needs(
     GO_PACKAGES, "go", "protoc-gen-go", "protoc-gen-go-grpc", "/usr/share/gocode/src/google.golang.org/grpc"
@@ -66,11 +66,8 @@ class OutsideProjectTest(GatewayCase):
         eventually(lambda: any(line.startswith("members:") for line in lines), "the member list")
         self.assertRegex(next(line for line in lines if line.startswith("members:")), r"members: \[?1?\]?;")
 
-    def assert_joins_watches_and_leaves(self, commands, is_member=False):
-        """Asserts that an example's node joins, sees membership changes, and leaves.
-
-        After a reset, a node that ``is_member`` of the old cluster must leave, and is then started again (B5).
-        """
+    def assert_joins_watches_and_leaves(self, commands):
+        """Asserts that an example's node joins, sees membership changes, and leaves."""
         gateway = self.shared()
         relay = self.relay(gateway)
         node, lines = self.start_example(commands, relay.target)
@@ -86,36 +83,35 @@ class OutsideProjectTest(GatewayCase):
             self.assertEqual([1], [member.id for member in other.members])
             await_line(TWO_MEMBERS)
         eventually(lambda: re.match(ONE_MEMBER, lines[-1]), "node 2 has left")
+        with self.client(2, gateway.target).join("10.0.0.2", 5000) as member, member.start():
+            member.report_leader(2)
+            await_line("members: .*; leader: 2")
         operator = self.operator(gateway)
         self.assertEqual(1, operator.reset_bootstrap("test", force=True).epoch - other.registration.revision.epoch)
-        if is_member:
-            eventually(lambda: not operator.nodes(), "node 1 has left with its epoch")
-            node, lines = self.start_example(commands, relay.target)
-            await_line(ONE_MEMBER)
-        eventually(lambda: operator.stats().bootstrap_initiated, "node 1 gets the next bootstrap grant")
+        with operator.watch() as watch:
+            watch.wait_for(lambda view: view.is_bootstrapped, TIMEOUT)  # Otherwise the next node would bootstrap too.
         node.send_signal(signal.SIGINT)
         node.wait(TIMEOUT)
         self.assertEqual([], operator.nodes(), "the node deregistered instead of expiring")
+
+        operator.reset_bootstrap("test")
+        with self.client(2, gateway.target).join("10.0.0.2", 5000).start():
+            _, lines = self.start_example(commands, gateway.target)
+            await_line(TWO_MEMBERS)
+            self.assertEqual([], [line for line in lines if line.startswith("node 1")], "no member is ready yet")
+        await_line("node 1 joins")
+        eventually(lambda: not operator.nodes()[0].joining, "node 1 is ready")
 
     def test_python(self):
         """Runs the README's example. There is no build step, because scripts/test has installed the client."""
         (program,) = code_blocks(CLIENTS / "python" / "README.md", "Use")
         (self.directory / "join.py").write_text(program)
-        run = f"{sys.executable} join.py localhost:8090 alpha/node-1"
-        self.assert_joins_watches_and_leaves(run, is_member=True)
-        self.assert_omits_failed_nodes(run)
-
-    @long_form
-    def test_python_member(self):
-        (program,) = code_blocks(CLIENTS / "python" / "README.md", "Form one cluster")
-        (self.directory / "member.py").write_text(program)
         gateway = self.shared()
-        first, lines = self.start_example(f"{sys.executable} member.py localhost:8090 alpha/node-1", gateway.target)
+        first, lines = self.start_example(f"{sys.executable} join.py localhost:8090 alpha/node-1", gateway.target)
         eventually(lambda: lines == ["creating the cluster\n", "serving in epoch 1\n"], "the first node serves")
-        second, others = self.start_example(f"{sys.executable} member.py localhost:8090 alpha/node-2", gateway.target)
+        second, others = self.start_example(f"{sys.executable} join.py localhost:8090 alpha/node-2", gateway.target)
         eventually(lambda: others == ["joining ['10.0.0.7:5000']\n", "serving in epoch 1\n"], "the second node serves")
         operator = self.operator(gateway)
-        eventually(lambda: operator.stats().leader_id == 1, "the leader is reported")
         operator.reset_bootstrap("test", force=True)
         self.assertEqual([0, 0, []], [first.wait(TIMEOUT), second.wait(TIMEOUT), operator.nodes()])
 

@@ -141,7 +141,7 @@ class ProxiedGatewayTest(GatewayCase):
             issued = os.readlink(directory / "current")
             with GatewayClient(credentials=directory, timeout=TIMEOUT) as client:
                 eventually(lambda: os.readlink(directory / "current") != issued, "the renewal")
-                self.assertTrue(client.register("10.0.0.1", 5000).is_bootstrap)
+                self.assertTrue(client.join("10.0.0.1", 5000).wait_for_start().is_bootstrap)
             self.assertEqual(3, log.read_text().count(f"CONNECT localhost:{gateway.enroll_port} "))
             self.assertIn(f"CONNECT {gateway.target} ", log.read_text())
 

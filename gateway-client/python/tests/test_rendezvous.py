@@ -107,7 +107,7 @@ class RendezvousTest(GatewayCase):
         job = replace(JOB, max_agents=4, last_call_timeout=1e9)
         agents = self.agent(0, job), self.agent(1, job)
         client = self.client(2, self.gateway.target)
-        stalled = client.register("10.0.0.1", 5002, metadata=AgentState("job", WAITING, 1).to_metadata())
+        stalled = client._register_eligible("10.0.0.1", 5002, metadata=AgentState("job", WAITING, 1).to_metadata())
         joining = self.enter(*agents)
         eventually(lambda: agents[0]._view and len(queue(agents[0]._view, "job")) == 3, "all agents are waiting")
         self.await_message("Node 0 is waiting for more agents")
@@ -121,7 +121,7 @@ class RendezvousTest(GatewayCase):
 
     def test_join_timeout_excludes_the_lease_of_a_leader_that_never_announces_its_round(self):
         client = self.client(1, self.gateway.target)
-        stalled = client.register("10.0.0.1", 5001, metadata=AgentState("job", WAITING, 1).to_metadata())
+        stalled = client._register_eligible("10.0.0.1", 5001, metadata=AgentState("job", WAITING, 1).to_metadata())
         agent = self.agent(0, replace(JOB, min_agents=1, join_timeout=1e9))
         joining = self.enter(agent)
         self.await_message("Node 0 is waiting for node 1 to begin round 1")

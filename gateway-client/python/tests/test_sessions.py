@@ -4,6 +4,7 @@ import base64
 import json
 import os
 import random
+import tempfile
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -12,7 +13,7 @@ from unittest import mock
 import grpc
 
 from harness import SHORT_LEASES, TIMEOUT, GatewayCase, await_heartbeats, eventually, long_form
-from rollcall import GatewayError, SessionListener, SessionState
+from rollcall import EpochFile, GatewayError, SessionListener, SessionState
 from rollcall._calls import REGISTER_NODE
 
 
@@ -68,7 +69,7 @@ class SessionTest(GatewayCase):
             with mock.patch("rollcall._model.Registration.of", side_effect=failure):
                 self.assertRaises(type(failure), client.register, "10.0.0.1", 5000, timeout=0)
             self.assertEqual([], client.nodes())
-        self.assertTrue(self.client(2, self.shared().target).register("10.0.0.2", 5000).is_bootstrap)
+        self.assertTrue(self.client(2, self.shared().target)._register_eligible("10.0.0.2", 5000).registration.is_bootstrap)
 
     def test_nothing_remains_if_the_thread_of_a_session_cannot_start(self):
         def start(thread, real=threading.Thread.start):
@@ -86,10 +87,10 @@ class SessionTest(GatewayCase):
     def test_full_session_lifecycle(self):
         gateway = self.shared()
         with self.client(1, gateway.target) as first, self.client(2, gateway.target) as second:
-            one = first.register("10.0.0.1", 5000, ["raft"], {"zone": "a"})
-            two = second.register("10.0.0.2", 5000)
-            self.assertTrue(one.is_bootstrap)
-            self.assertFalse(two.is_bootstrap)
+            one = first._register_eligible("10.0.0.1", 5000, ["raft"], {"zone": "a"})
+            two = second._register_eligible("10.0.0.2", 5000)
+            self.assertTrue(one.registration.is_bootstrap)
+            self.assertFalse(two.registration.is_bootstrap)
             self.assertEqual([1], [node.id for node in two.members])
             self.assertEqual({"zone": "a"}, dict(two.members[0].metadata))
             report = one.report_leader(1, term=7)
@@ -145,8 +146,8 @@ class SessionTest(GatewayCase):
     def test_b5_after_a_reset_a_member_ends_and_any_other_session_registers_again(self):
         gateway, listener = self.shared(), RecordingListener()
         clients = [self.client(node_id, gateway.target) for node_id in (1, 2)]
-        member = clients[0].register("10.0.0.1", 5000, listener=listener)
-        session = clients[1].register("10.0.0.2", 5000)
+        member = clients[0]._register_eligible("10.0.0.1", 5000, listener=listener)
+        session = clients[1]._register_eligible("10.0.0.2", 5000)
         self.assertTrue(member.report_leader(1, 1).accepted)
         operator = self.operator(gateway)
         with self.assertRaisesRegex(GatewayError, "FAILED_PRECONDITION.*NODES_RUNNING"):
@@ -156,15 +157,13 @@ class SessionTest(GatewayCase):
             member.update(metadata={"zone": "a"})
         clients[1].stats()
         eventually(lambda: session.registration.revision.epoch == epoch, "the new epoch")
-        self.assertTrue(session.is_bootstrap)
+        self.assertTrue(session.registration.is_bootstrap)
         eventually(lambda: listener.events == ["registered", "epoch ended"], "the member has ended")
         self.assertIs(SessionState.EPOCH_ENDED, member.state)
-        with self.assertRaisesRegex(GatewayError, "EPOCH_ENDED"):
-            clients[0].register("10.0.0.1", 5000, member_of_epoch=epoch - 1)
         self.assertEqual([2], [node.id for node in operator.nodes()])
 
     def test_b1_update_that_receives_the_grant_of_a_new_epoch_keeps_it(self):
-        session = self.client(1, self.shared().target).register("10.0.0.1", 5000)
+        session = self.client(1, self.shared().target)._register_eligible("10.0.0.1", 5000)
         with session._loop._call_lock:  # Otherwise a heartbeat could notice the reset first.
             epoch = self.operator(self.shared()).reset_bootstrap("test", force=True).epoch
             updated = session.update(metadata={"zone": "a"})
@@ -174,10 +173,13 @@ class SessionTest(GatewayCase):
 
     def test_b7_member_of_an_unknown_epoch_is_refused_once(self):
         client = self.client(1, self.shared().target)
-        client.register("10.0.0.1", 5000).report_leader(1)
+        client._register_eligible("10.0.0.1", 5000).report_leader(1)
+        file = EpochFile(tempfile.mkdtemp(dir=self.files.directory))
+        file.path.write_text("epoch=7 state=joining\n")
         with mock.patch.object(client._calls, "call", wraps=client._calls.call) as call:
             with self.assertRaisesRegex(GatewayError, "EPOCH_UNKNOWN") as raised:
-                client.register("10.0.0.1", 5000, member_of_epoch=7)
+                with client.join("10.0.0.1", 5000, epoch_file=file).start() as start:
+                    self.assertTrue(start.is_restart)
         self.assertTrue(raised.exception.needs_intervention)
         self.assertEqual(1, sum(arguments[0] is REGISTER_NODE for arguments, _ in call.call_args_list))
 
@@ -234,7 +236,7 @@ class SessionTest(GatewayCase):
 
     def test_forked_process_can_neither_use_nor_close_the_client(self):
         client = self.client(1, self.shared().target)
-        session = client.register("10.0.0.1", 5000)
+        session = client._register_eligible("10.0.0.1", 5000)
         member = self.client(2, self.shared().target).join("10.0.0.2", 5000)
         start = member.wait_for_start()
         watch = client.watch()
@@ -253,7 +255,7 @@ class SessionTest(GatewayCase):
                 lambda: member.report_leader(1),
                 session.heartbeat,
                 session.update,
-                session.mark_joined,
+                member.wait_for_end,
                 lambda: session.report_leader(1),
                 lambda: setattr(session, "heartbeat_interval", 1),
                 lambda: next(changes),
@@ -270,7 +272,7 @@ class SessionTest(GatewayCase):
         with self.assertRaisesRegex(TypeError, "capabilities: 'raft'"):
             client.register("10.0.0.1", 5000, "raft")
         with self.assertRaisesRegex(TypeError, "leader_eligible: str"):
-            client.register("10.0.0.1", 5000, leader_eligible="false")
+            client.join("10.0.0.1", 5000, leader_eligible="false")
         with self.assertRaisesRegex(TypeError, "epoch_file: str"):
             client.join("10.0.0.1", 5000, epoch_file="/var/lib/node")
         session = client.register("10.0.0.1", 5000, ["raft"], {"round": "6"})
@@ -307,7 +309,7 @@ class SessionTest(GatewayCase):
         session = self._register_with_lost_reply(
             gateway, lambda: eventually(lambda: stats().active_nodes == 0, "the lease has expired")
         )
-        self.assertTrue(session.is_bootstrap)
+        self.assertTrue(session.registration.is_bootstrap)
 
     def test_first_reply_is_lost_and_the_node_is_removed_before_the_retry(self):
         operator = self.operator(self.shared())
@@ -326,7 +328,7 @@ class SessionTest(GatewayCase):
             raise GatewayError("the reply was lost", "UNAVAILABLE")
 
         client._calls.call = lose_reply
-        return client.register("10.0.0.1", 5000, timeout=TIMEOUT)
+        return client._register_eligible("10.0.0.1", 5000, timeout=TIMEOUT)
 
     def _assert_stays_registered(self, proxy):
         session = self.client(1, proxy.target).register("10.0.0.1", 5000)

@@ -126,7 +126,7 @@ class GatewayLifecycleTest(TestingCase):
             with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as parent:
                 port = int(parent.stdout.readline())
                 with GatewayClient(f"localhost:{port}", credentials, "gateway.example", TIMEOUT) as client:
-                    self.assertTrue(client.register("127.0.0.1", 5000).is_bootstrap)
+                    self.assertTrue(client.join("127.0.0.1", 5000).wait_for_start().is_bootstrap)
                 parent.kill()
         eventually(lambda: not is_listening(port), "the gateway has stopped")
 

@@ -25,7 +25,7 @@ class WatchTest(GatewayCase):
         changes = []
         watch = self.start_watch(self.client(3, gateway.target), changes)
         eventually(lambda: watch.view, "the snapshot")
-        session = self.client(1, gateway.target).register("10.0.0.1", 5000, listener=listener)
+        session = self.client(1, gateway.target)._register_eligible("10.0.0.1", 5000, listener=listener)
         session.report_leader(1, 3)
         eventually(lambda: watch.view.leader_id == 1, "the leader")
         with self.killed(gateway):
@@ -50,7 +50,7 @@ class WatchTest(GatewayCase):
             checked = threading.Event()
             waiting = executor.submit(watch.wait_for, lambda view: checked.set() or view.nodes)
             self.assertTrue(checked.wait(TIMEOUT))
-            client.register("10.0.0.1", 5000, leader_eligible=False)
+            client.register("10.0.0.1", 5000)
             self.assertEqual([1], list(waiting.result().nodes))
             changes = iter(watch)
             self.assertEqual(["snapshot", "node"], [next(changes).kind, next(changes).kind])
@@ -96,7 +96,7 @@ class WatchTest(GatewayCase):
         reader = self.client_of(self.files.certs / self.namespace / "reader-monitor", gateway.target)
         with self.assertRaisesRegex(ValueError, "reader/monitor is not a node"):
             reader.register("10.0.0.1", 5000)
-        session = self.client(0, gateway.target).register("10.0.0.1", 5000)
+        session = self.client(0, gateway.target)._register_eligible("10.0.0.1", 5000)
         self.assertEqual(0, session.report_leader(0, term=1).leader_id)
         changes = iter(reader.watch())
         view = next(changes).view

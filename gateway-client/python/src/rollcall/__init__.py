@@ -5,13 +5,12 @@
     from rollcall import GatewayClient
 
     with GatewayClient("gateway.example:8090", "/etc/node/rollcall") as client:
-        with client.register("10.0.0.7", 5000, ["raft"]) as session:
-            if session.is_bootstrap:
-                ...  # bootstrap the cluster
-            else:
-                ...  # join session.members
+        member = client.join("10.0.0.7", 5000)
+        with member.start() as start:
+            ...  # Create the cluster if start.is_bootstrap, or else join start.members.
+        member.wait_for_end()
 
-To form exactly one cluster even if its first node fails early, use :meth:`GatewayClient.join`.
+To only list a node, such as an HTTP service, use :meth:`GatewayClient.register`.
 A node without credentials obtains them with :func:`enroll`.
 For asyncio, see :mod:`rollcall.aio`.
 For nodes that were written against the legacy client, see :mod:`rollcall.legacy`.
@@ -26,7 +25,7 @@ if TYPE_CHECKING:
     from ._epoch_file import EpochFile
     from ._errors import CredentialsError, EpochEndedError, GatewayError
     from ._member import ClusterMember
-    from ._model import ClusterStart, Health, LeaderReport, Leadership, Node, NodeList, Registration, Revision, Stats
+    from ._model import ClusterStart, Health, Leadership, Node, NodeList, Registration, Revision, Stats
     from ._session import NodeSession
     from ._session_events import SessionListener, SessionState
     from ._watch import Change, ClusterView, ClusterWatch
@@ -45,7 +44,6 @@ __all__ = [
     "GatewayClient",
     "GatewayError",
     "Health",
-    "LeaderReport",
     "Leadership",
     "Node",
     "NodeList",

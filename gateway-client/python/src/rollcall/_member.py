@@ -1,9 +1,11 @@
 """Creates or joins a namespace's cluster, so that exactly one cluster forms."""
 
+import contextlib
 import logging
+import math
 import threading
 import time
-from typing import Callable, Mapping, Optional, TypeVar
+from typing import Callable, Iterator, Mapping, Optional, TypeVar
 
 from . import _arguments
 from ._calls import Calls
@@ -31,23 +33,20 @@ class ClusterMember:
     ::
 
         with client.join("10.0.0.7", 5000) as member:
-            while True:
-                start = member.wait_for_start()
-                ...  # create the cluster if start.is_bootstrap, or else join start.members
-                try:
-                    member.report_ready(start)
-                    break  # Serve only from here on.
-                except EpochEndedError:
-                    ...  # discard that cluster, because another node has taken over
+            with member.start() as start:
+                ...  # Create the cluster if start.is_bootstrap, or else join start.members.
+            member.wait_for_end()  # Serve until this call returns, and then leave the cluster.
+
+    To set timeouts, or to try again after a failed start, call :meth:`wait_for_start` and :meth:`report_ready` instead.
 
     A member belongs to one epoch once it has been ready, or has written its :class:`EpochFile`. When that epoch ends,
     the member cannot be used anymore, and waiting calls raise :class:`EpochEndedError`. If the member has been ready,
     its listener also receives :meth:`SessionListener.epoch_ended`. To start again, leave the old cluster, close the
     member and create a new one.
 
-    Leaving the ``with`` block calls :meth:`close`. This class is thread-safe. Only :meth:`wait_for_start`,
+    Leaving the ``with`` block calls :meth:`close`. This class is thread-safe. Only :meth:`start`, the two waits,
     :meth:`report_ready`, :meth:`update_metadata` and :meth:`close` block. The listener may call ``close``, but must not
-    wait in the other three.
+    wait in the others.
     """
 
     def __init__(
@@ -88,6 +87,29 @@ class ClusterMember:
     def view(self) -> Optional[ClusterView]:
         """The namespace's latest known state, which is kept during an outage, or None if none is known yet."""
         return self._watch.view
+
+    @contextlib.contextmanager
+    def start(self) -> Iterator[ClusterStart]:
+        """Calls :meth:`wait_for_start` before a ``with`` block, and :meth:`report_ready` after it.
+
+        The block must create or join the cluster, and the node may serve after the block. If a step raises, the member
+        is closed, so that another node can take over the bootstrap immediately (B3). After an EpochEndedError, discard
+        the cluster that the block has created or joined.
+        """
+        try:
+            start = self.wait_for_start()
+            yield start
+            self.report_ready(start)
+        except BaseException:
+            self.close()
+            raise
+
+    def wait_for_end(self) -> SessionState:
+        """Waits until the session has ended, and returns its final state. The node must then leave its cluster.
+
+        An outage of the gateway does not end the session.
+        """
+        return self._wakeups.run(self._wait_for_end())
 
     def wait_for_start(self, timeout: Optional[float] = None) -> ClusterStart:
         """Waits until this node must either bootstrap the cluster or join at least one ready member.
@@ -179,6 +201,12 @@ class ClusterMember:
         self._reports.start()
         self._watch._start()
         self._loop.start_joining()
+
+    def _wait_for_end(self) -> Wait[SessionState]:
+        self._connections.require_own_process()
+        while not self.state.is_terminal:
+            yield math.inf
+        return self.state
 
     def _wait_for_start(self, timeout: Optional[float]) -> Wait[ClusterStart]:
         self._connections.require_own_process()

@@ -22,7 +22,7 @@ from ._rounds import (
     phase_in,
     queue,
 )
-from ._session import NodeSession
+from ._session import EligibleSession
 from ._watch import ClusterView
 from .client import GatewayClient
 
@@ -70,9 +70,9 @@ def await_local_address(client: GatewayClient, timeout: float) -> str:
         delay = min(2 * delay, _FIRST_LOG_DELAY)
 
 
-def _register(client: GatewayClient, address: Tuple[str, int], timeout: float) -> NodeSession:
+def _register(client: GatewayClient, address: Tuple[str, int], timeout: float) -> EligibleSession:
     """Warns if the gateway is unreachable, because the client logs its retries at a level that torchrun hides."""
-    register = functools.partial(client.register, *address, ["torchrun"])
+    register = functools.partial(client._register_eligible, *address, ["torchrun"])
     try:
         return register(timeout=min(timeout, _FIRST_LOG_DELAY))
     except GatewayError as e:

@@ -14,8 +14,8 @@ from .v1 import gateway_pb2 as pb
 class NodeSession:
     """A node's registration, kept alive by a background thread. Thread-safe.
 
-    The session ends if another process registers as the same node, if the node is removed, or if the node is a member
-    of an epoch that has ended. To run a cluster that must be created exactly once, prefer :class:`ClusterMember`.
+    The session ends if another process registers as the same node, or if the node is removed. To form a cluster, use
+    a :class:`ClusterMember` instead.
 
     When the session is used as a context manager, leaving the block closes the session and removes the node.
     """
@@ -65,11 +65,6 @@ class NodeSession:
         return self._loop.node_id
 
     @property
-    def is_bootstrap(self) -> bool:
-        """Whether this node must bootstrap the cluster."""
-        return self.registration.is_bootstrap
-
-    @property
     def members(self) -> Tuple[Node, ...]:
         """The namespace's nodes as of the latest registration, excluding this node."""
         return self.registration.members
@@ -78,30 +73,6 @@ class NodeSession:
     def leader(self) -> Optional[Node]:
         """The leader as of the latest registration."""
         return self.registration.leader
-
-    def mark_joined(self) -> None:
-        """Records that this node has bootstrapped or joined the cluster of its current epoch.
-
-        If the session registers again later, the node is never chosen to bootstrap, even by a gateway that has lost its
-        state. This prevents a second cluster from forming. If the epoch ends, so does the session; see
-        :meth:`SessionListener.epoch_ended`.
-        """
-        self._calls.connections.require_own_process()
-        self._loop.member_of_epoch = self.registration.revision.epoch
-
-    def report_leader(self, leader_id: int, term: Optional[int] = None) -> LeaderReport:
-        """Reports the leader to the gateway, optionally with the leader's Raft term. Raises GatewayError.
-
-        If ``term`` is given and the gateway accepts the report, this node is also marked as a cluster member, as if
-        :meth:`mark_joined` had been called.
-        """
-        leader_id, term = _arguments.node_id("leader_id", leader_id), _arguments.term(term)
-        request = pb.UpdateLeaderRequest(leader_id=leader_id, incarnation=self._loop.incarnation, term=term)
-        reply = self._calls.call(UPDATE_LEADER, request)
-        report = LeaderReport(reply.status == "updated", leader_id_of(reply), reply.term, reply.message)
-        if report.accepted and term is not None:
-            self._loop.member_of_epoch = reply.epoch
-        return report
 
     def update(
         self,
@@ -133,3 +104,21 @@ class NodeSession:
 
     def __exit__(self, *_: object) -> None:
         self.close()
+
+
+class EligibleSession(NodeSession):
+    """A leader-eligible session without the ready step (B6), for :mod:`rollcall.legacy` and torchrun."""
+
+    def report_leader(self, leader_id: int, term: Optional[int] = None) -> LeaderReport:
+        """Reports the leader to the gateway, optionally with the leader's Raft term. Raises GatewayError.
+
+        If ``term`` is given and the gateway accepts the report, the node becomes a member of the current epoch: it is
+        never chosen to bootstrap again, and its session ends with that epoch (B7).
+        """
+        leader_id, term = _arguments.node_id("leader_id", leader_id), _arguments.term(term)
+        request = pb.UpdateLeaderRequest(leader_id=leader_id, incarnation=self._loop.incarnation, term=term)
+        reply = self._calls.call(UPDATE_LEADER, request)
+        report = LeaderReport(reply.status == "updated", leader_id_of(reply), reply.term, reply.message)
+        if report.accepted and term is not None:
+            self._loop.member_of_epoch = reply.epoch
+        return report

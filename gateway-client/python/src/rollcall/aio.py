@@ -5,8 +5,10 @@
     from rollcall.aio import GatewayClient
 
     async with GatewayClient("gateway.example:8090", "/etc/node/rollcall") as client:
-        async with await client.register("10.0.0.7", 5000), client.watch() as watch:
-            view = await watch.wait_for(lambda view: len(view.nodes) >= 3, timeout=60)
+        member = client.join("10.0.0.7", 5000)
+        async with member.start() as start:
+            ...  # Create the cluster if start.is_bootstrap, or else join start.members.
+        await member.wait_for_end()
 
 Heartbeats and watches run on their own threads, so a blocked event loop does not lose the lease. A listener runs on
 such a thread too, and must use ``loop.call_soon_threadsafe`` to reach the event loop. Calls to the gateway use the
@@ -17,6 +19,7 @@ Cancellation has these effects:
 - A wait or an iteration stops immediately, and loses no change and no start. A ready report is still sent.
 - A call stops immediately, but its request may still take effect, as after a timeout.
 - ``register`` first awaits the attempt in flight, and removes the node if that attempt has succeeded.
+- ``start`` closes the member.
 - ``close`` first completes.
 """
 
@@ -24,7 +27,7 @@ import asyncio
 import contextlib
 import functools
 import threading
-from collections.abc import Awaitable, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Mapping, Sequence
 from datetime import datetime
 from pathlib import Path
 from typing import Any, Callable, Optional, TypeVar, Union, cast
@@ -34,7 +37,7 @@ from . import client as _client
 from ._credentials import Credentials
 from ._description import NodeDescription
 from ._epoch_file import EpochFile
-from ._model import ClusterStart, Health, LeaderReport, Leadership, Node, NodeList, Registration, Revision, Stats
+from ._model import ClusterStart, Health, Leadership, Node, NodeList, Registration, Revision, Stats
 from ._session_events import SessionListener, SessionState
 from ._waiting import Wait, Wakeups
 from ._watch import Change, ClusterView
@@ -110,6 +113,19 @@ class ClusterMember(_Closing):
     def view(self) -> Optional[ClusterView]:
         return self._member.view
 
+    @contextlib.asynccontextmanager
+    async def start(self) -> AsyncIterator[ClusterStart]:
+        try:
+            start = await self.wait_for_start()
+            yield start
+            await self.report_ready(start)
+        except BaseException:
+            await self.close()
+            raise
+
+    async def wait_for_end(self) -> SessionState:
+        return await _run(self._member._wakeups, self._member._wait_for_end())
+
     async def wait_for_start(self, timeout: Optional[float] = None) -> ClusterStart:
         return await _run(self._member._wakeups, self._member._wait_for_start(timeout))
 
@@ -155,22 +171,12 @@ class NodeSession(_Closing):
         return self._session.registration
 
     @property
-    def is_bootstrap(self) -> bool:
-        return self._session.is_bootstrap
-
-    @property
     def members(self) -> tuple[Node, ...]:
         return self._session.members
 
     @property
     def leader(self) -> Optional[Node]:
         return self._session.leader
-
-    def mark_joined(self) -> None:
-        self._session.mark_joined()
-
-    async def report_leader(self, leader_id: int, term: Optional[int] = None) -> LeaderReport:
-        return await asyncio.to_thread(self._session.report_leader, leader_id, term)
 
     async def update(
         self,
@@ -213,15 +219,13 @@ class GatewayClient(_Closing):
         port: int,
         capabilities: Sequence[str] = (),
         metadata: Optional[Mapping[str, str]] = None,
-        member_of_epoch: int = 0,
         listener: Optional[SessionListener] = None,
         timeout: float = _client._DEFAULT_REGISTER_TIMEOUT,
-        leader_eligible: bool = True,
     ) -> NodeSession:
-        description = NodeDescription.of((host, port), capabilities, metadata, leader_eligible)
+        description = NodeDescription.of((host, port), capabilities, metadata, leader_eligible=False)
         canceled = threading.Event()
         attempt = asyncio.get_running_loop().run_in_executor(
-            None, self._client._register, description, member_of_epoch, listener, timeout, canceled
+            None, self._client._register, description, listener, timeout, canceled
         )
         try:
             return NodeSession(await asyncio.shield(attempt))

@@ -26,7 +26,7 @@ from ._model import Health, Leadership, NodeList, Revision, Stats
 from ._reads import Reads
 from ._renewal import Renewal
 from ._route import local_address
-from ._session import NodeSession
+from ._session import EligibleSession, NodeSession
 from ._session_events import SessionListener, checked_listener
 from ._session_loop import SessionLoop
 from ._watch import ClusterWatch
@@ -124,29 +124,37 @@ class GatewayClient:
         port: int,
         capabilities: Sequence[str] = (),
         metadata: Optional[Mapping[str, str]] = None,
-        member_of_epoch: int = 0,
         listener: Optional[SessionListener] = None,
         timeout: float = _DEFAULT_REGISTER_TIMEOUT,
-        leader_eligible: bool = True,
     ) -> NodeSession:
-        """Registers the node that the client's certificate identifies, and keeps the node registered.
+        """Lists the node that the client's certificate identifies, until the session is closed.
 
         ``host`` and ``port`` are the node's own address. The registration ends any earlier session of the same node.
-        A nonzero ``member_of_epoch`` declares that the node already belongs to the cluster that was bootstrapped in
-        that epoch. Such a node is never told to bootstrap, and is refused with the reason EPOCH_ENDED if that epoch has
-        ended (B7). Pass ``leader_eligible=False`` for a node that is only listed, such as a client or an HTTP service.
-        Such a node never bootstraps the cluster, is never its leader, and does not count as a member (B8).
+        The node is not leader-eligible, so it never receives or confirms a bootstrap grant (B8). To form a cluster, use
+        :meth:`join`.
 
         Transient failures are retried for up to ``timeout`` seconds, after which the last failure is raised. All other
         failures are raised immediately. If the node may have been registered nevertheless, it is removed first.
         """
-        description = NodeDescription.of((host, port), capabilities, metadata, leader_eligible)
-        return self._register(description, member_of_epoch, listener, timeout, threading.Event())
+        description = NodeDescription.of((host, port), capabilities, metadata, leader_eligible=False)
+        return self._register(description, listener, timeout, threading.Event())
+
+    def _register_eligible(
+        self,
+        host: str,
+        port: int,
+        capabilities: Sequence[str] = (),
+        metadata: Optional[Mapping[str, str]] = None,
+        listener: Optional[SessionListener] = None,
+        timeout: float = _DEFAULT_REGISTER_TIMEOUT,
+    ) -> EligibleSession:
+        """Like :meth:`register`, but the node can receive the bootstrap grant and report a leader."""
+        description = NodeDescription.of((host, port), capabilities, metadata, leader_eligible=True)
+        return EligibleSession(self._calls, self._register(description, listener, timeout, threading.Event())._loop)
 
     def _register(
         self,
         description: NodeDescription,
-        member_of_epoch: int,
         listener: Optional[SessionListener],
         timeout: float,
         canceled: threading.Event,
@@ -160,7 +168,6 @@ class GatewayClient:
             checked_listener(listener),
             on_end=lambda: self._forget(loop),
         )
-        loop.member_of_epoch = _arguments.integer("member_of_epoch", member_of_epoch, 0)
         loop.start(_arguments.seconds("timeout", timeout), canceled)
         self._adopt(loop)
         return NodeSession(self._calls, loop)
@@ -179,8 +186,9 @@ class GatewayClient:
         """Starts to register this node as a joining member of its namespace's cluster, and returns immediately.
 
         A cluster that keeps its state on disk passes an ``epoch_file``, and its namespace must have the bootstrap
-        policy ``once``. A cluster that keeps its state in memory passes none, and should have ``when-empty``. The other
-        arguments are as in :meth:`register`. Raises OSError if the epoch file is unreadable or damaged.
+        policy ``once``. A cluster that keeps its state in memory passes none, and should have ``when-empty``. With
+        ``leader_eligible=False``, the node joins, but never bootstraps or leads, and does not count as a member (B8).
+        The other arguments are as in :meth:`register`. Raises OSError if the epoch file is unreadable or damaged.
         """
         self._connections.require_own_process()
         if not isinstance(epoch_file, (EpochFile, type(None))):

@@ -3,7 +3,7 @@
 ::
 
     with Gateway() as gateway, GatewayClient(gateway.target, gateway.credentials(1)) as client:
-        assert client.register("127.0.0.1", 5000).is_bootstrap
+        assert client.join("127.0.0.1", 5000).wait_for_start().is_bootstrap
 """
 
 import atexit

@@ -11,7 +11,7 @@ from .. import _arguments
 from .._errors import CredentialsError, GatewayError
 from .._hosts import join_address
 from .._model import Node, Registration
-from .._session import NodeSession
+from .._session import EligibleSession
 from .._session_events import SessionListener
 from ..client import GatewayClient
 from ..testing import _credentials_at
@@ -57,7 +57,7 @@ class GRPCGatewayClient:
         self._credentials = credentials
         self._lock = threading.Lock()
         self._client: Optional[GatewayClient] = None
-        self._session: Optional[NodeSession] = None
+        self._session: Optional[EligibleSession] = None
         self._interval: Optional[float] = None
 
     @property
@@ -195,7 +195,7 @@ class GRPCGatewayClient:
             raise ValueError(f"node_id: {node_id} (expected: {client.node_id}, the node id in the certificate)")
         if self._session is not None and not self._session.state.is_terminal:
             return self._session.update(address, capabilities, metadata)
-        session = client.register(*address, capabilities, metadata, listener=_LegacyListener(self), timeout=0)
+        session = client._register_eligible(*address, capabilities, metadata, listener=_LegacyListener(self), timeout=0)
         if self._interval is not None:
             session.heartbeat_interval = self._interval
         self._session = session

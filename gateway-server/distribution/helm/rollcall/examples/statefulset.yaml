@@ -58,7 +58,7 @@ spec:
         # Replace this container with your program, which only has to read the credentials directory.
         - name: node
           image: registry.example.org/rollcall:VERSION
-          command: [rollcall, join, --credentials=/run/rollcall, --ip=$(POD_IP), --port=5000]
+          command: [rollcall, register, --credentials=/run/rollcall, --ip=$(POD_IP), --port=5000]
           env:
             - name: POD_IP
               valueFrom:

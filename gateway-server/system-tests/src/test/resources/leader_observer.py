@@ -18,7 +18,8 @@ with GatewayClient(targets, credentials) as client, GatewayClient(targets, crede
     while watch.view is None:
         time.sleep(0.05)
     print("connected", flush=True)
-    client.register("10.0.0.3", 5000)
+    member = client.join("10.0.0.3", 5000)
+    member.report_ready(member.wait_for_start())
     previous = None
     while True:
         try:

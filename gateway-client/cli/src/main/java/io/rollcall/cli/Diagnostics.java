@@ -262,8 +262,7 @@ final class Diagnostics implements AutoCloseable {
                                 + " stop the node or omit --register");
             }
             // An eligible node could receive the bootstrap grant, and joining nodes would connect to it.
-            try (NodeSession session =
-                    client.register(NodeDescription.of(client.localAddress(), 1).notLeaderEligible())) {
+            try (NodeSession session = client.register(NodeDescription.of(client.localAddress(), 1))) {
                 return Finding.ok(
                         "registration",
                         "as a test, node " + nodeId + " was registered in epoch " + session.epoch()

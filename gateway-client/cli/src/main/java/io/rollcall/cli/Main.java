@@ -45,7 +45,7 @@ public final class Main {
 
     static {
         COMMANDS.put("enroll", EnrollCommand.class);
-        COMMANDS.put("join", JoinCommand.class);
+        COMMANDS.put("register", RegisterCommand.class);
         COMMANDS.put("doctor", DoctorCommand.class);
         COMMANDS.put("nodes", NodesCommand.class);
         COMMANDS.put("leader", LeaderCommand.class);

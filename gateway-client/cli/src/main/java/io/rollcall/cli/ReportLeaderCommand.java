@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "report-leader",
-        description = "Reports the cluster's leader. Requires the credentials of a registered node.",
+        description = "Reports the cluster's leader. Requires the credentials of a ready member.",
         footer = "  rollcall report-leader 2 --term 5 --credentials alpha/node-2")
 final class ReportLeaderCommand extends GatewayCommand {
 

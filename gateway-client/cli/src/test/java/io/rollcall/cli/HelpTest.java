@@ -25,7 +25,7 @@ class HelpTest {
         assertThat(Main.commandLine().getUsageMessage())
                 .containsSubsequence(
                         "Run a node:",
-                        "  join ",
+                        "  register ",
                         "Inspect",
                         "  watch ",
                         "Administer",

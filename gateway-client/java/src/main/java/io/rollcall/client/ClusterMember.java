@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -20,18 +21,12 @@ import org.jspecify.annotations.Nullable;
  * the background, and is listed as joining until it reports ready (B3).
  *
  * <pre>{@code
- * ClusterMember member = client.join(NodeDescription.of("10.0.0.7", 5000), new SessionListener() {});
- * while (true) {
- *     ClusterStart start = member.awaitStart();
- *     System.out.println(start.bootstrap() ? "create the cluster" : "join " + start.members());
- *     try {
- *         member.reportReady(start);
- *         break; // Serve only from here on.
- *     } catch (EpochEndedException e) {
- *         System.out.println("discard that cluster, because another node has taken over");
- *     }
- * }
+ * ClusterMember member = client.join(NodeDescription.of("10.0.0.7", 5000));
+ * member.start(start -> System.out.println(start.bootstrap() ? "create the cluster" : "join " + start.members()));
+ * member.awaitEnd(); // Serve until this call returns, and then leave the cluster.
  * }</pre>
+ *
+ * <p>To set timeouts, or to try again after a failed start, call {@link #awaitStart} and {@link #reportReady} instead.
  *
  * <p>A member belongs to one epoch once it has been ready, or has written its {@link EpochFile}. When that epoch ends,
  * the member cannot be used anymore, and waiting calls throw {@link EpochEndedException}. If the member has been ready,
@@ -39,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * member and create a new one.
  *
  * <p>This class is thread-safe. Only the methods that declare {@link InterruptedException}, and {@link #close}, block.
- * The listener may call {@code close}, but must not wait in {@code awaitStart} or {@code reportReady}.
+ * The listener may call {@code close}, but must not wait in the other blocking methods.
  */
 public final class ClusterMember implements AutoCloseable {
     private static final Duration FOREVER = Duration.ofDays(100 * 365);
@@ -48,6 +43,7 @@ public final class ClusterMember implements AutoCloseable {
     private final RetryingCalls calls;
     private final @Nullable EpochFile epochFile;
     private final Waiter waiter;
+    private final CountDownLatch ended = new CountDownLatch(1);
     private final SessionLoop loop;
     private final MemberReports reports;
     private final ClusterWatch watch;
@@ -101,11 +97,14 @@ public final class ClusterMember implements AutoCloseable {
         });
     }
 
-    void start() {
+    void register() {
         calls.addObserver(observer);
         loop.startJoining(() -> {
             reports.sendSoon();
             onChange(view());
+            if (state().isTerminal()) {
+                ended.countDown();
+            }
         });
     }
 
@@ -144,6 +143,40 @@ public final class ClusterMember implements AutoCloseable {
     /** Returns the namespace's latest known state, which is kept during an outage, or empty if none is known yet. */
     public Optional<ClusterView> view() {
         return watch.view();
+    }
+
+    /** The application's code that creates or joins the cluster, and may throw {@code E}. */
+    @FunctionalInterface
+    public interface Starter<E extends Exception> {
+        /** Returns when this node has created or joined the cluster, as {@code start} specifies. */
+        void start(ClusterStart start) throws E;
+    }
+
+    /**
+     * Calls {@link #awaitStart()}, runs {@code starter} once on this thread, and calls {@link #reportReady(ClusterStart)}.
+     * The node may serve when this method returns. If a step throws, the member is closed, so that another node can
+     * take over the bootstrap immediately (B3).
+     *
+     * @throws EpochEndedException if the node must discard the cluster that it has created or joined
+     */
+    public <E extends Exception> void start(Starter<E> starter) throws E, InterruptedException {
+        try {
+            ClusterStart start = awaitStart();
+            starter.start(start);
+            reportReady(start);
+        } catch (Throwable e) {
+            close();
+            throw e;
+        }
+    }
+
+    /**
+     * Waits until the session has ended, and returns its final state. The node must then leave its cluster. An outage
+     * of the gateway does not end the session.
+     */
+    public SessionState awaitEnd() throws InterruptedException {
+        ended.await();
+        return state();
     }
 
     /** Like {@link #awaitStart(Duration)}, but without a timeout. */
@@ -348,6 +381,7 @@ public final class ClusterMember implements AutoCloseable {
         reports.close();
         watch.close();
         waiter.wakeUp();
+        ended.countDown();
         onClose.accept(this);
     }
 }

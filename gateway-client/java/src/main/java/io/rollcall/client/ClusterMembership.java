@@ -1,5 +1,6 @@
 package io.rollcall.client;
 
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterMembership {
     private final GatewayClient client;
-    private @Nullable NodeSession session;
+    private @Nullable DiscoverySession session;
 
     /**
      * Creates the state for a node that has not joined yet.
@@ -22,12 +23,18 @@ public final class ClusterMembership {
         this.client = client;
     }
 
-    synchronized NodeSession join(NodeDescription description, SessionListener listener) {
-        NodeSession current = session;
+    synchronized DiscoverySession join(NodeDescription description, SessionListener listener) {
+        DiscoverySession current = session;
         if (current != null && !current.state().isTerminal()) {
             throw new IllegalStateException("node " + current.nodeId() + " has already joined the cluster");
         }
-        NodeSession joined = client.register(description, listener);
+        DiscoverySession joined = client.register(
+                description,
+                listener,
+                GatewayClient.DEFAULT_REGISTRATION_TIMEOUT,
+                new SystemScheduler(),
+                new SecureRandom(),
+                DiscoverySession::new);
         session = joined;
         return joined;
     }
@@ -45,7 +52,7 @@ public final class ClusterMembership {
     }
 
     LeaderReport reportLeader(int leaderId, OptionalLong term) {
-        NodeSession current;
+        DiscoverySession current;
         synchronized (this) {
             current = session;
         }
@@ -56,7 +63,7 @@ public final class ClusterMembership {
     }
 
     void leave() {
-        NodeSession current;
+        DiscoverySession current;
         synchronized (this) {
             current = session;
             session = null;

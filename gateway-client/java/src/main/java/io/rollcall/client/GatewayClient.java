@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 
 /**
@@ -31,9 +32,10 @@ import java.util.random.RandomGenerator;
  * try (GatewayClient client = GatewayClient.builder()
  *                 .target("gateway.example:8090")
  *                 .credentials(NodeCredentials.fromDirectory(Path.of("/etc/node/rollcall")))
- *                 .build();
- *         NodeSession session = client.register(NodeDescription.of("10.0.0.7", 5000))) {
- *     System.out.println(session.isBootstrap() ? "bootstrap the cluster" : "join " + session.members());
+ *                 .build()) {
+ *     ClusterMember member = client.join(NodeDescription.of("10.0.0.7", 5000));
+ *     member.start(start -> System.out.println(start.bootstrap() ? "create the cluster" : "join " + start.members()));
+ *     member.awaitEnd();
  * }
  * }</pre>
  *
@@ -47,7 +49,7 @@ import java.util.random.RandomGenerator;
  */
 public final class GatewayClient implements AutoCloseable {
 
-    private static final Duration DEFAULT_REGISTRATION_TIMEOUT = Duration.ofSeconds(30);
+    static final Duration DEFAULT_REGISTRATION_TIMEOUT = Duration.ofSeconds(30);
 
     private final SpiffeId identity;
     private final ChannelPool pool;
@@ -108,14 +110,15 @@ public final class GatewayClient implements AutoCloseable {
         return register(description, new SessionListener() {});
     }
 
-    /** Registers the node that is named in the client's certificate. Retries for up to 30 s. */
+    /** Like {@link #register(NodeDescription, SessionListener, Duration)}, with a timeout of 30 s. */
     public NodeSession register(NodeDescription description, SessionListener listener) {
         return register(description, listener, DEFAULT_REGISTRATION_TIMEOUT);
     }
 
     /**
-     * Registers the node that is named in the client's certificate, and keeps the node registered until the session is
-     * closed. If the node is already registered, this registration replaces the earlier session.
+     * Lists the node that is named in the client's certificate until the session is closed. The node is not
+     * leader-eligible, so it never receives or confirms a bootstrap grant (B8); to form a cluster, use {@link #join}.
+     * If the node is already registered, this registration replaces the earlier session.
      *
      * @param timeout how long to keep retrying while the gateway is unavailable or overloaded. Each attempt gets at
      *     least one second, even if that exceeds the timeout.
@@ -133,6 +136,16 @@ public final class GatewayClient implements AutoCloseable {
             Duration timeout,
             SessionScheduler scheduler,
             RandomGenerator random) {
+        return register(description.notLeaderEligible(), listener, timeout, scheduler, random, NodeSession::new);
+    }
+
+    <S extends NodeSession> S register(
+            NodeDescription description,
+            SessionListener listener,
+            Duration timeout,
+            SessionScheduler scheduler,
+            RandomGenerator random,
+            BiFunction<RetryingCalls, SessionLoop, S> newSession) {
         SessionLoop loop = newLoop(description, listener, scheduler, random);
         try {
             loop.join(timeout);
@@ -144,7 +157,7 @@ public final class GatewayClient implements AutoCloseable {
             }
             throw e;
         }
-        NodeSession session = new NodeSession(calls, loop);
+        S session = newSession.apply(calls, loop);
         sessions.removeIf(earlier -> earlier.state().isTerminal());
         sessions.add(session);
         return session;
@@ -153,6 +166,11 @@ public final class GatewayClient implements AutoCloseable {
     SessionLoop newLoop(
             NodeDescription description, SessionListener listener, SessionScheduler scheduler, RandomGenerator random) {
         return new SessionLoop(calls, requireNodeId(), description, listener, scheduler, random);
+    }
+
+    /** Like {@link #join(NodeDescription, SessionListener)}, but without a listener for session events. */
+    public ClusterMember join(NodeDescription description) {
+        return join(description, new SessionListener() {});
     }
 
     /**
@@ -179,7 +197,7 @@ public final class GatewayClient implements AutoCloseable {
 
     private ClusterMember start(ClusterMember member) {
         members.add(member);
-        member.start();
+        member.register();
         return member;
     }
 

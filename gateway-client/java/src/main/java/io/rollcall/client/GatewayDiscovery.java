@@ -26,6 +26,9 @@ import java.util.OptionalLong;
  * }
  * }</pre>
  *
+ * <p>The mixin follows the legacy protocol: only a leader report or a second node confirms the bootstrap (B3), so
+ * another node bootstraps again if the first one stops before that. New code should use {@link GatewayClient#join}.
+ *
  * <p>All methods are thread-safe. Methods that call the gateway block, and throw the same exceptions as the methods of
  * {@link GatewayClient}.
  */
@@ -39,12 +42,12 @@ public interface GatewayDiscovery {
      *
      * @throws IllegalStateException if this node has already joined
      */
-    default NodeSession joinCluster(NodeDescription description) {
+    default DiscoverySession joinCluster(NodeDescription description) {
         return joinCluster(description, new SessionListener() {});
     }
 
     /** Like {@link #joinCluster(NodeDescription)}, but also notifies the listener of session events. */
-    default NodeSession joinCluster(NodeDescription description, SessionListener listener) {
+    default DiscoverySession joinCluster(NodeDescription description, SessionListener listener) {
         return membership().join(description, listener);
     }
 

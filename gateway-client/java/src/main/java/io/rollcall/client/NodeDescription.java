@@ -56,15 +56,15 @@ public record NodeDescription(
 
     /**
      * Returns a copy in which the node declares that it already belongs to the cluster that was bootstrapped in
-     * {@code epoch}. Use this, for example, when a node restarts and still has its Raft log.
+     * {@code epoch}. Use this when a {@link GatewayDiscovery} node restarts and still has its Raft log.
      */
     public NodeDescription memberOfEpoch(long epoch) {
         return new NodeDescription(host, port, capabilities, metadata, epoch, leaderEligible);
     }
 
     /**
-     * Returns a copy for a node that is only listed, such as a client or an HTTP service. Such a node never bootstraps
-     * the cluster, is never its leader, and does not count as a member (B8).
+     * Returns a copy for a node that never bootstraps the cluster, is never its leader, and does not count as a member
+     * (B8). {@link GatewayClient#register} implies this.
      */
     public NodeDescription notLeaderEligible() {
         return new NodeDescription(host, port, capabilities, metadata, memberOfEpoch, false);

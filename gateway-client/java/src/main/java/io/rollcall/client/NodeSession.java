@@ -1,26 +1,22 @@
 package io.rollcall.client;
 
-import io.rollcall.v1.GatewayServiceGrpc;
-import io.rollcall.v1.UpdateLeaderResponse;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
  * Keeps a node registered with the gateway by sending heartbeats. The session registers again if its lease expires, the
  * gateway loses its state, or an operator resets the namespace's bootstrap state. The session ends if another process
- * registers as the same node, if the node is removed, or if it is a {@linkplain #markJoined member} of an epoch that
- * has ended. To run a cluster that must be created exactly once, prefer {@link ClusterMember}.
+ * registers as the same node, or if the node is removed. To form a cluster, use a {@link ClusterMember} instead.
  *
  * <p>This class is thread-safe. Heartbeats and {@link SessionListener} callbacks run on daemon threads that all
  * sessions in the JVM share.
  */
-public final class NodeSession implements AutoCloseable {
+public sealed class NodeSession implements AutoCloseable permits DiscoverySession {
 
-    private final RetryingCalls calls;
-    private final SessionLoop loop;
+    final RetryingCalls calls;
+    final SessionLoop loop;
     private final Consumer<Revision> observer;
 
     NodeSession(RetryingCalls calls, SessionLoop loop) {
@@ -38,13 +34,6 @@ public final class NodeSession implements AutoCloseable {
     /** Returns the latest registration; it changes each time the session registers again. */
     public Registration registration() {
         return loop.current();
-    }
-
-    /**
-     * Returns whether this node must bootstrap (create) the cluster. If false, the node must join the cluster instead.
-     */
-    public boolean isBootstrap() {
-        return registration().bootstrap();
     }
 
     /**
@@ -97,36 +86,6 @@ public final class NodeSession implements AutoCloseable {
      */
     public Registration update(NodeDescription description) {
         return loop.update(description);
-    }
-
-    /**
-     * Reports to the gateway which node is the leader. Blocks for at most the client's deadline. After accepting a
-     * report, the gateway chooses no other bootstrap node in the current epoch. An accepted report that includes a term
-     * also has the effect of {@link #markJoined}.
-     *
-     * @param leaderId the id of this node or of another member
-     * @param term the Raft term in which the leader was elected, at least 1
-     * @throws GatewayException if the gateway refused the call or was unreachable. A report with an outdated term does
-     *     not cause an exception; check {@link LeaderReport#accepted}.
-     */
-    public LeaderReport reportLeader(int leaderId, OptionalLong term) {
-        UpdateLeaderResponse reply = calls.call(
-                GatewayServiceGrpc.getUpdateLeaderMethod(), LeaderReport.request(leaderId, loop.incarnation(), term));
-        LeaderReport report = LeaderReport.of(reply);
-        if (report.accepted() && term.isPresent()) {
-            loop.setMemberOfEpoch(reply.getEpoch());
-        }
-        return report;
-    }
-
-    /**
-     * Records that this node has bootstrapped or joined the cluster in the current epoch. If the session later has to
-     * register again, it declares that the node already belongs to a cluster. This prevents the node from being chosen
-     * to bootstrap a second cluster, even if the gateway has lost its state. If the epoch ends, so does the session;
-     * see {@link SessionListener#epochEnded}.
-     */
-    public void markJoined() {
-        loop.setMemberOfEpoch(epoch());
     }
 
     /**

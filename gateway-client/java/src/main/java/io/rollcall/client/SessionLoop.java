@@ -47,6 +47,7 @@ final class SessionLoop {
 
     private final RetryingCalls calls;
     private final int nodeId;
+    private final boolean isLeaderEligible;
     private volatile NodeDescription description;
     /** The details that the gateway last accepted. They lag behind after an update has failed transiently. */
     private volatile NodeDescription acceptedDescription;
@@ -90,6 +91,7 @@ final class SessionLoop {
             RandomGenerator random) {
         this.calls = calls;
         this.nodeId = nodeId;
+        this.isLeaderEligible = description.leaderEligible();
         this.description = description;
         this.acceptedDescription = description;
         this.notifier = new SessionNotifier(nodeId, listener);
@@ -377,7 +379,7 @@ final class SessionLoop {
                 .setIncarnation(incarnation)
                 .setMemberOfEpoch(memberOfEpoch)
                 .setJoining(isJoining)
-                .setLeaderIneligible(!details.leaderEligible())
+                .setLeaderIneligible(!isLeaderEligible)
                 .build();
     }
 

@@ -25,7 +25,8 @@
  *
  * <pre>{@code
  * GatewayClient client = GatewayClient.builder().build();
- * NodeSession session = client.register(NodeDescription.of("10.0.0.7", 8080).notLeaderEligible());
+ * ClusterMember member = client.join(NodeDescription.of("10.0.0.7", 5000));
+ * member.start(start -> System.out.println(start.bootstrap() ? "create the cluster" : "join " + start.members()));
  * }</pre>
  *
  * <p><b>3. Listen.</b> A {@link io.rollcall.client.SessionListener} receives events about this node's registration, and
@@ -34,7 +35,7 @@
  *
  * <pre>{@code
  * GatewayClient client = GatewayClient.builder().build();
- * client.register(NodeDescription.of("10.0.0.7", 5000), new SessionListener() {
+ * client.join(NodeDescription.of("10.0.0.7", 5000), new SessionListener() {
  *     public void replaced() {
  *         System.exit(1);
  *     }

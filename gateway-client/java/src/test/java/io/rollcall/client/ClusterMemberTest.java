@@ -95,6 +95,41 @@ class ClusterMemberTest {
     }
 
     @Test
+    void b3_aStartThatThrows_releasesTheGrant() throws Exception {
+        ClusterMember first = inMemory(1);
+
+        assertThatThrownBy(() -> first.start(start -> {
+                    throw new IOException("port in use");
+                }))
+                .hasMessage("port in use");
+
+        assertThat(gateway.isRegistered(1)).isFalse();
+        assertThat(first.awaitEnd()).isEqualTo(SessionState.CLOSED);
+        assertThat(inMemory(2).awaitStart(TIMEOUT)).isEqualTo(bootstrap(2));
+    }
+
+    @Test
+    void b3_aStartWhoseEpochEnds_failsAndClosesTheMember() {
+        ClusterMember member = inMemory(1);
+
+        assertThatThrownBy(() -> member.start(start -> gateway.incrementEpoch()))
+                .isInstanceOf(EpochEndedException.class);
+
+        assertThat(member.state()).isEqualTo(SessionState.CLOSED);
+    }
+
+    @Test
+    void b5_aStartedMember_isReady_untilItsEpochEnds() throws Exception {
+        ClusterMember member = onDisk(1);
+        member.start(start -> assertThat(epochFile()).hasContent("epoch=1 state=bootstrapping"));
+        assertThat(epochFile()).hasContent("epoch=1 state=ready");
+
+        gateway.reset();
+
+        assertThat(member.awaitEnd()).isEqualTo(SessionState.EPOCH_ENDED);
+    }
+
+    @Test
     void aRefusedFirstRegistration_endsTheWait() {
         gateway.refuse(Status.Code.UNAUTHENTICATED, "TOKEN_EXPIRED");
 
@@ -177,7 +212,7 @@ class ClusterMemberTest {
         ClusterStart voided = member.awaitStart(TIMEOUT);
         member.reportLeader(1, OptionalLong.of(9));
 
-        client(2).register(NODE.memberOfEpoch(1));
+        new DiscoveryNode(client(2)).joinCluster(NODE.memberOfEpoch(1));
 
         assertThatThrownBy(() -> member.reportReady(voided, TIMEOUT)).isInstanceOf(EpochEndedException.class);
         assertThat(becomeReady(member).members()).extracting(Node::id).containsExactly(2);
@@ -254,7 +289,7 @@ class ClusterMemberTest {
     @Test
     void b4_whenEmpty_aWaitingNodeBootstrapsAfterTheLastMemberHasGone() throws Exception {
         gateway.bootstrapWhenEmpty();
-        client(3).register(NODE.notLeaderEligible());
+        client(3).register(NODE);
         ClusterMember first = inMemory(1);
         assertThat(becomeReady(first)).as("node 3 has no grant (B8)").isEqualTo(bootstrap(1));
         ClusterMember second = inMemory(2);

@@ -50,13 +50,13 @@ class ClusterWatchTest {
 
     private void registerAndLeave(int times) {
         for (int i = 0; i < times; i++) {
-            other.register(NODE).close();
+            new DiscoveryNode(other).joinCluster(NODE).close();
         }
     }
 
     @Test
     void view_startsWithASnapshot_andThenStaysCurrent() {
-        NodeSession session = other.register(NODE);
+        DiscoverySession session = new DiscoveryNode(other).joinCluster(NODE);
         ClusterWatch watch = watch();
         ClusterView first = watch.view().orElseThrow();
         assertThat(first.nodes()).containsOnlyKeys(8);
@@ -79,7 +79,7 @@ class ClusterWatchTest {
 
     @Test
     void nodeAndLeaderEvents_areReported_evenAcrossASnapshot() {
-        NodeSession session = other.register(NODE);
+        DiscoverySession session = new DiscoveryNode(other).joinCluster(NODE);
         ClusterWatch watch = watch();
         await().untilAsserted(() -> assertThat(listener.events).containsExactly("8 joined"));
         session.reportLeader(8, OptionalLong.of(3));
@@ -91,7 +91,7 @@ class ClusterWatchTest {
         await().until(() -> listener.callbacks.contains("outage UNAVAILABLE"));
         gateway.recover();
         gateway.loseState();
-        client.register(NODE);
+        new DiscoveryNode(client).joinCluster(NODE);
         await().until(() -> watch.view().orElseThrow().nodes().containsKey(7));
         await().untilAsserted(
                         () -> assertThat(listener.events).contains("8 left", "0 is leader in term 0", "7 joined"));
@@ -122,7 +122,7 @@ class ClusterWatchTest {
         assertThat(revision(watch)).isZero();
         gateway.recover();
         gateway.loseState();
-        other.register(NODE);
+        new DiscoveryNode(other).joinCluster(NODE);
         await().until(() -> watch.view().orElseThrow().nodes().containsKey(8));
         assertThat(watch.view().orElseThrow().revision().registryId()).isEqualTo("registry-2");
         await().untilAsserted(() -> assertThat(listener.callbacks).contains("recovered"));
@@ -199,7 +199,7 @@ class ClusterWatchTest {
     /** Verifies that a session registers again when a watch on the same client receives a higher epoch (B5). */
     @Test
     void b5_aHigherEpochInAWatch_makesTheSessionRegisterAgain() {
-        NodeSession session = client.register(NODE);
+        DiscoverySession session = new DiscoveryNode(client).joinCluster(NODE);
         watch();
         gateway.incrementEpoch();
         await().until(() -> session.epoch() == 2);

@@ -42,16 +42,30 @@ class NodeSessionTest {
     }
 
     private NodeSession register() {
-        return register(NODE);
+        return client.register(NODE, listener, Duration.ofSeconds(30), scheduler, new Random(1));
     }
 
-    private NodeSession register(NodeDescription description) {
-        return client.register(description, listener, Duration.ofSeconds(30), scheduler, new Random(1));
+    /** Registers as {@link GatewayDiscovery} does. */
+    private DiscoverySession joinCluster(NodeDescription description) {
+        return client.register(
+                description, listener, Duration.ofSeconds(30), scheduler, new Random(1), DiscoverySession::new);
+    }
+
+    @Test
+    void b8_aRegisteredNode_neverReceivesTheGrant_evenAfterAnUpdateAndAReset() {
+        NodeSession session = register();
+        session.update(NODE);
+        gateway.reset();
+        scheduler.runNext();
+
+        assertThat(session.epoch()).isEqualTo(2);
+        assertThat(listener.bootstrapEpochs).isEmpty();
+        assertThat(joinCluster(NODE).isBootstrap()).isTrue();
     }
 
     @Test
     void session_thatRegisters_isListedWithItsDescription() {
-        NodeSession session = register();
+        DiscoverySession session = joinCluster(NODE);
 
         assertThat(session.nodeId()).isEqualTo(7);
         assertThat(session.isBootstrap()).isTrue();
@@ -86,7 +100,7 @@ class NodeSessionTest {
     void registration_whoseReplyWasLost_isRepeatedWithTheSameIncarnation() {
         gateway.loseReplies(2);
 
-        NodeSession session = register();
+        DiscoverySession session = joinCluster(NODE);
 
         assertThat(gateway.incarnations(7)).hasSize(3);
         assertThat(gateway.incarnations(7).stream().distinct()).hasSize(1);
@@ -245,7 +259,7 @@ class NodeSessionTest {
 
     @Test
     void session_chosenToBootstrapAfterAReset_notifiesItsListener() {
-        register();
+        joinCluster(NODE);
         gateway.reset();
         scheduler.runNext();
         assertThat(listener.bootstrapEpochs).containsExactly(1L, 2L);
@@ -411,7 +425,7 @@ class NodeSessionTest {
                 .target(gateway.target())
                 .plaintextForTests(0)
                 .build()) {
-            NodeSession session = zero.register(NODE);
+            DiscoverySession session = new DiscoveryNode(zero).joinCluster(NODE);
             assertThat(client.nodes().find(0)).isPresent();
             assertThat(client.leader().leader()).isEmpty();
             assertThat(client.stats().leaderId()).isEmpty();
@@ -423,7 +437,7 @@ class NodeSessionTest {
 
     @Test
     void leaderReport_returnsTheRecordedState_whetherAcceptedOrNot() {
-        NodeSession session = register();
+        DiscoverySession session = joinCluster(NODE);
 
         assertThat(session.reportLeader(7, OptionalLong.of(3)))
                 .isEqualTo(new LeaderReport(true, OptionalInt.of(7), 3, ""));
@@ -443,7 +457,7 @@ class NodeSessionTest {
      */
     @Test
     void memberOfABootstrappedCluster_thatRegistersAgain_isNeverTheBootstrapNode() {
-        NodeSession session = register();
+        DiscoverySession session = joinCluster(NODE);
         session.reportLeader(7, OptionalLong.of(1));
         gateway.loseState();
 
@@ -455,7 +469,7 @@ class NodeSessionTest {
 
     @Test
     void b5_aMemberWhoseSessionIsEndedByAReset_doesNotRegisterAgain() {
-        NodeSession session = register(NODE.memberOfEpoch(1));
+        DiscoverySession session = joinCluster(NODE.memberOfEpoch(1));
         assertThat(session.isBootstrap()).isFalse();
         gateway.reset();
 
@@ -469,7 +483,7 @@ class NodeSessionTest {
 
     @Test
     void b5_aMemberThatSeesAHigherEpoch_isRefused_andRemovesItsEntry() {
-        NodeSession session = register();
+        DiscoverySession session = joinCluster(NODE);
         session.markJoined();
         gateway.incrementEpoch();
 
@@ -484,13 +498,13 @@ class NodeSessionTest {
     void b7_theFirstRegistrationOfAMemberOfAnEndedEpoch_failsImmediately() {
         gateway.incrementEpoch();
 
-        assertThatThrownBy(() -> register(NODE.memberOfEpoch(1))).hasMessageContaining("EPOCH_ENDED");
+        assertThatThrownBy(() -> joinCluster(NODE.memberOfEpoch(1))).hasMessageContaining("EPOCH_ENDED");
         assertThat(gateway.incarnations(7)).hasSize(1);
     }
 
     @Test
     void b7_anUpdateByAMemberOfAnEndedEpoch_failsAndEndsTheSession() {
-        NodeSession session = register(NODE.memberOfEpoch(1));
+        DiscoverySession session = joinCluster(NODE.memberOfEpoch(1));
         gateway.incrementEpoch();
 
         assertThatThrownBy(() -> session.update(NODE)).hasMessageContaining("EPOCH_ENDED");
@@ -503,7 +517,7 @@ class NodeSessionTest {
     /** If the session changed its incarnation, no node would ever be told to bootstrap the new epoch. */
     @Test
     void b5_anUpdateThatReceivesTheGrantOfANewEpoch_keepsTheGrant() {
-        NodeSession session = register();
+        DiscoverySession session = joinCluster(NODE);
         gateway.incrementEpoch();
 
         session.update(NODE);

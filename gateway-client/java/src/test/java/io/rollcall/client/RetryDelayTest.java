@@ -40,8 +40,8 @@ class RetryDelayTest {
         second.close();
     }
 
-    private NodeSession register() {
-        return client.register(NODE, listener, Duration.ofSeconds(30), scheduler, new Random(1));
+    private DiscoverySession register() {
+        return client.register(NODE, listener, Duration.ofSeconds(30), scheduler, new Random(1), DiscoverySession::new);
     }
 
     private void refuse() {
@@ -84,7 +84,7 @@ class RetryDelayTest {
      */
     @Test
     void session_withADelayLongerThanItsLease_waitsAnyway_andRegistersAgain() {
-        NodeSession session = register();
+        DiscoverySession session = register();
         Duration longDelay = session.registration().nodeTimeout().multipliedBy(3);
         gateway.refuse(Status.Code.RESOURCE_EXHAUSTED, "RATE_EXCEEDED", longDelay);
 
@@ -119,7 +119,7 @@ class RetryDelayTest {
      */
     @Test
     void higherEpoch_seenWhileTheSessionWaits_doesNotCutTheWaitShort() {
-        NodeSession session = register();
+        DiscoverySession session = register();
         refuse();
         scheduler.runNext();
         gateway.recover();
@@ -146,7 +146,7 @@ class RetryDelayTest {
 
     @Test
     void reregistration_isRetriedAfterTheDelay() {
-        NodeSession session = register();
+        DiscoverySession session = register();
         gateway.expire(7);
         gateway.loseRegistrationReplies(1);
         scheduler.runNext();
@@ -177,7 +177,7 @@ class RetryDelayTest {
      */
     @Test
     void leaderReport_thatIsRefused_isNotRetried_andExposesTheDelay() {
-        NodeSession session = register();
+        DiscoverySession session = register();
         refuse();
 
         GatewayException refusal =

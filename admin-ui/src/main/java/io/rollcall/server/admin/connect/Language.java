@@ -1,46 +1,44 @@
 package io.rollcall.server.admin.connect;
 
-/** A programming language for which the "Connect a node" page shows sample code. */
+/**
+ * A programming language for which the "Connect a node" page shows sample code. The shell command only lists the node,
+ * so that trying it leaves the bootstrap to the real cluster (B8).
+ */
 public enum Language {
-    SHELL("Shell") {
-        @Override
-        String sampleCode(String gateway, String credentials) {
-            return """
-                    rollcall join --target %s \\
-                      --credentials %s \\
-                      --port 5000 --capability raft
-                    """.formatted(gateway, credentials);
-        }
-    },
-    JAVA("Java") {
-        @Override
-        String sampleCode(String gateway, String credentials) {
-            return """
-                    GatewayClient client = GatewayClient.builder()
-                            .target("%s")
-                            .credentials(NodeCredentials.fromDirectory(Path.of("%s")))
-                            .build();
-                    NodeSession session = client.register(
-                            NodeDescription.of(client.localAddress(), 5000).capabilities("raft"));
-                    """.formatted(gateway, credentials);
-        }
-    },
-    PYTHON("Python") {
-        @Override
-        String sampleCode(String gateway, String credentials) {
-            return """
-                    from rollcall import GatewayClient
+    SHELL("Shell", "--target %s \\\n  ", """
+            # Lists the node. To form a cluster, use an adapter, Java or Python.
+            rollcall register %s--credentials %s --port 5000
+            """),
+    JAVA("Java", ".target(\"%s\")\n        ", """
+            GatewayClient client = GatewayClient.builder()
+                    %s.credentials(NodeCredentials.fromDirectory(Path.of("%s")))
+                    .build();
+            // Forms the namespace's cluster. To only list the node, call register.
+            ClusterMember member = client.join(NodeDescription.of(client.localAddress(), 5000));
+            member.start(start -> {
+                // Create the cluster if start.bootstrap(), or else join start.members().
+            });
+            member.awaitEnd();
+            """),
+    PYTHON("Python", "\"%s\", ", """
+            from rollcall import GatewayClient
 
-                    client = GatewayClient(["%s"], "%s")
-                    session = client.register(client.local_address(), 5000, ["raft"])
-                    """.formatted(gateway, credentials);
-        }
-    };
+            with GatewayClient(%scredentials="%s") as client:
+                # Forms the namespace's cluster. To only list the node, call register.
+                member = client.join(client.local_address(), 5000)
+                with member.start() as start:
+                    ...  # Create the cluster if start.is_bootstrap, or else join start.members.
+                member.wait_for_end()
+            """);
 
     private final String title;
+    private final String targetTemplate;
+    private final String template;
 
-    Language(String title) {
+    Language(String title, String targetTemplate, String template) {
         this.title = title;
+        this.targetTemplate = targetTemplate;
+        this.template = template;
     }
 
     public String title() {
@@ -53,30 +51,12 @@ public enum Language {
      * @param gateway the address to which nodes connect, as {@code host:port}
      * @param credentials the directory that contains the node's credentials
      */
-    abstract String sampleCode(String gateway, String credentials);
+    public String sampleCode(String gateway, String credentials) {
+        return template.formatted(targetTemplate.formatted(gateway), credentials);
+    }
 
     /** Returns the sample code for an enrolled directory, which contains the addresses of the gateways. */
     public String enrolledSampleCode(String directory) {
-        String template =
-                switch (this) {
-                    case SHELL -> """
-                    rollcall join --credentials %s \\
-                      --port 5000 --capability raft
-                    """;
-                    case JAVA -> """
-                    GatewayClient client = GatewayClient.builder()
-                            .credentials(NodeCredentials.fromDirectory(Path.of("%s")))
-                            .build();
-                    NodeSession session = client.register(
-                            NodeDescription.of(client.localAddress(), 5000).capabilities("raft"));
-                    """;
-                    case PYTHON -> """
-                    from rollcall import GatewayClient
-
-                    client = GatewayClient(credentials="%s")
-                    session = client.register(client.local_address(), 5000, ["raft"])
-                    """;
-                };
-        return template.formatted(directory);
+        return template.formatted("", directory);
     }
 }

@@ -4,17 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.client.DiscoverySession;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
-import io.rollcall.client.NodeSession;
 import io.rollcall.client.NodeStatus;
 import io.rollcall.client.Registration;
 import io.rollcall.client.SessionListener;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayJvm;
 import io.rollcall.systemtests.harness.GatewayProcess;
@@ -435,8 +436,8 @@ class LeasesIT {
                 GatewayClient client =
                         client(gateway, gateway.certs().namespace("alpha").nodeDirectory(id));
                 clients.add(client);
-                NodeSession session =
-                        client.register(NodeDescription.of(NodeCalls.address(id), 5000), new SessionListener() {
+                DiscoverySession session = new DiscoveryNode(client)
+                        .joinCluster(NodeDescription.of(NodeCalls.address(id), 5000), new SessionListener() {
                             @Override
                             public void registered(Registration registration) {
                                 registrations.add(registration);

@@ -12,10 +12,10 @@ import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.NodeSession;
 import io.rollcall.client.NodeStatus;
-import io.rollcall.client.SessionListener;
 import io.rollcall.client.WatchListener;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
+import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.HaProxy;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.RunningGateway;
@@ -106,8 +106,8 @@ final class BusyNamespace implements AutoCloseable {
                     timer));
             return;
         }
-        NodeSession session = client(targets(), credentials.nodeDirectory(id), replies)
-                .register(NODE, new SessionListener() {}, Duration.ofMinutes(1));
+        NodeSession session =
+                new DiscoveryNode(client(targets(), credentials.nodeDirectory(id), replies)).joinCluster(NODE);
         if (id == 2) {
             timer.scheduleWithFixedDelay(() -> change(session), 0, 500, TimeUnit.MILLISECONDS);
         }

@@ -8,17 +8,18 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import io.rollcall.cli.Main;
 import io.rollcall.client.ClusterView;
 import io.rollcall.client.ClusterWatch;
+import io.rollcall.client.DiscoverySession;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
-import io.rollcall.client.NodeSession;
 import io.rollcall.client.SessionState;
 import io.rollcall.client.WatchListener;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.EtcdProcess;
 import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.PythonClient;
@@ -76,7 +77,7 @@ class StaleGatewayClientsIT {
     private List<String> targets;
     private GatewayClient reader;
     private ClusterWatch watch;
-    private NodeSession session;
+    private DiscoverySession session;
     private ChildProcess pythonNode;
 
     @BeforeAll
@@ -224,7 +225,7 @@ class StaleGatewayClientsIT {
         pythonNode.awaitLine("connected");
 
         isHealthyReachable = true;
-        session = node.register(NodeDescription.of("10.0.0.2", 5000));
+        session = new DiscoveryNode(node).joinCluster(NodeDescription.of("10.0.0.2", 5000));
         assertThat(session.reportLeader(2, OptionalLong.of(1)).accepted()).isTrue();
         pythonNode.awaitLine("watch=2 read=2");
     }

@@ -1,12 +1,21 @@
 package io.rollcall.systemtests.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.rollcall.client.ClusterMember;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.client.SessionState;
+import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,7 +39,7 @@ class ReadmeIT {
     }
 
     @Test
-    void theSampleProgram_registersANode(@TempDir Path dir) throws Exception {
+    void b4_theSampleProgram_bootstrapsOnlyOnce_evenIfTheFirstNodeStops(@TempDir Path dir) throws Exception {
         Matcher snippet = SNIPPET.matcher(Files.readString(README));
         assertThat(snippet.find()).as("a Java class in README.md").isTrue();
         Path source = Files.writeString(dir.resolve(snippet.group(2) + ".java"), snippet.group(1));
@@ -48,18 +57,27 @@ class ReadmeIT {
                         source.toString());
         assertThat(exitCode).as("compiler exit code").isZero();
 
-        try (InProcessGateway gateway = InProcessGateway.start(dir);
-                ChildProcess node = ChildProcess.java(
-                        dir + ":" + classPath,
-                        snippet.group(2),
-                        List.of(
-                                gateway.target(),
-                                gateway.certs()
-                                        .namespace("alpha")
-                                        .nodeDirectory(1)
-                                        .toString()))) {
-            node.awaitLine("node 1 bootstraps the cluster");
-            assertThat(node.terminate()).isNotEqualTo(1);
+        try (InProcessGateway gateway = InProcessGateway.start(dir)) {
+            DevNamespace alpha = gateway.certs().namespace("alpha");
+            try (ChildProcess first = ChildProcess.java(
+                    dir + ":" + classPath,
+                    snippet.group(2),
+                    List.of(gateway.target(), alpha.nodeDirectory(1).toString()))) {
+                first.awaitLine("bootstrap the cluster");
+                first.awaitLine("node 1 is ready");
+                assertThat(first.terminate()).isNotEqualTo(1);
+            }
+
+            try (GatewayClient client = GatewayClient.builder()
+                    .target(gateway.target())
+                    .credentials(NodeCredentials.fromDirectory(alpha.nodeDirectory(2)))
+                    .build()) {
+                assertThat(client.nodes().nodes()).isEmpty();
+                ClusterMember second = client.join(NodeDescription.of("10.0.0.8", 5000));
+                await().until(() -> second.state() == SessionState.REGISTERED
+                        && second.view().flatMap(view -> view.find(2)).isPresent());
+                assertThatThrownBy(() -> second.awaitStart(Duration.ZERO)).hasMessageContaining("a ready member");
+            }
         }
     }
 }

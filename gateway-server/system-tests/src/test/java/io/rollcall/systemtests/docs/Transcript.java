@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 /**
  * Runs the {@code console} code blocks of a Markdown document in order, and checks that each command prints the
  * documented output. Each block contains one command, prefixed with {@code $}, followed by its output. A line of three
- * dots stands for omitted output.
+ * dots stands for omitted output. A command whose last line mentions Ctrl-C keeps running.
  *
  * <p>The commands run in a temporary directory, and the gateway uses free ports instead of the default ones.
  */
@@ -58,7 +58,7 @@ final class Transcript implements AutoCloseable {
                 environment.put(
                         "ROLLCALL_TARGET",
                         gateway.awaitLine(READY).substring(READY.length()).split(",", 2)[0]);
-            } else if (expected.contains(OMITTED)) {
+            } else if (expected.get(expected.size() - 1).contains("Ctrl-C")) {
                 keepRunning(command, expected);
             } else {
                 // Retry the command until its output matches, because the demo nodes register in the background.
@@ -89,7 +89,7 @@ final class Transcript implements AutoCloseable {
     }
 
     private ChildProcess start(String command) throws IOException {
-        String script = "cd \"$1\" && exec \"$2\"/" + command;
+        String script = "cd \"$1\" && exec " + command.replaceAll("'?(scripts|gateway-client)/", "\"\\$2\"/$0");
         return ChildProcess.command(
                 List.of(
                         "bash",

@@ -8,15 +8,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.rollcall.client.ClusterWatch;
+import io.rollcall.client.DiscoverySession;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
-import io.rollcall.client.NodeSession;
 import io.rollcall.client.WatchListener;
 import io.rollcall.server.api.watch.TestWatchClient;
 import io.rollcall.server.app.CrashingGateway;
 import io.rollcall.server.app.CrashingGateway.Point;
 import io.rollcall.server.registry.watch.Replay;
+import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayClock;
 import io.rollcall.systemtests.harness.GatewayProcess;
@@ -190,7 +191,8 @@ class RestartIT {
                             .target(gateway.target())
                             .credentials(credentials)
                             .build();
-                    NodeSession session = client.register(NodeDescription.of("10.0.0.1", 5000));
+                    DiscoverySession session =
+                            new DiscoveryNode(client).joinCluster(NodeDescription.of("10.0.0.1", 5000));
                     ClusterWatch watch = client.watch(new WatchListener() {})) {
                 session.reportLeader(session.nodeId(), OptionalLong.of(3));
                 await().until(() ->

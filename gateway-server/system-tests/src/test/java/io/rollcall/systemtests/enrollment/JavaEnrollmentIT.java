@@ -187,7 +187,9 @@ class JavaEnrollmentIT {
 
                 enrollPort.redirect(HostPort.parse(gateway.enrollAddress(), 1).port());
 
-                assertThat(client.register(NodeDescription.of("10.0.0.1", 5000)).isBootstrap())
+                assertThat(client.join(NodeDescription.of("10.0.0.1", 5000))
+                                .awaitStart()
+                                .bootstrap())
                         .isTrue();
             }
         }

@@ -102,8 +102,8 @@ class ProxyIT {
         run(0, "enroll", token, "--timeout=30");
         Path issued = EnrolledFiles.current(node);
         EnrolledFiles.expire(node);
-        try (ChildProcess join = ChildProcess.rollcall(List.of(), jvmOptions, environment, "join")) {
-            join.awaitLine("staying registered");
+        try (ChildProcess register = ChildProcess.rollcall(List.of(), jvmOptions, environment, "register")) {
+            register.awaitLine("staying registered");
         }
 
         assertThat(EnrolledFiles.current(node)).isNotEqualTo(issued);

@@ -2,14 +2,15 @@ package io.rollcall.systemtests.enrollment;
 
 import io.rollcall.client.ClusterChange;
 import io.rollcall.client.ClusterView;
+import io.rollcall.client.DiscoverySession;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
-import io.rollcall.client.NodeSession;
 import io.rollcall.client.Registration;
 import io.rollcall.client.SessionListener;
 import io.rollcall.client.WatchListener;
+import io.rollcall.systemtests.harness.DiscoveryNode;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -21,21 +22,22 @@ final class RecordingNode implements AutoCloseable {
     final List<String> events = new CopyOnWriteArrayList<>();
     final List<String> outages = new CopyOnWriteArrayList<>();
     final GatewayClient client;
-    final NodeSession session;
+    final DiscoverySession session;
 
     RecordingNode(GatewayClient client) {
         this.client = client;
-        this.session = client.register(NodeDescription.of("10.0.0.1", 5000), new SessionListener() {
-            @Override
-            public void registered(Registration registration) {
-                events.add("registered");
-            }
+        this.session = new DiscoveryNode(client)
+                .joinCluster(NodeDescription.of("10.0.0.1", 5000), new SessionListener() {
+                    @Override
+                    public void registered(Registration registration) {
+                        events.add("registered");
+                    }
 
-            @Override
-            public void outage(GatewayException cause) {
-                outages.add("session: " + cause.getMessage());
-            }
-        });
+                    @Override
+                    public void outage(GatewayException cause) {
+                        outages.add("session: " + cause.getMessage());
+                    }
+                });
         client.watch(recorder(events, outages));
     }
 

@@ -63,7 +63,7 @@ class WrongClockIT {
                 .enroll(admin.token(admin.newNamespace(), 1).format());
         EnrolledFiles.expire(dir);
 
-        assertWaitsForTheClock(days, "node 1 registered", "join", "--timeout=3", "--credentials=" + dir);
+        assertWaitsForTheClock(days, "node 1 registered", "register", "--timeout=3", "--credentials=" + dir);
     }
 
     @ParameterizedTest
@@ -85,7 +85,7 @@ class WrongClockIT {
                 .enroll(admin.token(admin.newNamespace(), 1).format());
         Path copy = Files.copy(dir.resolve("cert.pem"), dir.resolve("copy.pem"));
         return new String[] {
-            "join", "--timeout=3", "--target=" + gateway.target(), "--credentials=" + dir, "--cert=" + copy
+            "register", "--timeout=3", "--target=" + gateway.target(), "--credentials=" + dir, "--cert=" + copy
         };
     }
 }

@@ -15,6 +15,7 @@ import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
 import io.rollcall.client.SessionState;
 import io.rollcall.devcerts.DevNamespace;
+import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.JvmSetup;
 import java.nio.file.Path;
@@ -89,14 +90,14 @@ class ClusterMemberIT {
         long highest = 1L << 52;
         NodeDescription node = NodeDescription.of("10.0.0.1", 5000);
         GatewayClient member = client(namespace.nodeDirectory(1));
-        assertThatThrownBy(() -> member.register(node.memberOfEpoch(highest + 1)))
+        assertThatThrownBy(() -> new DiscoveryNode(member).joinCluster(node.memberOfEpoch(highest + 1)))
                 .hasMessageContaining("expected: 0 to " + highest);
-        member.register(node.memberOfEpoch(highest)).close();
+        new DiscoveryNode(member).joinCluster(node.memberOfEpoch(highest)).close();
         client(namespace.operatorDirectory()).resetBootstrap("test", true);
 
-        assertThatThrownBy(() -> member.register(node.memberOfEpoch(highest + 2)))
+        assertThatThrownBy(() -> new DiscoveryNode(member).joinCluster(node.memberOfEpoch(highest + 2)))
                 .hasMessageContaining("member_of_epoch: " + (highest + 2));
-        member.register(node.memberOfEpoch(highest + 1)).close();
+        new DiscoveryNode(member).joinCluster(node.memberOfEpoch(highest + 1)).close();
         assertThat(member.stats().revision().epoch()).isEqualTo(highest + 1);
     }
 

@@ -21,6 +21,7 @@ import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
 import io.rollcall.systemtests.frameworks.HazelcastFramework.Instance;
+import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.JvmSetup;
 import io.rollcall.systemtests.harness.Relay;
 import java.io.ByteArrayInputStream;
@@ -228,7 +229,7 @@ class HazelcastIT extends FrameworkScenarios {
         await().until(() -> !removed.isRunning() && replaced.memberCount() == 1);
         assertThat(replaced.hazelcast().getMap("data").size()).isEqualTo(100);
 
-        connect(2).register(NodeDescription.of("127.0.0.1", CLOSED_PORT));
+        new DiscoveryNode(connect(2)).joinCluster(NodeDescription.of("127.0.0.1", CLOSED_PORT));
 
         await().until(() -> !replaced.isRunning());
         assertThat(logged("Rollcall is shutting down"))

@@ -3,13 +3,13 @@ package io.rollcall.systemtests.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.client.DiscoverySession;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
-import io.rollcall.client.NodeSession;
 import io.rollcall.client.NodeStatus;
 import io.rollcall.client.Registration;
 import io.rollcall.client.SessionListener;
@@ -29,7 +29,7 @@ public final class MemberNode implements SessionListener, AutoCloseable {
     private final List<String> failed = new CopyOnWriteArrayList<>();
     private final Path credentials;
     private final GatewayClient client;
-    private final NodeSession session;
+    private final DiscoverySession session;
 
     public MemberNode(List<String> targets, Path credentials) {
         this(targets, credentials, NodeDescription.of("10.0.0.1", 5000));
@@ -44,7 +44,7 @@ public final class MemberNode implements SessionListener, AutoCloseable {
         this.credentials = credentials;
         client = builder.credentials(NodeCredentials.fromDirectory(credentials)).build();
         try {
-            session = client.register(node, this);
+            session = new DiscoveryNode(client).joinCluster(node, this);
         } catch (RuntimeException e) {
             client.close();
             throw e;
@@ -68,7 +68,7 @@ public final class MemberNode implements SessionListener, AutoCloseable {
         return client;
     }
 
-    public NodeSession session() {
+    public DiscoverySession session() {
         return session;
     }
 

@@ -3,12 +3,15 @@ package io.rollcall.systemtests.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.Status;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.rollcall.cli.Main;
+import io.rollcall.client.ClusterStart;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.NodeDescription;
 import io.rollcall.client.testing.FakeGateway;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.devcerts.DevNamespace;
@@ -16,7 +19,9 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
+import io.rollcall.server.admin.connect.Language;
 import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GrpcLogLevel;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -59,6 +64,7 @@ class CommandLineIT {
     private static final int EXIT_NOT_FOUND = 5;
     private static final int EXIT_PROBLEM_FOUND = 6;
     private static final int EXIT_WRITE_FAILED = 74;
+    private static final NodeDescription NODE = NodeDescription.of("10.0.0.1", 5000);
 
     /** Runs a process whose standard output is open only for reading, so that every write fails. */
     private static final List<String> WITHOUT_STDOUT = List.of("sh", "-c", "exec \"$@\" 1</dev/null", "sh");
@@ -78,6 +84,8 @@ class CommandLineIT {
                                 "delta:1-1",
                                 "epsilon:1-1",
                                 "zeta:1-1",
+                                "eta:1-3",
+                                "theta:1-1",
                                 "zero:0-0")
                         .map(NodeRange::parse)
                         .toList())
@@ -186,15 +194,56 @@ class CommandLineIT {
         return watch;
     }
 
+    private static GatewayClient client(Path credentials) {
+        return GatewayClient.builder()
+                .target(gateway.target())
+                .credentials(NodeCredentials.fromDirectory(credentials))
+                .build();
+    }
+
+    private static Command consoleSample(Path credentials) {
+        String sample = Language.SHELL.sampleCode(gateway.target(), credentials.toString());
+        return new Command(sample.split("(?m)^rollcall ", 2)[1].split("[\\s\\\\]+"));
+    }
+
+    @Test
+    void b8_theConsolesSampleOnTwoNodes_leavesTheBootstrapToTheRealCluster() throws Exception {
+        try (Command first = consoleSample(node("eta", 1));
+                Command second = consoleSample(node("eta", 2));
+                GatewayClient real = client(node("eta", 3))) {
+            first.awaitLine("staying registered");
+            second.awaitLine("staying registered");
+
+            assertThat(real.join(NODE).awaitStart()).isEqualTo(new ClusterStart(1, true, false, List.of()));
+        }
+    }
+
+    @Test
+    void register_listsTheNodeWithItsOptions_untilItIsRemoved() throws Exception {
+        Path node = node("theta", 1);
+        try (Command register =
+                command(node, "register", "--node-id=1", "--ip=10.0.0.1", "--capability=a,b", "--metadata=zone=c")) {
+            register.awaitLine("node 1 registered in epoch 1");
+            assertThat(runForOutput(EXIT_OK, node, "nodes")).contains("ineligible", "10.0.0.1:5000", "a,b");
+            assertThat(runForOutput(EXIT_OK, node, "nodes", "--format={metadata.zone}"))
+                    .isEqualTo("c");
+            assertThat(runForOutput(EXIT_REFUSED, node, "report-leader", "1")).contains("not leader-eligible");
+
+            run(EXIT_OK, operator("theta"), "remove", "1");
+
+            assertThat(register.awaitExit(EXIT_REFUSED)).contains("this node was removed");
+        }
+    }
+
     @Test
     void aNode_joins_becomesLeader_isListed_andIsRemoved() throws Exception {
         Path node1 = node("alpha", 1);
         assertThat(runForOutput(EXIT_NOT_FOUND, node1, "leader")).isEqualTo("no leader");
         assertThat(runForOutput(EXIT_USAGE, node1, "report-leader", "1")).contains("node 1 is not registered");
         try (Command watch = watch(node("alpha", 2));
-                Command join = command(node1, "join", "--node-id", "1", "--ip", "10.0.0.1", "--metadata", "zone=a")) {
-            join.awaitLine("node 1 registered in epoch 1 as the bootstrap node");
-            join.awaitLine("staying registered");
+                GatewayClient client = client(node1)) {
+            new DiscoveryNode(client)
+                    .joinCluster(NODE.capabilities("raft", "gossip", "test").metadata(Map.of("zone", "a")));
             assertThat(run(EXIT_OK, node1, "nodes"))
                     .hasSize(2)
                     .last()
@@ -231,7 +280,6 @@ class CommandLineIT {
             assertThat(runForOutput(EXIT_REFUSED, node("alpha", 2), "remove", "1"))
                     .contains("PERMISSION_DENIED");
             assertThat(runForOutput(EXIT_OK, operator("alpha"), "remove", "1")).isEqualTo("node 1 removed");
-            join.awaitExit(EXIT_REFUSED);
             assertThat(runForOutput(EXIT_NOT_FOUND, operator("alpha"), "remove", "1"))
                     .isEqualTo("node 1 not found");
             assertThat(watch.awaitExit(EXIT_OK))
@@ -244,10 +292,10 @@ class CommandLineIT {
     void nodeZero_isDistinctFromNoNode_andAReaderCanOnlyRead() throws Exception {
         Path reader = gateway.certs().namespace("zero").readerDirectory();
         assertThat(runForOutput(EXIT_OK, reader, "stats", "--json")).contains("\"leader\":null");
-        assertThat(runForOutput(EXIT_USAGE, reader, "join")).contains("reader/monitor is not a node");
+        assertThat(runForOutput(EXIT_USAGE, reader, "register")).contains("reader/monitor is not a node");
 
-        try (Command join = command(node("zero", 0), "join", "--node-id", "0")) {
-            join.awaitLine("staying registered");
+        try (GatewayClient client = client(node("zero", 0))) {
+            new DiscoveryNode(client).joinCluster(NODE);
             assertThat(runForOutput(EXIT_OK, node("zero", 0), "report-leader", "0", "--term", "1"))
                     .isEqualTo("accepted; current leader: node 0, term 1");
             assertThat(runForOutput(EXIT_OK, reader, "doctor")).contains("node 0 is the leader");
@@ -268,16 +316,16 @@ class CommandLineIT {
 
     @Test
     @Tag("long")
-    void anInterruptedJoin_deregistersTheNode() throws Exception {
-        try (ChildProcess join =
-                gateway.commandLine(node("beta", 1), "join", "--json", "--timeout", "60", "--ip", "node-1.example")) {
-            join.awaitLine("{\"event\":\"registered\",\"node\":1,\"bootstrap\":true");
+    void anInterruptedRegister_deregistersTheNode() throws Exception {
+        try (ChildProcess register = gateway.commandLine(
+                node("beta", 1), "register", "--json", "--timeout", "60", "--ip", "node-1.example")) {
+            register.awaitLine("{\"event\":\"registered\",\"node\":1,");
             assertThat(run(EXIT_OK, node("beta", 2), "nodes")).hasSize(2);
             assertThat(runForOutput(EXIT_OK, node("beta", 2), "xds"))
                     .endsWith("excluded: registered without an IP address");
             assertThat(runForOutput(EXIT_OK, node("beta", 2), "xds", "--json"))
                     .contains("\"exclusion_reason\":\"registered without an IP address\"");
-            assertThat(join.terminate()).isZero();
+            assertThat(register.terminate()).isZero();
             assertThat(run(EXIT_OK, node("beta", 2), "nodes"))
                     .as("the node table contains only its header")
                     .hasSize(1);
@@ -289,8 +337,8 @@ class CommandLineIT {
     @CsvSource({
         "watch, nodes at revision",
         "xds relay --listen=0, listening",
-        "join --timeout=1 --target=localhost:1, retrying",
-        "join --target=nowhere.invalid, retrying"
+        "register --timeout=1 --target=localhost:1, retrying",
+        "register --target=nowhere.invalid, retrying"
     })
     void aLongRunningCommand_exitsWithZeroAfterSigterm(String line, String started) throws Exception {
         try (ChildProcess command = gateway.commandLine(node("alpha", 4), line.split(" "))) {
@@ -319,25 +367,6 @@ class CommandLineIT {
     }
 
     @Test
-    void join_staysRegistered_ifTheStatisticsAreUnavailable() throws Exception {
-        try (FakeGateway fake =
-                serve(gateway.certs().serverIssuer().certificate(CertificateSpec.server("CN=gateway")))) {
-            UnaryOperator<PrintWriter> failAfterRegistration = err -> new PrintWriter(err) {
-                @Override
-                public void println() {
-                    fake.refuse(Status.Code.RESOURCE_EXHAUSTED, "RATE_EXCEEDED");
-                    super.println();
-                }
-            };
-            try (Command join = new Command(
-                    failAfterRegistration, withGatewayOptions(node("alpha", 4), "join", "--target", fake.target()))) {
-                join.awaitLine("staying registered");
-                assertThat(join.lines()).anyMatch(line -> line.contains("RATE_EXCEEDED"));
-            }
-        }
-    }
-
-    @Test
     void resetBootstrap_isAllowedOnlyForOperators() throws Exception {
         assertThat(runForOutput(EXIT_REFUSED, node("delta", 1), "reset-bootstrap", "--reason", "a test"))
                 .contains("PERMISSION_DENIED");
@@ -353,8 +382,8 @@ class CommandLineIT {
         assertThat(runForOutput(EXIT_OK, node("gamma", 1), "doctor", "--register"))
                 .contains("as a test, node 1 was registered");
         assertThat(runForOutput(EXIT_OK, node("gamma", 1), "stats", "--json")).contains("\"bootstrapped\":false");
-        try (Command bootstrapNode = command(node("gamma", 2), "join")) {
-            bootstrapNode.awaitLine("staying registered");
+        try (GatewayClient client = client(node("gamma", 2))) {
+            new DiscoveryNode(client).joinCluster(NODE);
             assertThat(runForOutput(EXIT_OK, node("gamma", 2), "report-leader", "2", "--term", "1"))
                     .startsWith("accepted");
             assertThat(runForOutput(EXIT_REFUSED, operator("gamma"), "reset-bootstrap", "--reason", "a test"))
@@ -412,13 +441,13 @@ class CommandLineIT {
         assertThat(runForOutput(EXIT_PROBLEM_FOUND, valid, "doctor", "--target", "nowhere.invalid"))
                 .contains("FAIL  DNS: nowhere.invalid");
         assertThat(runForOutput(EXIT_USAGE, valid, "nodes", "--tarbet", "x")).contains("--tarbet", "--help");
-        assertThat(runForOutput(EXIT_USAGE, valid, "join", "--node-id", "5"))
+        assertThat(runForOutput(EXIT_USAGE, valid, "register", "--node-id", "5"))
                 .contains("--node-id is 5, but", "belongs to node 4");
     }
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"stats", "watch", "join", "doctor", "xds relay --listen 0", "xds bootstrap", "nodes --help"})
+            strings = {"stats", "watch", "register", "doctor", "xds relay --listen 0", "xds bootstrap", "nodes --help"})
     void aCommand_whoseOutputCannotBeWritten_stopsAndFails(String line) throws Exception {
         PrintWriter closed = new PrintWriter(new StringWriter());
         closed.close();
@@ -467,8 +496,8 @@ class CommandLineIT {
         String capabilities = "a".repeat(60) + "," + "b".repeat(60);
         try (Command watch = command(node, "watch", "--json")) {
             watch.awaitLine("{\"event\":\"snapshot\",\"revision\":");
-            try (Command join = command(node, "join", "--capability", capabilities)) {
-                join.awaitLine("staying registered");
+            try (GatewayClient client = client(node)) {
+                new DiscoveryNode(client).joinCluster(NODE.capabilities(capabilities.split(",")));
                 run(EXIT_OK, node, "report-leader", "1", "--term", "3");
 
                 assertThat(runForOutput(EXIT_OK, node, "nodes")).endsWith(capabilities);
@@ -495,8 +524,8 @@ class CommandLineIT {
     @Test
     void anArgumentThatStartsWithAnAtSign_isNotReadAsAFile(@TempDir Path testDir) throws Exception {
         Path file = Files.writeString(testDir.resolve("ops"), "planned --force");
-        try (Command join = command(node("zeta", 1), "join")) {
-            join.awaitLine("staying registered");
+        try (Command register = command(node("zeta", 1), "register")) {
+            register.awaitLine("staying registered");
 
             assertThat(runForOutput(EXIT_REFUSED, operator("zeta"), "reset-bootstrap", "--reason", "@" + file))
                     .contains("NODES_RUNNING");
@@ -593,22 +622,6 @@ class CommandLineIT {
         }
     }
 
-    @Test
-    void join_canRegisterAsNotLeaderEligible_andExitsIfTheGatewayRefusesItsEpoch() throws Exception {
-        try (FakeGateway fake =
-                serve(gateway.certs().serverIssuer().certificate(CertificateSpec.server("CN=gateway")))) {
-            fake.heartbeatInterval(Duration.ofMillis(20));
-            try (Command join = command(node("alpha", 4), "join", "--not-leader-eligible", "--target", fake.target())) {
-                join.awaitLine("node 4 registered in epoch 1 as not leader-eligible");
-                join.awaitLine("staying registered");
-
-                fake.refuse(Status.Code.FAILED_PRECONDITION, "EPOCH_ENDED");
-
-                assertThat(join.awaitExit(EXIT_REFUSED)).last().asString().contains("cluster has ended");
-            }
-        }
-    }
-
     private static FakeGateway serve(Credential server) throws SSLException {
         return FakeGateway.startWith(NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
@@ -648,6 +661,6 @@ class CommandLineIT {
                 .redirectErrorStream(true)
                 .start();
         assertThat(new String(bash.getInputStream().readAllBytes()).split("\\s+"))
-                .containsExactlyInAnyOrder("remove", "reset-bootstrap", "report-leader");
+                .containsExactlyInAnyOrder("register", "remove", "reset-bootstrap", "report-leader");
     }
 }

@@ -87,7 +87,7 @@ class ExternalProjectIT {
                     List.of(
                             gateway.target(),
                             gateway.certs().namespace("alpha").nodeDirectory(1).toString()))) {
-                node.awaitLine("node 1 bootstraps the cluster");
+                node.awaitLine("node 1 is ready");
                 watch.awaitLine("{\"event\":\"node\",\"node\":{\"node\":1,\"status\":\"active\"");
                 node.terminate();
             }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code rollcall join} on another host than the gateway. */
+/** Runs {@code rollcall register} on another host than the gateway. */
 @Tag("long")
 class RemoteNodeIT {
     @Test
@@ -28,15 +28,15 @@ class RemoteNodeIT {
             console.signIn("admin", gateway.consolePassword());
             String target = "--target=" + network.balancerAddress() + ":" + gateway.port();
 
-            try (ChildProcess remote = join(host.exec(), gateway, 1, target);
-                    ChildProcess local = join(List.of(), gateway, 2, target, "--ip=127.0.0.1")) {
+            try (ChildProcess remote = register(host.exec(), gateway, 1, target);
+                    ChildProcess local = register(List.of(), gateway, 2, target, "--ip=127.0.0.1")) {
                 remote.awaitLine("staying registered");
                 local.awaitLine("staying registered");
                 assertThat(console.page("/namespaces/alpha"))
                         .contains(host.address() + ":5000")
                         .doesNotContain("loopback");
             }
-            try (ChildProcess remote = join(host.exec(), gateway, 3, target, "--ip=127.0.0.1")) {
+            try (ChildProcess remote = register(host.exec(), gateway, 3, target, "--ip=127.0.0.1")) {
                 remote.awaitLine("staying registered");
                 assertThat(console.page("/namespaces/alpha"))
                         .contains("node 3 advertises the loopback address 127.0.0.1");
@@ -46,10 +46,10 @@ class RemoteNodeIT {
         }
     }
 
-    private static ChildProcess join(List<String> wrapper, InProcessGateway gateway, int id, String... options) {
+    private static ChildProcess register(List<String> wrapper, InProcessGateway gateway, int id, String... options) {
         Path credentials = gateway.certs().namespace("alpha").nodeDirectory(id);
         List<String> arguments =
-                new ArrayList<>(List.of("join", "--server-name=localhost", "--credentials=" + credentials));
+                new ArrayList<>(List.of("register", "--server-name=localhost", "--credentials=" + credentials));
         arguments.addAll(List.of(options));
         return ChildProcess.rollcall(wrapper, List.of(), Map.of(), arguments.toArray(String[]::new));
     }

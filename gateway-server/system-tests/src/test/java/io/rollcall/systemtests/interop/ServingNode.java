@@ -7,10 +7,11 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
+import io.rollcall.client.DiscoverySession;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
-import io.rollcall.client.NodeSession;
+import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.RunningGateway;
@@ -31,7 +32,7 @@ final class ServingNode implements ServerInterceptor, AutoCloseable {
     private final Consumer<Call> calls;
     private final Server server;
     private GatewayClient client;
-    private NodeSession session;
+    private DiscoverySession session;
 
     /**
      * A call that a node received.
@@ -72,7 +73,7 @@ final class ServingNode implements ServerInterceptor, AutoCloseable {
                 .target(gateway)
                 .credentials(NodeCredentials.fromDirectory(credentials))
                 .build();
-        session = client.register(description.capabilities("raft"));
+        session = new DiscoveryNode(client).joinCluster(description.capabilities("raft"));
         return this;
     }
 

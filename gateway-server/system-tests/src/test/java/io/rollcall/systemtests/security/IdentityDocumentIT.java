@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.client.ClusterMember;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
-import io.rollcall.client.NodeSession;
 import io.rollcall.devcerts.DevCerts;
 import io.rollcall.server.testing.Checkout;
 import io.rollcall.server.testing.Tool;
@@ -63,9 +63,9 @@ class IdentityDocumentIT {
                         .start();
                 GatewayClient alpha = client(gateway, workDir.resolve("alpha/node-1"));
                 GatewayClient beta = client(gateway, workDir.resolve("beta/operator"));
-                NodeSession session = alpha.register(NodeDescription.of("10.0.0.7", 5000))) {
-            assertThat(session.nodeId()).isEqualTo(1);
-            assertThat(session.isBootstrap()).isTrue();
+                ClusterMember member = alpha.join(NodeDescription.of("10.0.0.7", 5000))) {
+            assertThat(member.nodeId()).isEqualTo(1);
+            assertThat(member.awaitStart().bootstrap()).isTrue();
 
             run(script("sh revoke"), workDir);
             await().until(() -> catchThrowableOfType(GatewayException.class, alpha::nodes) != null);

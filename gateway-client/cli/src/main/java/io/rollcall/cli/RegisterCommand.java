@@ -4,10 +4,8 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
-import io.rollcall.client.NodeSession;
 import io.rollcall.client.Registration;
 import io.rollcall.client.SessionListener;
-import io.rollcall.client.Stats;
 import io.rollcall.net.HostPort;
 import io.rollcall.process.StopSignal;
 import java.nio.file.Path;
@@ -24,14 +22,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(
-        name = "join",
+        name = "register",
         description = {
-            "Registers a node and keeps it registered until interrupted.",
+            "Lists a node until interrupted.",
+            "The node never bootstraps or leads a cluster. To form a cluster, use an adapter or a client library.",
             "The certificate determines the node ID. The node is removed when the command exits.",
             "Waits for an unavailable gateway, and for a wrong clock to be corrected."
         },
-        footer = "  rollcall join --credentials alpha/node-1 --ip 10.0.0.7 --port 5000")
-final class JoinCommand extends GatewayCommand {
+        footer = "  rollcall register --credentials alpha/node-1 --ip 10.0.0.7 --port 5000")
+final class RegisterCommand extends GatewayCommand {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
     @Option(names = "--gateway-host", paramLabel = "HOST", description = "Gateway host. Overrides --target.")
@@ -75,11 +74,6 @@ final class JoinCommand extends GatewayCommand {
     @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "Metadata entry of the node. Repeatable.")
     private Map<String, String> metadata = new LinkedHashMap<>();
 
-    @Option(
-            names = "--not-leader-eligible",
-            description = "Registers a node that never bootstraps or leads the cluster, such as an HTTP service.")
-    private boolean isNotLeaderEligible;
-
     @Override
     public Integer call() throws Exception {
         return StopSignal.run(this::run);
@@ -98,9 +92,9 @@ final class JoinCommand extends GatewayCommand {
                         + Formats.nodeOr(client.nodeId(), "an operator or a reader"));
             }
             EventPrinter printer = new EventPrinter(shutdown);
-            NodeSession session = register(client, printer);
+            register(client, printer);
             if (!output.isJson()) {
-                printSummary(client, session);
+                output.line("staying registered; press Ctrl-C to leave");
             }
             shutdown.await();
             return printer.isTerminated ? ExitCode.REFUSED : ExitCode.OK;
@@ -108,14 +102,14 @@ final class JoinCommand extends GatewayCommand {
     }
 
     /** Retries without a limit, because the command may start before the network, the clock or the gateway is ready. */
-    private NodeSession register(GatewayClient client, EventPrinter printer) throws InterruptedException {
+    private void register(GatewayClient client, EventPrinter printer) throws InterruptedException {
         while (true) {
             try {
                 NodeDescription node = NodeDescription.of(address == null ? client.localAddress() : address, nodePort)
                         .capabilities(capabilities.toArray(String[]::new))
                         .metadata(metadata);
-                return client.register(
-                        isNotLeaderEligible ? node.notLeaderEligible() : node, printer, gateway.timeout());
+                client.register(node, printer, gateway.timeout());
+                return;
             } catch (GatewayException e) {
                 if (!e.isTransient() || Thread.currentThread().isInterrupted()) {
                     throw e;
@@ -126,24 +120,6 @@ final class JoinCommand extends GatewayCommand {
                 }
             }
         }
-    }
-
-    private void printSummary(GatewayClient client, NodeSession session) {
-        output.line("leader: " + session.leader().map(JoinCommand::text).orElse("none"));
-        output.line("members: " + session.members().size());
-        session.members().forEach(member -> output.line("  " + text(member)));
-        try {
-            Stats stats = client.stats();
-            output.line("statistics: " + Formats.nodeCounts(stats) + ", term " + stats.term() + ", revision "
-                    + stats.revision().number());
-        } catch (GatewayException e) {
-            output.line("statistics: " + e.getMessage());
-        }
-        output.line("staying registered; press Ctrl-C to leave");
-    }
-
-    private static String text(Node node) {
-        return "node " + node.id() + " at " + Formats.address(node) + " " + Formats.status(node);
     }
 
     /** Prints session events, and stops the command when the session ends. */
@@ -160,16 +136,11 @@ final class JoinCommand extends GatewayCommand {
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("event", "registered");
             json.put("node", registration.nodeId());
-            json.put("bootstrap", registration.bootstrap());
             json.put("leader", registration.leader().map(Node::id).orElse(null));
             json.put("members", registration.members().stream().map(Node::id).toList());
             json.put("term", registration.term());
             json.putAll(Formats.revision(registration.revision()));
-            String role = isNotLeaderEligible ? " as not leader-eligible" : " to join the existing cluster";
-            output.print(
-                    json,
-                    "node " + registration.nodeId() + " registered in epoch " + registration.epoch()
-                            + (registration.bootstrap() ? " as the bootstrap node" : role));
+            output.print(json, "node " + registration.nodeId() + " registered in epoch " + registration.epoch());
         }
 
         @Override
@@ -200,11 +171,6 @@ final class JoinCommand extends GatewayCommand {
         @Override
         public void removed() {
             terminate("removed", "this node was removed");
-        }
-
-        @Override
-        public void epochEnded() {
-            terminate("epoch_ended", "the epoch of this node's cluster has ended; leave that cluster and join again");
         }
 
         private void terminate(String event, String text) {
