@@ -55,6 +55,7 @@ class SessionLoop:
         self.notifier = SessionNotifier(node_id, listener, self._thread, on_event)
         self.incarnation = _fresh_incarnation()
         self.member_of_epoch = 0
+        self.has_disk = False
         self.latest: Optional[Registration] = None
         """The most recent successful registration, or None before the first one."""
         self.latest_revision: Optional[Revision] = None
@@ -63,6 +64,7 @@ class SessionLoop:
         self._accepted_description = description  # Differs from _description after an update failed transiently.
         self._is_joining = False
         self._on_end = on_end
+        self._connected_since = 0.0
         self._heartbeats = HeartbeatSender(calls, self._on_stream_broken)
         self._state = SessionState.REJOINING
         self._failures = 0
@@ -74,6 +76,7 @@ class SessionLoop:
         self._next_step_at = 0.0
         self._retry_not_before = 0.0
         self._is_heartbeat_due = False  # Whether send_heartbeat_soon was called since the last heartbeat began.
+        self._awaits_first_heartbeat = False  # Whether no heartbeat has confirmed the latest registration.
         # The highest epoch of each registry that any reply has carried since the last heartbeat was scheduled.
         self._seen_epochs: Dict[str, int] = {}
         self._call_lock = threading.RLock()  # Serializes the session's registrations and heartbeats across threads.
@@ -86,6 +89,12 @@ class SessionLoop:
     def registration(self) -> Registration:
         assert self.latest is not None, "the session has not registered yet"
         return self.latest
+
+    @property
+    def connected_for(self) -> float:
+        """The seconds for which the session has been registered without a failed heartbeat."""
+        is_connected = self._state is SessionState.REGISTERED and self.notifier.outage is None
+        return time.monotonic() - self._connected_since if is_connected else 0.0
 
     @property
     def heartbeat_interval(self) -> float:
@@ -181,7 +190,7 @@ class SessionLoop:
             elif self._state is SessionState.REGISTERED and _continues(self.registration, updated):
                 self.latest = updated
                 self._on_response()
-                self._schedule_heartbeat()
+                self.send_heartbeat_soon()  # The gateway ignores a broken stream unless it carried the latest renewal.
             else:
                 self._on_registered(updated)
         return updated
@@ -285,6 +294,7 @@ class SessionLoop:
         if reply.epoch > self.registration.revision.epoch:
             self._register_again()
         else:
+            self._awaits_first_heartbeat = False
             self._schedule_heartbeat()
         return True
 
@@ -360,6 +370,7 @@ class SessionLoop:
             capabilities=self._description.capabilities,
             metadata=self._description.metadata,
             incarnation=self.incarnation,
+            has_disk=self.has_disk,
             member_of_epoch=self.member_of_epoch,
             joining=self._is_joining,
             leader_ineligible=not self._description.leader_eligible,
@@ -385,12 +396,18 @@ class SessionLoop:
         return pb.HeartbeatRequest(node_id=self.node_id, incarnation=self.incarnation)
 
     def _on_registered(self, registration: Registration) -> None:
+        self._connected_since = time.monotonic()
         self.latest = registration
         self.latest_revision = registration.revision
         if not self._transition_to(SessionState.REGISTERED):
             return
         self._on_response()
         self.notifier.registered(registration)
+        # The first heartbeat opens the stream that reveals a crash. It waits only if the previous session ended at its
+        # first heartbeat, so that gateways with different registries cannot cause a busy loop.
+        if not self._awaits_first_heartbeat:
+            self._is_heartbeat_due = True
+        self._awaits_first_heartbeat = True
         self._schedule_heartbeat()
 
     def _schedule_heartbeat(self) -> None:
@@ -431,6 +448,8 @@ class SessionLoop:
         self._schedule(self._backoff(cause, self.heartbeat_interval))
 
     def _on_response(self) -> None:
+        if self.notifier.outage is not None:
+            self._connected_since = time.monotonic()
         self._failures = 0
         self.notifier.record_response()
 

@@ -70,6 +70,10 @@ final class SessionLoop {
     private volatile long incarnation;
     private volatile long memberOfEpoch;
     private volatile boolean isJoining;
+    private volatile boolean hasDisk;
+
+    /** The {@link SessionScheduler#nanoTime} at which the session began or last recovered from an outage. */
+    private volatile long connectedSince;
     /**
      * The earliest time at which the next call may be made, as a {@link SessionScheduler#nanoTime} value. It is set
      * when the gateway requests a retry delay. Guarded by {@code this}.
@@ -81,6 +85,9 @@ final class SessionLoop {
 
     /** Whether {@link #sendHeartbeatSoon} was called since the last heartbeat began. */
     private volatile boolean isHeartbeatDue;
+
+    /** Whether no heartbeat has confirmed the latest registration. */
+    private volatile boolean awaitsFirstHeartbeat;
 
     SessionLoop(
             RetryingCalls calls,
@@ -258,6 +265,7 @@ final class SessionLoop {
         } else if (reply.getEpoch() > latest.epoch()) {
             registerAgain();
         } else {
+            awaitsFirstHeartbeat = false;
             scheduleHeartbeat();
         }
     }
@@ -380,6 +388,7 @@ final class SessionLoop {
                 .setMemberOfEpoch(memberOfEpoch)
                 .setJoining(isJoining)
                 .setLeaderIneligible(!isLeaderEligible)
+                .setHasDisk(hasDisk)
                 .build();
     }
 
@@ -422,6 +431,7 @@ final class SessionLoop {
             scheduleStep(Duration.ZERO);
         } else {
             registration = updated;
+            sendHeartbeatSoon(); // The gateway ignores a broken stream unless it carried the latest renewal.
         }
         return updated;
     }
@@ -434,12 +444,19 @@ final class SessionLoop {
     }
 
     private void onRegistered(Registration newRegistration) {
+        connectedSince = scheduler.nanoTime();
         registration = newRegistration;
         if (!transitionTo(SessionState.REGISTERED)) {
             return;
         }
         recordResponse();
         notifier.registered(newRegistration);
+        // The first heartbeat opens the stream that reveals a crash. It waits only if the previous session ended at its
+        // first heartbeat, so that gateways with different registries cannot cause a busy loop.
+        if (!awaitsFirstHeartbeat) {
+            isHeartbeatDue = true;
+        }
+        awaitsFirstHeartbeat = true;
         scheduleHeartbeat();
     }
 
@@ -459,6 +476,9 @@ final class SessionLoop {
     }
 
     private void recordResponse() {
+        if (outage().isPresent()) {
+            connectedSince = scheduler.nanoTime();
+        }
         backoff.reset();
         notifier.recordResponse();
     }
@@ -529,6 +549,25 @@ final class SessionLoop {
 
     void setMemberOfEpoch(long epoch) {
         memberOfEpoch = epoch;
+    }
+
+    boolean isMember() {
+        return memberOfEpoch != 0;
+    }
+
+    void setHasDisk(boolean value) {
+        hasDisk = value;
+    }
+
+    boolean hasDisk() {
+        return hasDisk;
+    }
+
+    /** Returns how long the session has been registered without a failed heartbeat. */
+    Duration connectedFor() {
+        return state() == SessionState.REGISTERED
+                ? Duration.ofNanos(scheduler.nanoTime() - connectedSince)
+                : Duration.ZERO;
     }
 
     SessionState state() {
