@@ -83,7 +83,8 @@ class OutsideProjectTest(GatewayCase):
             self.assertEqual([1], [member.id for member in other.members])
             await_line(TWO_MEMBERS)
         eventually(lambda: re.match(ONE_MEMBER, lines[-1]), "node 2 has left")
-        with self.client(2, gateway.target).join("10.0.0.2", 5000) as member, member.start():
+        with self.client(2, gateway.target).join("10.0.0.2", 5000) as member:
+            member.report_ready(member.wait_for_start())
             member.report_leader(2)
             await_line("members: .*; leader: 2")
         operator = self.operator(gateway)
