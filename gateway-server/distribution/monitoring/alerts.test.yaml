@@ -271,16 +271,12 @@ tests:
     interval: 1m
     input_series:
       - *a-is-up
-      - series: 'rollcall_leader_id{job="rollcall", instance="a", namespace="raft"}'
-        values: 1 -1 0x7 -1x80
-      - series: 'rollcall_term{job="rollcall", instance="a", namespace="raft"}'
-        values: 3x90
+      - series: 'rollcall_leader_missing{job="rollcall", instance="a", namespace="raft"}'
+        values: 0 1 0x7 1x80
       - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="raft", status="active"}'
         values: 2x90
-      - series: 'rollcall_leader_id{job="rollcall", instance="b", namespace="raft"}'
-        values: 1 -1 0x7 -1x80
-      - series: 'rollcall_term{job="rollcall", instance="b", namespace="raft"}'
-        values: 3x90
+      - series: 'rollcall_leader_missing{job="rollcall", instance="b", namespace="raft"}'
+        values: 0 1 0x7 1x80
       - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="raft", status="active"}'
         values: 2x90
     promql_expr_test:
@@ -295,22 +291,16 @@ tests:
     interval: 1m
     input_series:
       - *a-is-up
-      - series: 'rollcall_leader_id{job="rollcall", instance="a", namespace="gossip"}'
-        values: 1 -1x10
-      - series: 'rollcall_term{job="rollcall", instance="a", namespace="gossip"}'
+      - series: 'rollcall_leader_missing{job="rollcall", instance="a", namespace="gossip"}'
         values: 0x10
       - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="gossip", status="active"}'
         values: 5x10
-      - series: 'rollcall_leader_id{job="rollcall", instance="a", namespace="stopped"}'
-        values: 1 -1x10
-      - series: 'rollcall_term{job="rollcall", instance="a", namespace="stopped"}'
-        values: 3x10
+      - series: 'rollcall_leader_missing{job="rollcall", instance="a", namespace="stopped"}'
+        values: 0 1x10
       - series: 'rollcall_nodes{job="rollcall", instance="a", namespace="stopped", status="active"}'
         values: 3 0x10
-      - series: 'rollcall_leader_id{job="rollcall", instance="b", namespace="raft"}'
-        values: -1x10
-      - series: 'rollcall_term{job="rollcall", instance="b", namespace="raft"}'
-        values: 3x10
+      - series: 'rollcall_leader_missing{job="rollcall", instance="b", namespace="raft"}'
+        values: 1x10
       - series: 'rollcall_nodes{job="rollcall", instance="b", namespace="raft", status="active"}'
         values: 3x10
       - series: 'rollcall_cluster_replica_lag_seconds{job="rollcall", instance="b"}'

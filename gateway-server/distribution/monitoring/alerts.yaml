@@ -143,12 +143,11 @@ groups:
           summary: '{{ $value }} nodes of {{ $labels.namespace }} have stopped sending heartbeats.'
           runbook: docs/guides/runbook.md#rollcallmassfailure
 
-      # A term shows that the nodes have elected a leader before. Gossip clusters never report one.
+      # The metric is 0 for a cluster that reports no terms, and for nodes that are only listed.
       - alert: RollcallNoLeader
         expr: |
           max by (job, namespace) (
-            rollcall_leader_id{job="rollcall"} == -1
-            and rollcall_term{job="rollcall"} > 0
+            rollcall_leader_missing{job="rollcall"} == 1
             and ignoring (status) rollcall_nodes{job="rollcall", status="active"} > 0
             unless on (instance) rollcall_cluster_replica_lag_seconds{job="rollcall"} > 0
           )

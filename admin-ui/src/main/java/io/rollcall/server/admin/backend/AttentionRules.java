@@ -5,11 +5,9 @@ import io.rollcall.server.admin.view.Severity;
 import io.rollcall.server.base.alarm.Alarm;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.identity.NodeId;
-import io.rollcall.server.base.identity.Session;
-import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
-import io.rollcall.server.registry.NodeRole;
+import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.StoreHealth;
 import io.rollcall.server.registry.leader.LeaderConflict;
 import io.rollcall.server.registry.leader.LeaderRegister;
@@ -38,7 +36,7 @@ public final class AttentionRules {
     /** @param lockouts the refusals that keep nodes from sending heartbeats, by node ID */
     static List<Issue> of(
             NamespaceState state,
-            BootstrapPolicy policy,
+            Optional<Issue> stalledJoin,
             Optional<MassFailure> massFailure,
             Optional<StoreHealth.Failure> storeFailure,
             List<Alarm> alarms,
@@ -47,22 +45,41 @@ public final class AttentionRules {
         alarms.forEach(alarm -> found.add(of(alarm, "")));
         storeFailure.map(AttentionRules::unwritable).ifPresent(found::add);
         ofConflict(state.leader()).ifPresent(found::add);
-        ofMissingLeader(state, policy).ifPresent(found::add);
+        stalledJoin.or(() -> ofMissingLeader(state)).ifPresent(found::add);
         massFailure.map(failure -> ofMassFailure(failure, lockouts.values())).ifPresent(found::add);
+        if (state.suspected() > 0 && massFailure.isEmpty()) {
+            found.add(ofSuspected(state, refusalsOf(state, NodeStatus.SUSPECTED, lockouts)));
+        }
         if (state.failed() > 0) {
-            List<Refused> refusals = lockouts.values().stream()
-                    .filter(refused -> state.live(NodeId.of(refused.node())).isEmpty())
-                    .toList();
+            List<Refused> refusals = refusalsOf(state, NodeStatus.FAILED, lockouts);
             found.add(new Issue(
                     Severity.WARNING,
                     (state.failed() == 1 ? "1 node failed" : state.failed() + " nodes failed")
                             + likelyCause(refusals, state.failed()),
-                    firstFailure(state),
+                    earliest(state, NodeStatus.FAILED),
                     "failed nodes are omitted from the node list that other nodes receive, and are eventually removed",
                     failedNodesRemedy(state, refusals)));
         }
         found.sort(Comparator.comparing(Issue::severity));
         return found;
+    }
+
+    private static List<Refused> refusalsOf(NamespaceState state, NodeStatus status, Map<Integer, Refused> lockouts) {
+        return lockouts.values().stream()
+                .filter(refused ->
+                        state.node(NodeId.of(refused.node())).orElseThrow().status() == status)
+                .toList();
+    }
+
+    private static Issue ofSuspected(NamespaceState state, List<Refused> refusals) {
+        int count = state.suspected();
+        return new Issue(
+                count == state.liveCount() ? Severity.PROBLEM : Severity.WARNING,
+                (count == 1 ? "1 node is" : count + " of " + state.liveCount() + " nodes are") + " suspected"
+                        + likelyCause(refusals, count),
+                earliest(state, NodeStatus.SUSPECTED),
+                "suspected nodes have stopped sending heartbeats, and fail when their leases expire",
+                refusals.isEmpty() ? "check that they are running and can reach the gateway" : lockoutRemedy(refusals));
     }
 
     private static Optional<Issue> ofConflict(LeaderRegister leader) {
@@ -89,28 +106,9 @@ public final class AttentionRules {
                         + " its Raft state and voted twice"));
     }
 
-    /** Under when-empty, a cluster that is gone needs no attention, because a new one forms automatically. */
-    private static Optional<Issue> ofMissingLeader(NamespaceState state, BootstrapPolicy policy) {
+    private static Optional<Issue> ofMissingLeader(NamespaceState state) {
         LeaderRegister leader = state.leader();
-        if (policy == BootstrapPolicy.ONCE && state.isClusterGone() && state.hasLiveNode(NodeRole.JOINING)) {
-            return Optional.of(new Issue(
-                    Severity.PROBLEM,
-                    "nodes are waiting to join, but no ready member is left",
-                    waitingSince(state),
-                    "the bootstrap policy is once, so the gateway will not let a waiting node create a new cluster",
-                    ReadinessRules.NO_READY_MEMBER_REMEDY));
-        }
-        if (policy == BootstrapPolicy.ONCE && isBootstrapNodeLost(state)) {
-            return Optional.of(new Issue(
-                    Severity.PROBLEM,
-                    "the bootstrap node was lost, and no leader is reported",
-                    leader.since(),
-                    "the gateway will not choose a new bootstrap node, because that could create a second cluster",
-                    "check whether the remaining nodes elect a leader, and make the leader report itself; only if the"
-                            + " cluster was never created, click 'Reset bootstrap' on the namespace's page so that"
-                            + " another node can create the cluster"));
-        }
-        if (leader.term() > 0 && leader.leader() == null && !state.isClusterGone()) {
+        if (state.isLeaderMissing()) {
             return Optional.of(new Issue(
                     Severity.PROBLEM,
                     "the cluster has had no leader since term " + leader.term(),
@@ -120,14 +118,6 @@ public final class AttentionRules {
                             + " if the term is wrong, clear the leader"));
         }
         return Optional.empty();
-    }
-
-    private static Instant waitingSince(NamespaceState state) {
-        return state.liveNodes()
-                .filter(node -> node.role() == NodeRole.JOINING)
-                .map(Node::joinedAt)
-                .min(Comparator.naturalOrder())
-                .orElseThrow();
     }
 
     /** Returns a suffix for a summary that names the most frequent likely cause, or an empty string. */
@@ -217,25 +207,11 @@ public final class AttentionRules {
                         : lockoutRemedy(lockouts));
     }
 
-    private static Instant firstFailure(NamespaceState state) {
+    private static Instant earliest(NamespaceState state, NodeStatus status) {
         return state.nodes().values().stream()
-                .filter(node -> !node.isLive())
+                .filter(node -> node.status() == status)
                 .map(Node::statusSince)
                 .min(Comparator.naturalOrder())
                 .orElse(state.leader().since());
-    }
-
-    /**
-     * Returns whether the cluster has lost its bootstrap node. This is the case if the bootstrap was confirmed, the
-     * bootstrap node's session has ended, and no leader or term is recorded. After a bootstrap is confirmed, the
-     * gateway does not choose another bootstrap node (B4).
-     */
-    private static boolean isBootstrapNodeLost(NamespaceState state) {
-        Session bootstrapNode = state.bootstrap().bootstrapNode();
-        return state.bootstrap().confirmed()
-                && bootstrapNode != null
-                && state.leader().term() == 0
-                && state.leader().leader() == null
-                && state.live(bootstrapNode).isEmpty();
     }
 }

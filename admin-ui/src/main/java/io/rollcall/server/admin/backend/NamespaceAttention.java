@@ -75,7 +75,7 @@ public final class NamespaceAttention {
             Optional<StoreHealth.Failure> storeFailure,
             List<Alarm> alarms) {}
 
-    private record CachedResult(Inputs inputs, List<Issue> attention, Instant computedAt, boolean expires) {}
+    private record CachedResult(Inputs inputs, List<Issue> attention, Instant expiresAt) {}
 
     public List<Issue> of(NamespaceName name, NamespaceState state) {
         Inputs current = new Inputs(
@@ -85,14 +85,13 @@ public final class NamespaceAttention {
                 alarms.forNamespace(Optional.of(name)));
         CachedResult cached = cache.getIfPresent(state);
         boolean hasUnresponsiveNodes =
-                state.failed() > 0 || current.massFailure().isPresent();
+                state.failed() + state.suspected() > 0 || current.massFailure().isPresent();
         Instant now = clock.instant();
-        if (cached == null
-                || !cached.inputs().equals(current)
-                || (cached.expires() && now.isAfter(cached.computedAt().plus(MAX_ADVICE_AGE)))) {
+        if (cached == null || !cached.inputs().equals(current) || now.isAfter(cached.expiresAt())) {
+            Optional<Issue> stalledJoin = views.readiness(name, state).stalledJoin();
             List<Issue> issues = new ArrayList<>(AttentionRules.of(
                     state,
-                    current.policy(),
+                    stalledJoin,
                     current.massFailure(),
                     current.storeFailure(),
                     current.alarms(),
@@ -101,7 +100,9 @@ public final class NamespaceAttention {
                     .filter(node -> Host.isLoopback(node.details().host()))
                     .toList();
             views.firstRemote(name, onLoopback).map(AttentionRules::ofLoopback).ifPresent(issues::add);
-            cached = new CachedResult(current, issues, now, hasUnresponsiveNodes || !onLoopback.isEmpty());
+            Instant expiresAt = hasUnresponsiveNodes || !onLoopback.isEmpty() ? now.plus(MAX_ADVICE_AGE) : Instant.MAX;
+            // The issue of a stalled join states the seconds that are left.
+            cached = new CachedResult(current, issues, stalledJoin.isPresent() ? now.plusSeconds(1) : expiresAt);
             cache.put(state, cached);
         }
         return cached.attention();

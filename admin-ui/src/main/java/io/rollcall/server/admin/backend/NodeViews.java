@@ -40,8 +40,13 @@ public record NodeViews(
 
     /** Returns a function that describes the nodes of one snapshot, and scans that snapshot at most once. */
     public Function<Node, NodeView> in(NamespaceName namespace, NamespaceState state) {
-        ReadinessRules rules = new ReadinessRules(state, policies.apply(namespace));
+        ReadinessRules rules = readiness(namespace, state);
         return node -> of(namespace, state, node, rules.of(node));
+    }
+
+    ReadinessRules readiness(NamespaceName namespace, NamespaceState state) {
+        Instant now = clock.instant();
+        return new ReadinessRules(state, policies.apply(namespace), node -> leases.lastSeen(namespace, node, now), now);
     }
 
     private NodeView of(NamespaceName namespace, NamespaceState state, Node node, NodeReadiness readiness) {

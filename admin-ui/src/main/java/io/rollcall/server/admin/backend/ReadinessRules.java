@@ -1,22 +1,26 @@
 package io.rollcall.server.admin.backend;
 
 import com.google.common.base.Suppliers;
+import io.rollcall.server.admin.view.Issue;
 import io.rollcall.server.admin.view.NodeReadiness;
 import io.rollcall.server.admin.view.NodeReadiness.Reason;
 import io.rollcall.server.admin.view.NodeReadiness.Wait;
+import io.rollcall.server.admin.view.Severity;
 import io.rollcall.server.registry.BootstrapPolicy;
+import io.rollcall.server.registry.EpochWait;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Explains what the nodes in one snapshot of a namespace wait for (B3, B4, B5). Thread-safe. */
 final class ReadinessRules {
-    static final String NO_READY_MEMBER_REMEDY =
-            "start the members that have the cluster's data; if that data is lost, click 'Reset bootstrap' on the"
-                    + " namespace's page; if the cluster keeps its state only in memory, set its bootstrap policy to when-empty";
 
     private static final Wait CREATING_CLUSTER = new Wait(
             Reason.CREATING_CLUSTER,
@@ -26,21 +30,22 @@ final class ReadinessRules {
             Reason.JOINING,
             "joining",
             "the node has not reported ready yet; if that takes long, check its log, and that it can reach the members");
-    private static final Wait MEMBERS_SUSPECTED = new Wait(
-            Reason.MEMBERS_SUSPECTED,
-            "waiting for suspected members",
-            "all ready members have missed heartbeats; the node waits until a member recovers or all their leases expire");
 
     private final NamespaceState state;
     private final BootstrapPolicy policy;
 
-    /** Computed once, because it scans the nodes. */
-    private final Supplier<Wait> waitForMembers;
+    private final Function<Node, Instant> lastSeen;
+    private final Instant now;
 
-    ReadinessRules(NamespaceState state, BootstrapPolicy policy) {
+    /** Computed once, because it scans the nodes. */
+    private final Supplier<Wait> waitForCluster = Suppliers.memoize(this::waitForCluster);
+
+    /** @param lastSeen returns the time of a node's last heartbeat */
+    ReadinessRules(NamespaceState state, BootstrapPolicy policy, Function<Node, Instant> lastSeen, Instant now) {
         this.state = state;
         this.policy = policy;
-        this.waitForMembers = Suppliers.memoize(this::waitForMembers);
+        this.lastSeen = lastSeen;
+        this.now = now;
     }
 
     NodeReadiness of(Node node) {
@@ -66,32 +71,79 @@ final class ReadinessRules {
         if (state.isReady(node)) {
             return Optional.empty();
         }
-        return Optional.of(state.bootstrap().confirmed() ? waitForMembers.get() : waitForBootstrap(node));
+        return Optional.of(isCreatingCluster(node) ? CREATING_CLUSTER : waitForCluster.get());
     }
 
-    private Wait waitForBootstrap(Node node) {
-        Optional<Node> holder = state.joiningBootstrapNode();
-        if (holder.filter(node::equals).isPresent()) {
-            return CREATING_CLUSTER;
-        }
-        return new Wait(
-                Reason.BOOTSTRAP_PENDING,
-                holder.map(other -> "waiting for bootstrap node " + other.id()).orElse("waiting for the bootstrap"),
-                "the node joins when the bootstrap node has created the cluster; if that takes long, check the log of the bootstrap node");
+    private boolean isCreatingCluster(Node node) {
+        return state.joiningBootstrapNode().filter(node::equals).isPresent();
     }
 
-    private Wait waitForMembers() {
-        if (state.isClusterGone()) {
-            return new Wait(
-                    Reason.NO_READY_MEMBER,
-                    "no ready member left",
-                    policy == BootstrapPolicy.ONCE
-                            ? NO_READY_MEMBER_REMEDY
-                            : "the gateway will open the next epoch, in which a waiting node creates a new cluster");
+    /** Returns an issue if nodes wait for members or a bootstrap node that are suspected or gone. */
+    Optional<Issue> stalledJoin() {
+        return longestWaiting().filter(node -> isStalled()).flatMap(node -> EpochWait.in(state, policy)
+                .map(wait -> new Issue(
+                        wait.kind() == EpochWait.Kind.RESET ? Severity.PROBLEM : Severity.WARNING,
+                        "joining nodes are waiting for " + wait.waitingFor(),
+                        node.joinedAt(),
+                        outlook(wait),
+                        wait.remedy())));
+    }
+
+    private Optional<Node> longestWaiting() {
+        return state.liveNodes()
+                .filter(node -> node.role() == NodeRole.JOINING
+                        && node.epoch() == state.bootstrap().epoch()
+                        && !isCreatingCluster(node))
+                .min(Comparator.comparing(Node::joinedAt));
+    }
+
+    private boolean isStalled() {
+        return state.bootstrap().confirmed()
+                ? state.readyNodes()
+                        .noneMatch(node -> node.role() == NodeRole.MEMBER && node.status() == NodeStatus.ACTIVE)
+                : state.joiningBootstrapNode()
+                        .filter(node -> node.status() == NodeStatus.SUSPECTED)
+                        .isPresent();
+    }
+
+    private Wait waitForCluster() {
+        if (state.bootstrap().confirmed() && !isStalled()) {
+            return JOINING;
         }
-        boolean hasActiveMember = state.liveNodes()
-                .anyMatch(node ->
-                        node.role() == NodeRole.MEMBER && node.status() == NodeStatus.ACTIVE && state.isReady(node));
-        return hasActiveMember ? JOINING : MEMBERS_SUSPECTED;
+        String advice = EpochWait.in(state, policy)
+                .map(wait ->
+                        "the node is waiting for " + wait.waitingFor() + "; " + outlook(wait) + "; " + wait.remedy())
+                .orElse("all members have left, so a waiting node can request the next epoch immediately");
+        if (!state.bootstrap().confirmed()) {
+            String subject = state.joiningBootstrapNode()
+                    .map(node -> "bootstrap node " + node.id())
+                    .orElse("the bootstrap");
+            return new Wait(Reason.BOOTSTRAP_PENDING, "waiting for " + subject, advice);
+        }
+        return state.isClusterGone()
+                ? new Wait(Reason.NO_READY_MEMBER, "no ready member left", advice)
+                : new Wait(Reason.MEMBERS_SUSPECTED, "waiting for suspected members", advice);
+    }
+
+    /** States when the wait ends without an operator. */
+    private String outlook(EpochWait wait) {
+        Node holder = wait.leaseHolder();
+        if (holder != null) {
+            return "without a heartbeat, that node's lease expires in " + secondsLeft(holder, lastSeen.apply(holder))
+                    + " s";
+        }
+        if (wait.kind() == EpochWait.Kind.RESET) {
+            return "the wait ends when a member that has the cluster's data returns";
+        }
+        // This is a lower bound, because only the node knows whether its connection has been interrupted.
+        long left =
+                longestWaiting().map(node -> secondsLeft(node, node.joinedAt())).orElse(0L);
+        return "a new cluster starts " + (left > 0 ? "in " + left + " s at the earliest, and " : "")
+                + "only if no expired member accepts a connection from a waiting node";
+    }
+
+    private long secondsLeft(Node node, Instant since) {
+        Duration left = Duration.between(now, since.plus(node.timing().nodeTimeout()));
+        return Math.max(0, Math.round(left.toMillis() / 1000.0));
     }
 }

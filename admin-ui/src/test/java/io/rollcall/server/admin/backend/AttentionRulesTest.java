@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.server.admin.backend.AttentionRules.Refused;
 import io.rollcall.server.admin.view.Issue;
 import io.rollcall.server.admin.view.Severity;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.NodeRole;
@@ -26,7 +27,7 @@ class AttentionRulesTest {
     void t5_aMassFailure_isShownWithConsequenceAndRemedy() {
         assertThat(AttentionRules.of(
                         NamespaceState.empty(NOW),
-                        BootstrapPolicy.ONCE,
+                        Optional.empty(),
                         Optional.of(new MassFailure(NOW, 12, 40, 9)),
                         Optional.empty(),
                         List.of(),
@@ -48,7 +49,7 @@ class AttentionRulesTest {
         StoreHealth.Failure full = new StoreHealth.Failure(NOW, "the disk is full; free up space");
         assertThat(AttentionRules.of(
                         NamespaceState.empty(NOW),
-                        BootstrapPolicy.ONCE,
+                        Optional.empty(),
                         Optional.empty(),
                         Optional.of(full),
                         List.of(),
@@ -91,8 +92,8 @@ class AttentionRulesTest {
     private static String remedy(SynchronousNamespace namespace, Optional<MassFailure> failure, int... lockedOut) {
         Map<Integer, Refused> lockouts = new TreeMap<>();
         IntStream.of(lockedOut).forEach(node -> lockouts.put(node, expiredToken(node)));
-        List<Issue> issues = AttentionRules.of(
-                namespace.state(), BootstrapPolicy.ONCE, failure, Optional.empty(), List.of(), lockouts);
+        List<Issue> issues =
+                AttentionRules.of(namespace.state(), Optional.empty(), failure, Optional.empty(), List.of(), lockouts);
         assertThat(issues).hasSize(1);
         return issues.get(0).remedy();
     }
@@ -102,16 +103,77 @@ class AttentionRulesTest {
     }
 
     @Test
-    void b4_aBootstrapNodeLostBeforeAnyLeaderReport_isShown() {
+    void aClusterWithoutLeaders_needsNoAttention_afterItsBootstrapNodeIsGone() {
         SynchronousNamespace alpha = new SynchronousNamespace();
         alpha.register(1, 11);
         alpha.register(2, 22);
-        assertThat(shown(alpha)).isEmpty();
         alpha.expire(1);
-        assertThat(shown(alpha))
-                .containsExactly("the bootstrap node was lost, and no leader is reported", "1 node failed");
-        alpha.report(2, 22, 2, 1);
         assertThat(shown(alpha)).containsExactly("1 node failed");
+        alpha.forget(1);
+        assertThat(shown(alpha)).isEmpty();
+    }
+
+    @Test
+    void suspectedNodes_areShown_unlessAMassFailureCoversThem() {
+        SynchronousNamespace alpha = new SynchronousNamespace();
+        IntStream.rangeClosed(1, 21).forEach(node -> alpha.register(node, node));
+        alpha.suspect(1);
+        assertThat(shown(alpha)).containsExactly("1 node is suspected");
+        assertThat(remedy(alpha, Optional.empty(), 1)).contains("node 1 (TOKEN_EXPIRED)");
+
+        IntStream.rangeClosed(2, 21).forEach(alpha::suspect);
+        assertThat(shown(alpha)).containsExactly("21 of 21 nodes are suspected");
+        assertThat(remedy(alpha, Optional.of(new MassFailure(NOW, 21, 21, 0)))).contains("check the network");
+
+        IntStream.rangeClosed(1, 21).forEach(alpha::recover);
+        assertThat(shown(alpha)).isEmpty();
+    }
+
+    @Test
+    void b3_aWaitForASuspectedBootstrapNode_namesTheNode_theTimeLeft_andTheCommand() {
+        SynchronousNamespace alpha = new SynchronousNamespace();
+        alpha.registerAs(NodeRole.JOINING, 1, 0);
+        alpha.registerAs(NodeRole.JOINING, 2, 0);
+        assertThat(shown(alpha)).isEmpty();
+
+        alpha.suspect(1);
+
+        assertWaitOfNodeTwo(alpha, 3, "node 1 to bootstrap", "expires in 3 s", "'rollcall remove 1'");
+    }
+
+    @Test
+    void b4_eachWaitForAMember_namesTheNode_theTimeLeft_andTheCommand() {
+        SynchronousNamespace alpha = new SynchronousNamespace();
+        alpha.register(1, 11);
+        alpha.registerAs(NodeRole.JOINING, 2, 0);
+        assertThat(shown(alpha, BootstrapPolicy.WHEN_EMPTY)).isEmpty();
+
+        alpha.suspect(1);
+        assertWaitOfNodeTwo(alpha, 3, "node 1", "expires in 3 s", "'rollcall remove 1'");
+        alpha.expire(1);
+        assertWaitOfNodeTwo(alpha, 2, "node 1 to reconnect", "starts in 2 s", "'rollcall reset-bootstrap --force");
+        alpha.forget(1);
+        assertWaitOfNodeTwo(alpha, -60, "node 1 to reconnect", "starts only if no expired member accepts");
+    }
+
+    private static void assertWaitOfNodeTwo(SynchronousNamespace namespace, int secondsLeft, String... expected) {
+        ReadinessRules rules = rules(namespace, BootstrapPolicy.WHEN_EMPTY, secondsLeft);
+        String advice = rules.of(namespace.state().node(NodeId.of(2)).orElseThrow())
+                .waiting()
+                .orElseThrow()
+                .advice();
+        assertThat(advice).contains(expected).doesNotContain("when-empty");
+        assertThat(rules.stalledJoin().toString()).contains(expected);
+    }
+
+    /** No node has sent a heartbeat since node 2 registered, and that node's timeout has the given time left. */
+    private static ReadinessRules rules(SynchronousNamespace namespace, BootstrapPolicy policy, int secondsLeft) {
+        Instant start = namespace.state().node(NodeId.of(2)).orElseThrow().joinedAt();
+        return new ReadinessRules(
+                namespace.state(),
+                policy,
+                node -> start,
+                start.plus(namespace.timing.nodeTimeout()).minusSeconds(secondsLeft));
     }
 
     @Test
@@ -135,7 +197,7 @@ class AttentionRulesTest {
     }
 
     @Test
-    void b4_aClusterThatIsGone_needsAttention_onlyIfANodeWaitsUnderThePolicyOnce() {
+    void b4_aClusterThatIsGone_needsAttention_onlyIfANodeWaits() {
         SynchronousNamespace alpha = new SynchronousNamespace();
         alpha.register(1, 11);
         alpha.report(1, 11, 1, 7);
@@ -147,18 +209,7 @@ class AttentionRulesTest {
                 .isEmpty();
 
         alpha.registerAs(NodeRole.JOINING, 3, 0);
-        assertThat(shown(alpha)).containsExactly("nodes are waiting to join, but no ready member is left");
-        assertThat(shown(alpha, BootstrapPolicy.WHEN_EMPTY)).isEmpty();
-    }
-
-    @Test
-    void b4_underWhenEmpty_aLostBootstrapNode_needsNoAttention() {
-        SynchronousNamespace alpha = new SynchronousNamespace();
-        alpha.register(1, 11);
-        alpha.register(2, 22);
-        alpha.expire(1);
-
-        assertThat(shown(alpha, BootstrapPolicy.WHEN_EMPTY)).containsExactly("1 node failed");
+        assertThat(shown(alpha)).singleElement().asString().contains("node 1", "no time limit", "policy is once");
     }
 
     private static List<String> shown(SynchronousNamespace namespace) {
@@ -166,7 +217,13 @@ class AttentionRulesTest {
     }
 
     private static List<String> shown(SynchronousNamespace namespace, BootstrapPolicy policy) {
-        return AttentionRules.of(namespace.state(), policy, Optional.empty(), Optional.empty(), List.of(), Map.of())
+        return AttentionRules.of(
+                        namespace.state(),
+                        rules(namespace, policy, 0).stalledJoin(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of(),
+                        Map.of())
                 .stream()
                 .map(Issue::summary)
                 .toList();
@@ -176,7 +233,7 @@ class AttentionRulesTest {
     void anEmptyNamespace_needsNoAttention() {
         assertThat(AttentionRules.of(
                         NamespaceState.empty(NOW),
-                        BootstrapPolicy.ONCE,
+                        Optional.empty(),
                         Optional.empty(),
                         Optional.empty(),
                         List.of(),

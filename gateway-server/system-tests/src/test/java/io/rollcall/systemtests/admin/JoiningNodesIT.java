@@ -66,6 +66,7 @@ class JoiningNodesIT {
             await().until(() -> watched.toString().contains("node 1: creating the cluster"));
             NodeCalls.reportReady(one, 1, 1);
             assertWaits("", "joining", "", "");
+            assertLeaderMissing(0);
             await().until(() -> watched.toString().contains("node 2: joining"));
 
             for (int round = 0; round < 2; round++) {
@@ -82,16 +83,21 @@ class JoiningNodesIT {
                     api.ok("GET /namespaces/alpha").at("/nodes/suspected").asInt() == 4
                             && !issues().contains(conflict));
             assertWaits("", "members_suspected", "", "");
+            assertThat(issues()).contains("4 of 4 nodes are suspected", "waiting for a ready member");
             assertThat(api.ok("GET /namespaces/alpha/nodes/3")
                             .at("/leader_claim/superseded")
                             .asBoolean())
                     .isTrue();
 
+            NodeCalls.reportLeader(one, 1, 101, 7);
+            assertLeaderMissing(0);
             api.ok("POST /namespaces/alpha/nodes/1/remove", "{'reason': 'a test'}");
+            assertLeaderMissing(1);
             api.ok("POST /namespaces/alpha/nodes/3/remove", "{'reason': 'a test'}");
             assertWaits("no_ready_member", "");
+            assertLeaderMissing(0); // Neither a waiting node nor a listed one needs a leader.
             assertThat(List.of(cli("nodes"), issues()))
-                    .allMatch(text -> text.contains("set its bootstrap policy to when-empty"));
+                    .allSatisfy(text -> assertThat(text).contains("when-empty", "rollcall reset-bootstrap --force"));
 
             api.ok("POST /namespaces/alpha/reset", "{'epoch': 1, 'force': true, 'reason': 'a test'}");
             assertWaits("earlier_epoch", "");
@@ -119,6 +125,10 @@ class JoiningNodesIT {
         assertThat(new AdminCli.Result(0, cli("nodes", "--json"), "").json())
                 .map(node -> node.get("waiting").asText(""))
                 .containsExactly(reasons);
+    }
+
+    private void assertLeaderMissing(int value) throws Exception {
+        assertThat(ConsoleHttp.scrape(gateway)).contains("rollcall_leader_missing{namespace=\"alpha\"} " + value);
     }
 
     private String issues() throws Exception {

@@ -11,6 +11,7 @@ import io.rollcall.systemtests.harness.NodeCalls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,41 @@ class ConsoleIT {
 
     @RegisterExtension
     static final ConsoleBrowser BROWSER = new ConsoleBrowser();
+
+    @Test
+    @Tag("long")
+    void b3_aWaitForASuspectedBootstrapNode_isShown_andCountsDownWithoutAReload(@TempDir Path dir) throws Exception {
+        try (InProcessGateway gateway = InProcessGateway.start(dir, "--heartbeat-interval=5s", "--node-timeout=30s");
+                MemberChannel first = NodeCalls.node(gateway, 1);
+                MemberChannel second = NodeCalls.node(gateway, 2)) {
+            gateway.clock().freeze();
+            NodeCalls.join(first, 1, UnaryOperator.identity());
+            gateway.elapse(Duration.ofSeconds(20));
+            NodeCalls.join(second, 2, UnaryOperator.identity());
+            Page page = BROWSER.tab(ColorScheme.LIGHT, 1440);
+            page.navigate(gateway.consoleUrl());
+            ConsoleBrowser.signInFirstTime(page, gateway.consolePassword());
+
+            for (String path : List.of(
+                    "/connect?namespace=alpha&language=java",
+                    "/namespaces",
+                    "/namespaces/alpha/nodes/2",
+                    "/namespaces/alpha")) {
+                page.navigate(gateway.consoleUrl() + path);
+                for (PageChecks.Display display : PageChecks.Display.ALL.subList(0, 2)) {
+                    display.applyTo(page);
+                    PageChecks.check(page, "waiting" + path.replaceAll("\\W", "-") + "-" + display);
+                }
+            }
+
+            Locator attention = page.getByTestId("attention");
+            assertThat(attention).containsText("1 node is suspected");
+            assertThat(attention).containsText("'rollcall remove 1'");
+            assertThat(attention).containsText("lease expires in 10 s");
+            gateway.elapse(Duration.ofSeconds(2));
+            assertThat(attention).containsText("lease expires in 8 s");
+        }
+    }
 
     @Test
     void anAdministrator_signsIn_readsNodesAndLeader_andSeesAFailoverWithoutAReload(@TempDir Path dir)

@@ -139,6 +139,10 @@ public final class GatewayMetrics implements AutoCloseable {
                         "rollcall.leader.id",
                         "Node id of the namespace's current leader, or -1 if there is no leader.",
                         GatewayMetrics::leader),
+                gauge(
+                        "rollcall.leader.missing",
+                        "Whether the namespace has live members and a term, but no leader (1), or not (0).",
+                        state -> state.isLeaderMissing() ? 1 : 0),
                 new NamespaceGauge(
                         "rollcall.xds.streams",
                         "Number of xDS streams that the namespace's clients have open to this gateway.",
