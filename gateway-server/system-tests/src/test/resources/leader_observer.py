@@ -18,8 +18,7 @@ with GatewayClient(targets, credentials) as client, GatewayClient(targets, crede
     while watch.view is None:
         time.sleep(0.05)
     print("connected", flush=True)
-    member = client.join("10.0.0.3", 5000)
-    member.report_ready(member.wait_for_start())
+    client._register_eligible("10.0.0.3", 5000)  # Node 2 reports a leader without waiting for a ready step.
     previous = None
     while True:
         try:

@@ -1,8 +1,8 @@
 package io.rollcall.server.admin.connect;
 
 /**
- * A programming language for which the "Connect a node" page shows sample code. The shell command only lists the node,
- * so that trying it leaves the bootstrap to the real cluster (B8).
+ * A programming language for which the "Connect a node" page shows sample code. Trying a sample must not use up the
+ * real cluster's bootstrap, so the shell command only lists the node (B8), and the programs need the user's own code.
  */
 public enum Language {
     SHELL("Shell", "--target %s \\\n  ", """
@@ -15,9 +15,7 @@ public enum Language {
                     .build();
             // Forms the namespace's cluster. To only list the node, call register.
             ClusterMember member = client.join(NodeDescription.of(client.localAddress(), 5000));
-            member.start(start -> {
-                // Create the cluster if start.bootstrap(), or else join start.members().
-            });
+            member.start(start -> createOrJoin(start.bootstrap(), start.members())); // Your code.
             member.awaitEnd();
             """),
     PYTHON("Python", "\"%s\", ", """
@@ -27,7 +25,7 @@ public enum Language {
                 # Forms the namespace's cluster. To only list the node, call register.
                 member = client.join(client.local_address(), 5000)
                 with member.start() as start:
-                    ...  # Create the cluster if start.is_bootstrap, or else join start.members.
+                    create_or_join(start.is_bootstrap, start.members)  # Your code.
                 member.wait_for_end()
             """);
 
