@@ -357,6 +357,24 @@ class MemberTest(GatewayCase):
         eventually(lambda: stats().leader_id == 1, "the leader is reported again")
         self.assertEqual([False], [node.joining for node in self.operator(self.gateway).nodes()])
 
+    def test_l3_leader_that_steps_down_withdraws_its_record_and_corrects_delayed_requests(self):
+        member, stats = self.ready(1), self.operator(self.gateway).stats
+
+        def deliver_late(withdraw):
+            incarnation = member._loop.registration.incarnation
+            request = pb.UpdateLeaderRequest(leader_id=1, incarnation=incarnation, term=3, withdraw=withdraw)
+            self.assertEqual(0 if withdraw else 1, member._reports._calls.call(UPDATE_LEADER, request).leader_id)
+
+        member.report_leader(1, term=3)
+        eventually(lambda: stats().leader_id == 1, "the leader is recorded")
+        deliver_late(withdraw=True)
+        eventually(lambda: stats().leader_id == 1, "the leader is recorded again")
+        member.clear_leader_report()
+        eventually(lambda: stats().leader_id is None, "the record is withdrawn")
+        deliver_late(withdraw=False)
+        eventually(lambda: stats().leader_id is None, "the record is withdrawn again")
+        self.assertEqual(3, stats().term)
+
     def test_l5_two_leaders_without_terms_are_a_conflict(self):
         members = [self.ready(1), self.ready(2)]
         for member in members:
@@ -364,9 +382,10 @@ class MemberTest(GatewayCase):
         eventually(lambda: members[0].view.conflict, "the conflict")
         self.assertRegex(members[0].view.conflict, "nodes [12] and [12] both keep reporting themselves")
         members[1].clear_leader_report()
+        eventually(lambda: members[1]._reports._settled_in, "the report is withdrawn")
         with self.recording(members[1], UPDATE_LEADER) as leader_reports:
             self.await_heartbeats(members[1], 4)
-            self.assertLessEqual(leader_reports(), 1)  # One report may have been due already.
+            self.assertEqual(0, leader_reports())
 
     @long_form
     def test_l5_conflict_clears_when_one_leader_steps_down(self):

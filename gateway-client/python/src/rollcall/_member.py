@@ -140,9 +140,12 @@ class ClusterMember:
         self._reports.report_leader(_arguments.node_id("leader_id", leader_id), _arguments.term(term))
 
     def clear_leader_report(self) -> None:
-        """Stops sending the latest leader report. Call this when this node has stepped down. Never blocks."""
+        """Withdraws the latest leader report, if there is one. Call this when this node has stepped down.
+
+        If the gateway records this node as the leader, the namespace is left without one (L3). Never blocks.
+        """
         self._connections.require_own_process()
-        self._reports.clear_leader()
+        self._reports.withdraw_leader()
 
     def update_metadata(self, metadata: Mapping[str, str]) -> None:
         """Replaces the node's metadata, and blocks for one request, which counts toward the node's write rate.
@@ -225,7 +228,7 @@ class ClusterMember:
         if registration and view and self._loop.notifier.outage is None and is_outdated(registration, view):
             self._loop.send_heartbeat_soon()  # The response states why the session has ended.
         if view is not None:
-            self._reports.on_view(view.term, view.revision.number)
+            self._reports.on_view(view)
         self._wakeups.notify()
 
     def _store(self, epoch: int, state: State) -> None:

@@ -10,6 +10,7 @@ from ._calls import REPORT_READY, UPDATE_LEADER, Calls
 from ._errors import CredentialsError, GatewayError
 from ._model import ClusterStart, Registration
 from ._session_loop import SessionLoop
+from ._watch import ClusterView
 from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
@@ -34,6 +35,14 @@ class ReadyReport:
 class _Leader(NamedTuple):
     id: int
     term: Optional[int]
+    is_withdrawn: bool = False
+
+    def is_undone_in(self, view: ClusterView, own_id: int) -> bool:
+        """Returns whether an operator (L1) or a delayed request of this node has undone the report."""
+        term = self.term or 0
+        if self.is_withdrawn:
+            return view.leader_id == own_id and view.term <= term
+        return view.term < term or (view.term == term and self.id == own_id and view.leader_id is None)
 
 
 class MemberReports:
@@ -55,7 +64,7 @@ class MemberReports:
         # session ends (L3), so the report is due again after the next registration.
         self._settled_in: Optional[Registration] = None
         self._answered_at = 0  # The revision in the reply that settled the leader report.
-        self._lower_term_at = 0  # The revision of the latest view with a lower term since that report was sent.
+        self._undone_at = 0  # The revision of the latest view that has contradicted that report since it was sent.
         self._failures = 0
         self._has_news = threading.Event()
         self._thread = threading.Thread(target=self._run, name=f"rollcall-reports-{loop.node_id}", daemon=True)
@@ -83,23 +92,29 @@ class MemberReports:
 
     def report_leader(self, leader_id: int, term: Optional[int]) -> None:
         with self._lock:
-            if self._leader != (leader_id, term):
+            if self._leader != _Leader(leader_id, term):
                 self._leader, self._settled_in = _Leader(leader_id, term), None
+                self.send_soon()
+
+    def withdraw_leader(self) -> None:
+        with self._lock:
+            if self._leader is not None and not self._leader.is_withdrawn:
+                self._leader, self._settled_in = self._leader._replace(is_withdrawn=True), None
                 self.send_soon()
 
     def clear_leader(self) -> None:
         with self._lock:
             self._leader = None
 
-    def on_view(self, term: int, revision: int) -> None:
-        """Repeats the leader report if the term has fallen below the report's, because an operator cleared it (L1)."""
+    def on_view(self, view: ClusterView) -> None:
+        """Repeats the leader report if the view shows that it has been undone."""
         with self._lock:
-            if self._leader is not None and term < (self._leader.term or 0):
-                self._lower_term_at = revision
-                self._repeat_if_cleared()
+            if self._leader is not None and self._leader.is_undone_in(view, self._loop.node_id):
+                self._undone_at = view.revision.number
+                self._repeat_if_undone()
 
-    def _repeat_if_cleared(self) -> None:
-        if self._settled_in is not None and self._lower_term_at > self._answered_at:
+    def _repeat_if_undone(self) -> None:
+        if self._settled_in is not None and self._undone_at > self._answered_at:
             self._settled_in = None
             self.send_soon()
 
@@ -164,17 +179,21 @@ class MemberReports:
             leader = self._leader
             if leader is None or self._settled_in is registration:
                 return False
-            self._lower_term_at = 0
-        request = pb.UpdateLeaderRequest(leader_id=leader.id, incarnation=registration.incarnation, term=leader.term)
+            self._undone_at = 0
+        request = pb.UpdateLeaderRequest(
+            leader_id=leader.id, incarnation=registration.incarnation, term=leader.term, withdraw=leader.is_withdrawn
+        )
         reply = self._calls.call(UPDATE_LEADER, request)
         # A report without a term is always repeated, so that the gateway can detect a split (L5). One with a term is
         # repeated only if it may still succeed, for example after the reported leader has become ready.
-        if leader.term is None or (reply.status != "updated" and reply.term <= leader.term):
+        if not leader.is_withdrawn and (
+            leader.term is None or (reply.status != "updated" and reply.term <= leader.term)
+        ):
             return True
         with self._lock:
             if self._leader is leader:
                 self._settled_in, self._answered_at = registration, reply.revision
-                self._repeat_if_cleared()  # The watch may have been faster than the reply.
+                self._repeat_if_undone()  # The watch may have been faster than the reply.
         return False
 
 

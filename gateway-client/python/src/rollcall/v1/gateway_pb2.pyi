@@ -419,14 +419,16 @@ class ResetBootstrapResponse(_message.Message):
     def __init__(self, revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
 
 class UpdateLeaderRequest(_message.Message):
-    __slots__ = ["incarnation", "leader_id", "term"]
+    __slots__ = ["incarnation", "leader_id", "term", "withdraw"]
     INCARNATION_FIELD_NUMBER: _ClassVar[int]
     LEADER_ID_FIELD_NUMBER: _ClassVar[int]
     TERM_FIELD_NUMBER: _ClassVar[int]
+    WITHDRAW_FIELD_NUMBER: _ClassVar[int]
     incarnation: int
     leader_id: int
     term: int
-    def __init__(self, leader_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., term: _Optional[int] = ...) -> None: ...
+    withdraw: bool
+    def __init__(self, leader_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., term: _Optional[int] = ..., withdraw: bool = ...) -> None: ...
 
 class UpdateLeaderResponse(_message.Message):
     __slots__ = ["branch", "epoch", "leader_id", "leader_node_id", "message", "registry_id", "revision", "status", "term"]

@@ -90,7 +90,7 @@ public final class ClusterMember implements AutoCloseable {
             @Override
             public void snapshot(ClusterView view) {
                 loop.onRevision(view.revision());
-                reports.onView(view);
+                reports.onView(view, nodeId);
                 onChange(Optional.of(view));
             }
 
@@ -290,9 +290,12 @@ public final class ClusterMember implements AutoCloseable {
         reports.reportLeader(leaderId, term);
     }
 
-    /** Stops sending the latest leader report. Call this when this node has stepped down. Never blocks. */
+    /**
+     * Withdraws the latest leader report, if there is one. Call this when this node has stepped down. If the gateway
+     * records this node as the leader, the namespace is left without one (L3). Never blocks.
+     */
     public void clearLeaderReport() {
-        reports.clearLeader();
+        reports.withdrawLeader();
     }
 
     /** Waits for a result, and fails if the session has ended or cannot begin. */

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -35,8 +36,8 @@ final class MemberReports {
     /** The revision in the reply to the last leader report. */
     private long answeredAt;
 
-    /** The revision of the latest view with a lower term that has arrived since that report was sent, or 0. */
-    private long lowerTermAt;
+    /** The revision of the latest view that has contradicted that report since it was sent, or 0. */
+    private long undoneAt;
 
     /** Whether a report or a registration has arrived since the current step began. */
     private boolean hasNews;
@@ -54,7 +55,18 @@ final class MemberReports {
         }
     }
 
-    private record Leader(int id, OptionalLong term) {}
+    private record Leader(int id, OptionalLong term, boolean isWithdrawn) {
+        /** Returns whether an operator (L1) or a delayed request of this node has undone the report. */
+        boolean isUndoneIn(ClusterView view, int self) {
+            OptionalInt recorded = view.leader().nodeId();
+            long recordedTerm = view.leader().term();
+            if (isWithdrawn) {
+                return recorded.equals(OptionalInt.of(self)) && recordedTerm <= term.orElse(0);
+            }
+            return recordedTerm < term.orElse(0)
+                    || (recordedTerm == term.orElse(0) && id == self && recorded.isEmpty());
+        }
+    }
 
     MemberReports(RetryingCalls calls, SessionLoop loop, SessionScheduler scheduler, RandomGenerator random) {
         this.calls = calls;
@@ -89,9 +101,16 @@ final class MemberReports {
     }
 
     synchronized void reportLeader(int id, OptionalLong term) {
-        Leader reported = new Leader(id, term);
+        Leader reported = new Leader(id, term, false);
         if (!reported.equals(leader)) {
             leader = reported;
+            sendSoon();
+        }
+    }
+
+    synchronized void withdrawLeader() {
+        if (leader != null && !leader.isWithdrawn()) {
+            leader = new Leader(leader.id(), leader.term(), true);
             sendSoon();
         }
     }
@@ -107,16 +126,16 @@ final class MemberReports {
         scheduler.schedule(Duration.ZERO, this::step);
     }
 
-    /** Repeats the leader report if the term has fallen below the report's, because an operator has cleared it (L1). */
-    synchronized void onView(ClusterView view) {
-        if (leader != null && view.leader().term() < leader.term().orElse(0)) {
-            lowerTermAt = view.revision().number();
-            repeatIfCleared();
+    /** Repeats the leader report if the view shows that it has been undone. */
+    synchronized void onView(ClusterView view, int self) {
+        if (leader != null && leader.isUndoneIn(view, self)) {
+            undoneAt = view.revision().number();
+            repeatIfUndone();
         }
     }
 
-    private synchronized void repeatIfCleared() {
-        if (!isLeaderDue && lowerTermAt > answeredAt) {
+    private synchronized void repeatIfUndone() {
+        if (!isLeaderDue && undoneAt > answeredAt) {
             sendSoon();
         }
     }
@@ -196,23 +215,26 @@ final class MemberReports {
         Leader report;
         synchronized (this) {
             report = isLeaderDue ? leader : null;
-            lowerTermAt = 0;
+            undoneAt = 0;
         }
         if (report == null) {
             return;
         }
         UpdateLeaderResponse response = calls.call(
                 GatewayServiceGrpc.getUpdateLeaderMethod(),
-                LeaderReport.request(report.id(), registration.incarnation(), report.term()));
+                LeaderReport.request(report.id(), registration.incarnation(), report.term()).toBuilder()
+                        .setWithdraw(report.isWithdrawn())
+                        .build());
         LeaderReport reply = LeaderReport.of(response);
         // A report without a term is always repeated, so that the gateway can detect a split (L5). One with a term is
         // repeated only if it may still succeed, for example after the reported leader has become ready.
-        boolean isSettled = report.term().isPresent()
-                && (reply.accepted() || reply.term() > report.term().getAsLong());
+        boolean isSettled = report.isWithdrawn()
+                || (report.term().isPresent()
+                        && (reply.accepted() || reply.term() > report.term().getAsLong()));
         synchronized (this) {
             isLeaderDue = hasNews || !isSettled;
             answeredAt = response.getRevision();
-            repeatIfCleared(); // The watch may have been faster than the reply.
+            repeatIfUndone(); // The watch may have been faster than the reply.
         }
         if (!isSettled) {
             repeatAfter(loop.interval());

@@ -231,10 +231,11 @@ class ClusterMemberTest {
         member.reportLeader(1, OptionalLong.empty());
         until(() -> gateway.leaderReportCount() >= 3);
         member.clearLeaderReport();
+        until(() -> clients.get(0).leader().leader().isEmpty());
 
         int sent = gateway.leaderReportCount();
         awaitHeartbeats(5);
-        assertThat(gateway.leaderReportCount()).as("at most one was in flight").isLessThanOrEqualTo(sent + 1);
+        assertThat(gateway.leaderReportCount()).isEqualTo(sent);
     }
 
     @Test

@@ -131,11 +131,15 @@ final class FakeNamespace {
         }
         endedSessions.put(node.getIncarnation(), reason);
         publish(WatchChange.newBuilder().setRemovedNodeId(nodeId));
+        vacateLeaderOf(nodeId);
+        return node;
+    }
+
+    private void vacateLeaderOf(int nodeId) {
         if (leader == nodeId) {
             leader = NO_NODE;
             publish(WatchChange.newBuilder().setLeader(leaderState()));
         }
-        return node;
     }
 
     synchronized void watch(WatchNodesRequest request, ServerCallStreamObserver<WatchNodesResponse> watcher) {
@@ -386,7 +390,12 @@ final class FakeNamespace {
         NodeInfo reported = nodes.get(request.getLeaderId());
         boolean accepted = (newer || repeated) && reported != null && isEligible(reported) && !reported.getJoining();
         leaderReportCount++;
-        if (accepted) {
+        if (request.getWithdraw()) {
+            accepted = true;
+            if (isLive(leader, request.getIncarnation()) && term <= request.getTerm()) {
+                vacateLeaderOf(leader);
+            }
+        } else if (accepted) {
             term = request.getTerm();
             leader = request.getLeaderId();
             publish(WatchChange.newBuilder().setLeader(leaderState()));

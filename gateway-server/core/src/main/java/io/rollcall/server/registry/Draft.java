@@ -131,9 +131,9 @@ public final class Draft {
         return Optional.of(new SessionEnd(node.session().incarnation(), reason));
     }
 
-    /** Records that there is no leader if the ended session was the leader's (L3). */
-    private void vacateLeaderOf(Node ended, Instant now) {
-        if (ended.session().equals(state.leader().leader())) {
+    /** Records that there is no leader if the node's session is the leader's (L3). */
+    void vacateLeaderOf(Node node, Instant now) {
+        if (node.session().equals(state.leader().leader())) {
             set(state.leader().vacated(now));
         }
     }

@@ -93,14 +93,18 @@ public final class LeaderClaims implements RegistryListener {
         Map<NodeId, Claim> claims = of(namespace.name());
         namespace
                 .state()
-                .live(reporter)
+                .live(reporter, report.incarnationNumber())
                 .map(Node::session)
-                .filter(session -> session.incarnation().matches(report.incarnationNumber()))
                 .ifPresent(session -> claims.put(
                         reporter, new Claim(session, report.leader(), report.term(), report.now(), result.message())));
         if (namespace.state().node(reporter).isEmpty()) {
             claims.remove(reporter); // The node was removed in the meantime, and nothing else would delete its claim.
         }
+    }
+
+    /** Discards the report of a node that has stepped down. */
+    public void forget(NamespaceName namespace, NodeId node) {
+        of(namespace).remove(node);
     }
 
     /**

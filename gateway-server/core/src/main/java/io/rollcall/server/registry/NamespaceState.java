@@ -134,6 +134,11 @@ public record NamespaceState(
         return live(session.node()).filter(node -> node.session().equals(session));
     }
 
+    /** Returns the node if the incarnation number of a request names its live session. */
+    public Optional<Node> live(NodeId id, long incarnationNumber) {
+        return live(id).filter(node -> node.session().incarnation().matches(incarnationNumber));
+    }
+
     /** Returns the nodes whose lease has not expired, ordered by id. */
     public Stream<Node> liveNodes() {
         return nodes.values().stream().filter(Node::isLive);

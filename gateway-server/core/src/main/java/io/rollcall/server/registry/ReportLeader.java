@@ -44,8 +44,7 @@ public record ReportLeader(
     @Override
     public Report decide(Draft draft) {
         NamespaceState before = draft.state();
-        Optional<Node> reportingNode = before.live(reporter)
-                .filter(node -> node.session().incarnation().matches(incarnationNumber));
+        Optional<Node> reportingNode = before.live(reporter, incarnationNumber);
         if (reportingNode.isEmpty()) {
             return new Report(
                     false,

@@ -31,8 +31,7 @@ public record ReportReady(NodeId id, long incarnationNumber, long epoch, boolean
     public NamespaceState decide(Draft draft) {
         NamespaceState before = draft.state();
         Bootstrap bootstrap = before.bootstrap();
-        Node node = before.live(id)
-                .filter(live -> live.session().incarnation().matches(incarnationNumber))
+        Node node = before.live(id, incarnationNumber)
                 .orElseThrow(() -> Refusal.SESSION_ENDED.because(
                         "incarnation: this session is not registered; register again, and then repeat the report"));
         // After the loss of the registry, a node that is not leader-eligible cannot make the registry adopt its epoch

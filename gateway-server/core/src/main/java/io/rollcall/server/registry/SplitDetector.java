@@ -48,8 +48,7 @@ public final class SplitDetector {
     public boolean record(
             NamespaceRegistry namespace, NodeId reporter, long incarnationNumber, NodeId leader, long term) {
         NamespaceState state = namespace.state();
-        Optional<Node> node =
-                state.live(reporter).filter(live -> live.session().incarnation().matches(incarnationNumber));
+        Optional<Node> node = state.live(reporter, incarnationNumber);
         if (node.isEmpty()) {
             return false;
         }
@@ -72,6 +71,11 @@ public final class SplitDetector {
                 && rival.isPresent()
                 && rival.get().first() - claimant.get().latest() < 0
                 && claimant.get().latest() - rival.get().latest() < 0;
+    }
+
+    /** Ends the series of reports of a node that has stepped down. */
+    public void forget(NamespaceName namespace, NodeId node) {
+        reports.remove(new Key(namespace, node));
     }
 
     /** Returns whether the namespace has a conflict without terms in which one node no longer reports itself. */

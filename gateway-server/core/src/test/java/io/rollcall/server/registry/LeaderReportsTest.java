@@ -87,6 +87,28 @@ class LeaderReportsTest {
     }
 
     @Test
+    void l2_l3_afterAWithdrawal_thereIsNoLeader_andTheTermKeepsItsWinner() {
+        alpha.report(2, 22, 2, 7);
+
+        alpha.withdraw(2, 22, 7);
+
+        assertThat(alpha.leader()).isZero();
+        assertRejected(alpha.report(3, 33, 3, 7), "won by node 2");
+        assertRejected(alpha.report(1, 11, 2, 7), "has stepped down");
+        assertThat(alpha.report(2, 22, 2, 7).accepted()).isTrue();
+    }
+
+    @Test
+    void l3_aWithdrawal_ofAnotherSessionOrAnEarlierTerm_changesNothing() {
+        NamespaceState before = alpha.report(2, 22, 2, 7).state();
+
+        assertThat(alpha.withdraw(3, 33, 7)).isEqualTo(before);
+        assertThat(alpha.withdraw(2, 21, 7)).isEqualTo(before);
+        assertThat(alpha.withdraw(2, 22, 6)).isEqualTo(before);
+        assertThat(alpha.withdraw(2, 22, 8).leaderNode()).isEmpty();
+    }
+
+    @Test
     void l4_aReportWithoutATerm_isAcceptedOnlyBeforeTheFirstReportWithATerm() {
         assertThat(alpha.report(1, 11, 2, 0).accepted()).isTrue();
         assertThat(alpha.leader()).isEqualTo(2);

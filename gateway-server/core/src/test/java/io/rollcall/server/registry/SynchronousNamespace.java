@@ -75,6 +75,10 @@ public final class SynchronousNamespace {
         return decide(new ReportLeader(NodeId.of(reporter), incarnation, NodeId.of(leader), term, NOW, false));
     }
 
+    NamespaceState withdraw(int node, long incarnation, long term) {
+        return decide(new WithdrawLeader(NodeId.of(node), incarnation, term, NOW));
+    }
+
     NamespaceState reset(boolean force, long epoch) {
         return decide(new ResetBootstrap(force, epoch, "test reset", NOW));
     }

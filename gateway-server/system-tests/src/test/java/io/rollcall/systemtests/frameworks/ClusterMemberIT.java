@@ -17,11 +17,16 @@ import io.rollcall.client.SessionState;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.JvmSetup;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
+import io.rollcall.v1.UpdateLeaderRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
@@ -136,6 +141,32 @@ class ClusterMemberIT {
             assertThat(leadership.conflict()).isEmpty();
             assertThat(leadership.leader().map(Node::id)).contains(2);
         });
+    }
+
+    @Test
+    void l3_aLeaderThatStepsDown_withdrawsItsRecord_andCorrectsDelayedRequests() throws Exception {
+        ClusterMember member = inMemory(1);
+        member.reportReady(member.awaitStart(TIMEOUT), TIMEOUT);
+        GatewayClient reader = clients.get(0);
+        member.reportLeader(1, OptionalLong.of(7));
+        Node leader = await().until(() -> reader.leader().leader(), Optional::isPresent)
+                .orElseThrow();
+        UpdateLeaderRequest.Builder delayed =
+                UpdateLeaderRequest.newBuilder().setLeaderId(1).setTerm(7).setIncarnation(leader.incarnation());
+        try (MemberChannel channel = new MemberChannel(GATEWAY.gateway(), namespace.node(1))) {
+            GatewayServiceBlockingStub stub = NodeCalls.stub(channel);
+            assertThat(stub.updateLeader(delayed.setWithdraw(true).build()).hasLeaderNodeId())
+                    .isFalse();
+            await().until(() -> reader.leader().leader().isPresent());
+
+            member.clearLeaderReport();
+            await().until(() -> reader.leader().leader().isEmpty());
+
+            assertThat(stub.updateLeader(delayed.setWithdraw(false).build()).getLeaderNodeId())
+                    .isEqualTo(1);
+            await().until(() -> reader.leader().leader().isEmpty());
+            assertThat(reader.leader().term()).isEqualTo(7);
+        }
     }
 
     private ClusterMember inMemory(int id) {

@@ -15,6 +15,7 @@ import io.rollcall.server.registry.RateLimitedCommand;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.ReportLeader;
 import io.rollcall.server.registry.SplitDetector;
+import io.rollcall.server.registry.WithdrawLeader;
 import io.rollcall.server.registry.liveness.Leases;
 import io.rollcall.v1.GetLeaderRequest;
 import io.rollcall.v1.GetLeaderResponse;
@@ -71,6 +72,13 @@ public final class LeaderService {
         NodeId leader = NodeFields.nodeId("leader_id", request.getLeaderId());
         long term = request.hasTerm() ? NodeFields.atLeast("term", request.getTerm(), 1) : 0;
         NamespaceRegistry namespace = registry.of(caller.namespace());
+        if (request.getWithdraw()) {
+            withdraw(
+                    namespace,
+                    new WithdrawLeader(caller.node(), request.getIncarnation(), term, clock.instant()),
+                    reply);
+            return;
+        }
         boolean isContested = splits.record(namespace, caller.node(), request.getIncarnation(), leader, term);
         ReportLeader report =
                 new ReportLeader(caller.node(), request.getIncarnation(), leader, term, clock.instant(), isContested);
@@ -79,6 +87,19 @@ public final class LeaderService {
         Replies.send(reply, namespace.submit(CurrentCall.identity(), command), result -> {
             claims.recordReport(namespace, report, result);
             return toResponse(result);
+        });
+    }
+
+    private void withdraw(
+            NamespaceRegistry namespace, WithdrawLeader withdrawal, StreamObserver<UpdateLeaderResponse> reply) {
+        Command<NamespaceState> command =
+                RateLimitedCommand.wrapIfLimited(DeferredRefusal.current(), withdrawal, result -> false);
+        Replies.send(reply, namespace.submit(CurrentCall.identity(), command), state -> {
+            if (state.live(withdrawal.id(), withdrawal.incarnationNumber()).isPresent()) {
+                claims.forget(namespace.name(), withdrawal.id());
+                splits.forget(namespace.name(), withdrawal.id());
+            }
+            return toResponse(new ReportLeader.Report(true, "", state));
         });
     }
 

@@ -53,7 +53,7 @@ public record LeaderRegister(
         return new LeaderRegister(term, elected, bootstrapNode, at, null);
     }
 
-    /** Returns a copy without a leader, for use when the leader's session has ended (L3). */
+    /** Returns a copy without a leader, for use when the leader has stepped down or its session has ended (L3). */
     public LeaderRegister vacated(Instant at) {
         return new LeaderRegister(term, elected, null, at, term == 0 ? null : conflict);
     }
@@ -84,12 +84,12 @@ public record LeaderRegister(
         if (claim.leader().equals(leader) || claim.isSelfReported()) {
             return accept(claim);
         }
-        // The node that was elected for this term has started a new session since it was reported as leader. It may
-        // have restarted as a follower, so it becomes the leader again only if it reports itself.
+        // The node that was elected for this term has stepped down or started a new session. Its followers may not
+        // have noticed that, so it becomes the leader again only if it reports itself.
         return refuse(
                 claim.term(),
                 "> " + term + ", or a report from node " + elected
-                        + " itself, because that node has started a new session",
+                        + " itself, because that node has stepped down or started a new session",
                 null);
     }
 
