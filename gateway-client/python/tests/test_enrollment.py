@@ -13,7 +13,7 @@ from unittest import mock
 
 from fake_enrollment import SECRET, with_addresses
 from harness import ROOT, TIMEOUT, DevCerts, Gateway, GatewayCase, await_heartbeats, eventually, long_form
-from rollcall import GatewayClient, GatewayError, enroll
+from rollcall import GatewayClient, GatewayError, SessionState, enroll
 from test_renewal import make_due, renew_now
 from test_sessions import RecordingListener
 
@@ -46,6 +46,27 @@ class EnrollmentTest(GatewayCase):
         self.assertIn(fragment, str(raised.exception))
         self.assertEqual(["key.pem"], os.listdir(self.directory("refused")))
         return raised.exception
+
+    def test_e4_only_a_revocation_ends_the_session_even_if_another_gateway_is_down(self):
+        def session_after(action, node_id):
+            client = GatewayClient([self.gateway.target, "127.0.0.1:1"], self.enroll(self.token(), action))
+            self.addCleanup(client.close)
+            session = client.register("10.0.0.1", 5000)
+
+            def is_handshake_refused():
+                try:
+                    client.stats()
+                except GatewayError as e:
+                    return "refuses" in str(e)
+
+            with session._loop._call_lock:  # A heartbeat on the open stream would reveal the removal instead.
+                self.gateway.administer(f"/{self.name}/identities/node/{node_id}/{action}", reason="test")
+                eventually(is_handshake_refused, "the connection is closed")
+                session._loop._step()
+            return session
+
+        self.assertIs(SessionState.REMOVED, session_after("revoke", 1).state)
+        self.assertFalse(session_after("forget", 2).state.is_terminal)
 
     def test_a_node_enrolls_registers_and_restarts_with_its_old_token(self):
         token = self.token(identity="node/0")

@@ -8,6 +8,7 @@ test_offline covers the problems that the client detects in its own files before
 
 import shutil
 import socket
+import ssl
 import subprocess
 import threading
 from unittest import mock
@@ -61,10 +62,10 @@ class FaultTest(GatewayCase):
         self.assert_fails(PERMANENT, f"refuses {self.certificate}")
 
     @needs("openssl", "openssl")
-    def test_revoked_certificate_is_permanent(self):
+    def test_i2_revoked_certificate_is_permanent_and_ends_the_session(self):
         gateway = self.shared()
         connected = self.client(1, gateway.target)
-        connected.stats()
+        session = connected.register("10.0.0.1", 5000)
         issuer, work = self.files.certs / ".issuer" / self.namespace, self.directory
         (work / "index.txt").touch()
         (work / "ca.cnf").write_text(
@@ -80,6 +81,16 @@ class FaultTest(GatewayCase):
         gateway.reload()
         eventually(lambda: _is_refused(connected), "the gateway has loaded the revocation list")
         self.assert_fails(PERMANENT, f"refuses {self.certificate}", "revoked")
+        eventually(lambda: session._loop.send_heartbeat_soon() or session.state.is_terminal, "the session ends")
+        self.assertIs(SessionState.REMOVED, session.state)
+
+    def test_i2_alert_during_the_handshake_is_no_proof_of_a_revocation(self):
+        alert = ssl.SSLError()
+        alert.reason = "SSLV3_ALERT_CERTIFICATE_REVOKED"
+        with mock.patch("rollcall._diagnosis._handshake", side_effect=alert):
+            with self.assertRaisesRegex(GatewayError, "is revoked") as raised:
+                self.client(1, "127.0.0.1:1").stats()
+        self.assertIsNone(raised.exception.reason)
 
     def test_connecting_to_the_console_port_is_permanent(self):
         gateway = self.shared()

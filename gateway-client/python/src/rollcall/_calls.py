@@ -246,7 +246,7 @@ class Calls:
         fault = diagnose(connection.endpoint, self.connections.credentials, self.connections.server_name)
         if fault is None:
             return failure
-        return GatewayError(fault.text, failure.code, None, failure.retry_after, fault.is_transient)
+        return GatewayError(fault.text, failure.code, fault.reason, failure.retry_after, fault.is_transient)
 
 
 def _explain(connection: Connection, error: grpc.RpcError) -> GatewayError:

@@ -14,7 +14,7 @@ from typing import Iterator, Optional
 
 from ._certificate import parse
 from ._credentials import Credentials, read_ca_certificates, reject_encrypted_key
-from ._errors import CredentialsError
+from ._errors import REVOKED, CredentialsError
 from ._hosts import Endpoint, address
 from ._https import Deadline, connect
 from ._proxy import proxy_for
@@ -31,6 +31,7 @@ class Fault:
 
     text: str
     is_transient: bool
+    reason: Optional[str] = None
 
 
 def diagnose(endpoint: Endpoint, credentials: Credentials, server_name: Optional[str]) -> Optional[Fault]:
@@ -44,8 +45,10 @@ def diagnose(endpoint: Endpoint, credentials: Credentials, server_name: Optional
         context.load_cert_chain(credentials.certificate, credentials.key, reject_encrypted_key)
     except (CredentialsError, OSError, ValueError) as e:
         return Fault(f"gateway {target} is unreachable, and the credential files have become unusable: {e}", True)
+    is_authenticated = False  # An alert during the handshake may not be the gateway's.
     try:
         with _handshake(endpoint, context, name, deadline) as tls:
+            is_authenticated = True
             if tls.selected_alpn_protocol() != "h2":
                 problem = "does not serve gRPC on this port; use the node port (8090 by default)"
                 return Fault(f"gateway {target} {problem}", False)
@@ -55,7 +58,7 @@ def diagnose(endpoint: Endpoint, credentials: Credentials, server_name: Optional
     except ssl.SSLCertVerificationError as e:
         return _verification_fault(e, endpoint, name, credentials, deadline)
     except ssl.SSLError as e:
-        return _alert_fault(e, target, credentials)
+        return _alert_fault(e, target, credentials, is_authenticated)
     except socket.timeout:
         return Fault(f"gateway {target} did not respond in time", True)
     except socket.gaierror:
@@ -124,7 +127,7 @@ def _fetch_issuer(endpoint: Endpoint, name: str, deadline: Deadline) -> str:
     return "unknown"
 
 
-def _alert_fault(e: ssl.SSLError, target: str, credentials: Credentials) -> Fault:
+def _alert_fault(e: ssl.SSLError, target: str, credentials: Credentials, is_authenticated: bool) -> Fault:
     reason = (e.reason or str(e)).upper()
     if "CERTIFICATE_REQUIRED" in reason:
         return Fault(f"gateway {target} requires a client certificate, but received none", False)
@@ -135,7 +138,9 @@ def _alert_fault(e: ssl.SSLError, target: str, credentials: Credentials) -> Faul
         )
     if "CERTIFICATE_REVOKED" in reason:
         return Fault(
-            f"gateway {target} refuses {credentials.certificate}: the certificate is revoked; obtain a new one", False
+            f"gateway {target} refuses {credentials.certificate}: the certificate is revoked; obtain a new one",
+            False,
+            REVOKED if is_authenticated else None,
         )
     if "PROTOCOL_VERSION" in reason:
         return Fault(f"gateway {target} requires a newer TLS version than this Python's OpenSSL supports", False)

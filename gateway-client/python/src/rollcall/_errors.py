@@ -9,6 +9,7 @@ from google.protobuf.message import DecodeError
 from .v1 import refusal_pb2
 
 CLOCK_SKEW = "clock_skew"
+REVOKED = "certificate_revoked"
 _TRANSIENT = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED", "ABORTED"}
 # An error with one of these status codes is permanent, unless it is marked as transient. A permanent error persists
 # until someone corrects the credentials, the address or the gateway's configuration. For example, UNAVAILABLE is
@@ -28,7 +29,8 @@ class GatewayError(Exception):
 
     ``code`` is the name of the gRPC status code. ``reason`` is the machine-readable reason from
     ``google.rpc.ErrorInfo``, such as ``TOKEN_EXPIRED``. ``retry_after`` is the retry delay in seconds that the gateway
-    requested. ``reason`` and ``retry_after`` are None if the gateway did not send them.
+    requested. ``reason`` and ``retry_after`` are None if the gateway did not send them. If the gateway refused the
+    connection because the certificate or the enrolled identity is revoked, ``reason`` is ``certificate_revoked``.
     ``is_transient`` is true if the same call may succeed later without a change of credentials, addresses or
     permissions.
     """
@@ -113,7 +115,10 @@ def combine_failures(failures: List[GatewayError]) -> GatewayError:
     """
     if len(failures) == 1:
         return failures[0]
-    best = max(reversed(failures), key=lambda e: (e.is_transient, e.retry_after or 0.0, e.code == "DEADLINE_EXCEEDED"))
+    revoked = next((e for e in failures if e.reason == REVOKED), None)  # It applies to the unreachable gateways too.
+    best = revoked or max(
+        reversed(failures), key=lambda e: (e.is_transient, e.retry_after or 0.0, e.code == "DEADLINE_EXCEEDED")
+    )
     message = "; ".join(dict.fromkeys(str(failure) for failure in failures))
     return GatewayError(message, best.code, best.reason, best.retry_after, best.is_transient)
 

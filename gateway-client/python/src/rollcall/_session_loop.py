@@ -10,7 +10,7 @@ from typing import Callable, Dict, Mapping, Optional, Sequence, Tuple
 from ._backoff import INITIAL_BACKOFF, Failure, jitter, needs_intervention, retry_delay
 from ._calls import HEARTBEAT, REGISTER_NODE, REMOVE_NODE, Calls
 from ._description import NodeDescription
-from ._errors import CredentialsError, GatewayError
+from ._errors import REVOKED, CredentialsError, GatewayError
 from ._heartbeats import HeartbeatSender
 from ._model import Registration, Revision
 from ._session_events import SessionListener, SessionNotifier, SessionState
@@ -37,6 +37,7 @@ class SessionLoop:
         REGISTERED → EPOCH_ENDED  the session of a member was reset
         REGISTERED → REPLACED     another process has registered as the node
         REGISTERED → REMOVED      the node was removed
+        (any)      → REMOVED      the gateway refuses the node's current certificate as revoked
 
     ``on_event`` is called before each callback of the listener, and ``on_end`` when the loop has stopped.
     """
@@ -266,12 +267,28 @@ class SessionLoop:
                     self._rejoin()
             self.notifier.warn_about_expiry(self._calls.connections)
         except (GatewayError, CredentialsError) as e:
-            if not self._state.is_terminal:
+            if self._is_revoked(e, stamp):
+                _log.error("Node %s was revoked: %s", self.node_id, e)
+                self._end(SessionState.REMOVED)
+            elif not self._state.is_terminal:
                 self._on_failure(e, stamp)
         except Exception:  # pylint: disable=broad-except
             if not self._state.is_terminal:
                 _log.exception("Unexpected error in the session of node %s; the session continues", self.node_id)
                 self._schedule(self.heartbeat_interval)
+
+    def _is_revoked(self, failure: Failure, stamp_before_call: object) -> bool:
+        """A new node has nothing to stop, and receives the refusal as an exception instead.
+
+        If the files have changed during the call, only the previous certificate may be revoked. A node whose
+        credentials have expired learns of its revocation from their renewal.
+        """
+        return (
+            isinstance(failure, GatewayError)
+            and failure.reason in (REVOKED, "identity_revoked")
+            and (self.latest is not None or self.member_of_epoch != 0)
+            and self._calls.connections.credentials.stamp_with_token() == stamp_before_call
+        )
 
     def _send_heartbeat(self) -> bool:
         self._is_heartbeat_due = False

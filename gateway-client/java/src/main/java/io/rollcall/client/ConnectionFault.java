@@ -12,6 +12,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +25,13 @@ import org.jspecify.annotations.Nullable;
  *     explanation also names that file.
  * @param isTransient whether a retry may succeed even if the client's credential files and target addresses stay the
  *     same
+ * @param isRevoked whether an authenticated gateway has stated that the credentials are revoked
  */
-record ConnectionFault(String message, boolean isTransient) {
+record ConnectionFault(String message, boolean isTransient, boolean isRevoked) {
+    ConnectionFault(String message, boolean isTransient) {
+        this(message, isTransient, false);
+    }
+
     /** Matches the name of a TLS alert in a BoringSSL error message. */
     private static final Pattern ALERT = Pattern.compile("(?:TLSV1|TLSV13|SSLV3)_ALERT_([A-Z_]+)");
 
@@ -94,7 +101,21 @@ record ConnectionFault(String message, boolean isTransient) {
                     + " (connect to a name in the certificate, or set the client's serverName)");
         }
         Matcher alert = ALERT.matcher(text);
-        return alert.find() ? permanent(gateway + " " + describeAlert(alert.group(1), files)) : Optional.empty();
+        return alert.find()
+                ? Optional.of(new ConnectionFault(
+                        gateway + " " + describeAlert(alert.group(1), files), false, provesRevocation(cause)))
+                : Optional.empty();
+    }
+
+    /**
+     * An alert during the handshake is not authenticated. Under TLS 1.3, the gateway refuses a certificate only after
+     * the client has completed its handshake (RFC 8446 §2).
+     */
+    static boolean provesRevocation(Throwable failure) {
+        return causes(failure).stream()
+                .anyMatch(cause -> cause instanceof SSLException
+                        && !(cause instanceof SSLHandshakeException)
+                        && String.valueOf(cause.getMessage()).contains("ALERT_CERTIFICATE_REVOKED"));
     }
 
     private static String describeAlert(String alert, NodeCredentials files) {

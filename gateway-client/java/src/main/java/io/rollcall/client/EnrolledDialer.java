@@ -34,9 +34,14 @@ record EnrolledDialer(TlsDialer tls, EnrollmentState state, Renewer renewer) imp
         boolean isRenewing = renewer.onRefused(state);
         Optional<CredentialsException> obstacle = renewer.lastFailure();
         if (obstacle.isPresent()) {
+            // The node port refuses an expired certificate without checking whether it is also revoked.
+            boolean isRevoked = ConnectionFault.provesRevocation(failure)
+                    || (obstacle.get() instanceof EnrollmentException e
+                            && e.reason().equals("identity_revoked"));
             return Optional.of(new ConnectionFault(
                     refusal + ", and their renewal failed: " + obstacle.get().getMessage(),
-                    obstacle.get() instanceof EnrollmentException e && e.isTransient()));
+                    !isRevoked && obstacle.get() instanceof EnrollmentException e && e.isTransient(),
+                    isRevoked));
         }
         if (isRenewing) {
             return Optional.of(new ConnectionFault(refusal + "; renewing them", true));

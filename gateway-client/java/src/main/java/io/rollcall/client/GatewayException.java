@@ -28,6 +28,7 @@ public final class GatewayException extends RuntimeException {
             Status.Code.PERMISSION_DENIED,
             Status.Code.INVALID_ARGUMENT,
             Status.Code.UNIMPLEMENTED);
+    static final String REVOKED = "certificate_revoked";
     private static final long MAX_RETRY_SECONDS = Duration.ofDays(1).toSeconds();
 
     private final Status.Code code;
@@ -61,7 +62,9 @@ public final class GatewayException extends RuntimeException {
 
     private static GatewayException of(StatusRuntimeException e, String gateway, Optional<ConnectionFault> fault) {
         Status status = e.getStatus();
-        String reason = reasonOf(e).orElse(null);
+        String reason = fault.filter(ConnectionFault::isRevoked).isPresent()
+                ? REVOKED
+                : reasonOf(e).orElse(null);
         Duration retryAfter = detail(e, RetryInfo.class)
                 .map(RetryInfo::getRetryDelay)
                 .map(GatewayException::bounded)
@@ -90,7 +93,8 @@ public final class GatewayException extends RuntimeException {
 
     /**
      * Returns the machine-readable reason from {@code google.rpc.ErrorInfo}, such as {@code TOKEN_EXPIRED}, or empty if
-     * the gateway sent none.
+     * the gateway sent none. If the gateway refused the connection because the certificate or the enrolled identity is
+     * revoked, the reason is {@code certificate_revoked}.
      */
     public Optional<String> reason() {
         return Optional.ofNullable(reason);
@@ -147,6 +151,9 @@ public final class GatewayException extends RuntimeException {
      * delay is chosen, and then a timeout, because a write that timed out may have been applied.
      */
     private static GatewayException preferredForRetry(GatewayException first, GatewayException second) {
+        if (first.hasReason(REVOKED) || second.hasReason(REVOKED)) { // It applies to the unreachable gateways too.
+            return first.hasReason(REVOKED) ? first : second;
+        }
         if (first.isTransient != second.isTransient) {
             return first.isTransient ? first : second;
         }

@@ -55,7 +55,7 @@ public interface SessionListener {
      */
     default void replaced() {}
 
-    /** Called when the node has been removed from the namespace. The session has ended and does not register again. */
+    /** Called when the node has been removed or revoked. The session has ended and does not register again. */
     default void removed() {}
 
     /**

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  *   REJOINING  → EPOCH_ENDED  the gateway refuses a member of an earlier epoch; the loop stops
  *   REGISTERED → REPLACED     a heartbeat returns not_found with the reason REPLACED; the loop stops
  *   REGISTERED → REMOVED      a heartbeat returns not_found with the reason REMOVED; the loop stops
+ *   (any)      → REMOVED      the gateway refuses the node's current certificate as revoked; the loop stops
  * </pre>
  *
  * <p>{@link #join} runs on the caller's thread. After that, {@link #step} runs only on the session's thread. Each step
@@ -163,6 +164,9 @@ final class SessionLoop {
         } catch (GatewayException e) {
             if (e.hasReason("EPOCH_ENDED")) {
                 endWithEpoch();
+            } else if (isRevoked(e, stamps)) {
+                log.error("Node {} was revoked: {}", nodeId, e.getMessage());
+                end(SessionState.REMOVED);
             } else if (!state.isTerminal()) {
                 if (state == SessionState.REGISTERED) {
                     notifier.heartbeatLost(e);
@@ -185,6 +189,16 @@ final class SessionLoop {
         } finally {
             callLock.unlock();
         }
+    }
+
+    /**
+     * A new node has nothing to stop, and receives the refusal as an exception instead. If the files have changed during
+     * the call, only the previous certificate may be revoked.
+     */
+    private boolean isRevoked(GatewayException failure, List<String> stampsBeforeCall) {
+        return failure.hasReason(GatewayException.REVOKED)
+                && (registration != null || memberOfEpoch != 0)
+                && stampsBeforeCall.equals(calls.credentialStamps());
     }
 
     /**

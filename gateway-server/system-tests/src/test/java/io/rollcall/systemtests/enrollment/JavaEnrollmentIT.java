@@ -5,15 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.client.ClusterMember;
 import io.rollcall.client.Enrollment;
 import io.rollcall.client.EnrollmentException;
 import io.rollcall.client.EnrollmentState;
+import io.rollcall.client.EpochFile;
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeCredentials;
 import io.rollcall.client.NodeDescription;
+import io.rollcall.client.SessionListener;
+import io.rollcall.client.SessionState;
 import io.rollcall.join.JoinToken;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.tenant.state.IdentityName;
@@ -29,6 +33,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -37,6 +43,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how the Java client enrolls and renews. {@link RenewalIT} does so in real time. */
 class JavaEnrollmentIT {
@@ -250,6 +258,34 @@ class JavaEnrollmentIT {
             assertThat(state.renewAt()).isBefore(state.expiresAt());
         } finally {
             gateway.clock().stepWallClock(skew);
+        }
+    }
+
+    /** The member returns from its disk, so only the refusal of its connection can end its session. */
+    @ParameterizedTest
+    @CsvSource({"true, false", "true, true", "false, true"})
+    void e4_onlyARevocation_endsASession_evenIfAnotherGatewayIsDown(
+            boolean isRevoked, boolean isForgotten, @TempDir Path disk) throws Exception {
+        enroll();
+        Files.writeString(disk.resolve("rollcall-epoch"), "epoch=1 state=ready");
+        if (isRevoked) {
+            admin.admin().revoke(ADMIN, namespace, IdentityName.node(1), "stolen");
+        }
+        if (isForgotten) {
+            admin.admin().forget(ADMIN, namespace, IdentityName.node(1));
+        }
+        Map<String, String> settings =
+                Map.of("credentials", dir.toString(), "targets", gateway.target() + ",127.0.0.1:1");
+        try (GatewayClient client =
+                GatewayClient.builder().settings(settings::get).build()) {
+            ClusterMember member =
+                    client.join(NodeDescription.of("10.0.0.1", 5000), EpochFile.in(disk), new SessionListener() {});
+
+            await().untilAsserted(() -> assertThatThrownBy(client::stats)
+                    .hasMessageContaining("their renewal failed")
+                    .matches(e ->
+                            ((GatewayException) e).reason().equals(Optional.of("certificate_revoked")) == isRevoked));
+            await().until(() -> member.state() == (isRevoked ? SessionState.REMOVED : SessionState.REJOINING));
         }
     }
 

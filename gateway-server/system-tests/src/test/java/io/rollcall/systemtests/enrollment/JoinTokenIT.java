@@ -449,7 +449,7 @@ class JoinTokenIT {
             assertThat(StatsCalls.refusal(node.channel())).startsWith("UNAVAILABLE");
         }
         assertThat(new AuditLines(gateway.dataDir()).awaitRefusalOf(credentials.certificate()))
-                .isEqualTo("KEY_NOT_ENROLLED");
+                .isEqualTo("KEY_REVOKED");
     }
 
     private static List<X509Certificate> cas(Reply reply) throws PemException {

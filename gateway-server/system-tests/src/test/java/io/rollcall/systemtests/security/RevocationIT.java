@@ -1,8 +1,15 @@
 package io.rollcall.systemtests.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.NodeCredentials;
+import io.rollcall.client.NodeDescription;
+import io.rollcall.client.NodeSession;
+import io.rollcall.client.SessionState;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -13,14 +20,19 @@ import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.StatsCalls;
 import io.rollcall.systemtests.harness.TenantFiles;
 import io.rollcall.systemtests.harness.TlsClient;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,6 +171,64 @@ class RevocationIT {
             }
             return Duration.ofNanos(last - writtenAtNanos);
         }
+    }
+
+    @Test
+    void i2_aCrl_endsTheSessionOfItsNode_butNotOfANodeThatHasANewCertificate() throws Exception {
+        TenantFiles files = new TenantFiles(dir);
+        try (InProcessGateway gateway = files.gateway(dir)
+                        .options("--heartbeat-interval=200ms", "--node-timeout=10s")
+                        .start();
+                GatewayClient first = client(gateway.target(), files.alpha.nodeDirectory(1));
+                GatewayClient second = client(gateway.target(), files.alpha.nodeDirectory(2))) {
+            NodeSession revoked = first.register(NodeDescription.of("10.0.0.1", 5000));
+            NodeSession renewed = second.register(NodeDescription.of("10.0.0.2", 5000));
+            String crl = files.alpha
+                    .issuer()
+                    .revocationList(
+                            files.alpha.node(1).credential().certificate(),
+                            files.alpha.node(2).credential().certificate());
+            DevCredentials next = files.alpha.mint(files.alpha.nodeSpec(2));
+            Path directory = files.alpha.nodeDirectory(2);
+            TenantFiles.write(directory.resolve("cert.pem"), next.credential().certificatePem());
+            TenantFiles.write(directory.resolve("key.pem"), next.credential().keyPem());
+            TenantFiles.write(directory.resolve("token.jwt"), next.token());
+
+            TenantFiles.write(files.crl, crl);
+            gateway.sendSighup();
+
+            await().until(() -> revoked.state() == SessionState.REMOVED);
+            Instant seen = second.nodes().find(2).orElseThrow().lastSeen().plusMillis(50);
+            await().until(() -> second.nodes().find(2).orElseThrow().lastSeen().isAfter(seen));
+            assertThat(renewed.state().isTerminal()).isFalse();
+        }
+    }
+
+    @Test
+    void i2_anAlertDuringTheHandshake_isNoProofOfARevocation() throws Exception {
+        byte[] certificateRevoked = {21, 3, 3, 0, 2, 2, 44}; // RFC 8446 §5.1 and §6
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                GatewayClient client =
+                        client("127.0.0.1:" + server.getLocalPort(), new TenantFiles(dir).alpha.nodeDirectory(1))) {
+            FutureTask<?> call = new FutureTask<>(client::stats);
+            new Thread(call).start();
+            try (Socket connection = server.accept()) {
+                connection.getOutputStream().write(certificateRevoked);
+
+                assertThatThrownBy(call::get)
+                        .cause()
+                        .hasMessageContaining("is revoked")
+                        .matches(e -> ((GatewayException) e).reason().isEmpty());
+            }
+        }
+    }
+
+    private static GatewayClient client(String target, Path credentials) {
+        return GatewayClient.builder()
+                .target(target)
+                .credentials(NodeCredentials.fromDirectory(credentials))
+                .deadline(JvmSetup.TIMEOUT)
+                .build();
     }
 
     private Path session(String protocol) {

@@ -122,7 +122,7 @@ public final class Remedies {
             case CERTIFICATE_BLOCKED ->
                 "if the caller should regain access, unblock the certificate on the Security page,"
                         + " or issue a new certificate";
-            case KEY_NOT_ENROLLED ->
+            case KEY_REVOKED, KEY_NOT_ENROLLED ->
                 "if the caller should regain access, forget its identity if it is revoked, and enroll it again with a"
                         + " new join token and an empty credentials directory";
             case CERTIFICATE_CONSTRAINT -> "issue a certificate that satisfies the constraints in the CA's certificate";

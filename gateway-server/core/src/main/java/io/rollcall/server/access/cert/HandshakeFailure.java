@@ -49,7 +49,9 @@ public record HandshakeFailure(
         CERTIFICATE_REVOKED(true),
         /** An administrator has blocked the certificate in the console. */
         CERTIFICATE_BLOCKED(true),
-        /** In a managed namespace, the identity was revoked or forgotten, or has enrolled another key. */
+        /** In a managed namespace, an administrator has revoked the identity that had this key. */
+        KEY_REVOKED(true),
+        /** In a managed namespace, the identity was forgotten, or has enrolled another key. */
         KEY_NOT_ENROLLED(true),
         /** The certificate violates a path length, name or key usage constraint of a CA in its path (RFC 5280 §6.1). */
         CERTIFICATE_CONSTRAINT(true),

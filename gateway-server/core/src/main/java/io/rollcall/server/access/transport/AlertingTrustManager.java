@@ -23,7 +23,7 @@ import java.security.cert.X509Certificate;
  * </pre>
  *
  * <p>An untrusted certificate and an unknown namespace get the same alert, so that a client cannot find out which
- * namespaces exist.
+ * namespaces exist. {@code certificate_revoked} stops a running node (I2), so it is reserved for explicit revocations.
  */
 final class AlertingTrustManager extends ChainTrustManager {
     private final ChainTrustManager delegate;
@@ -44,8 +44,7 @@ final class AlertingTrustManager extends ChainTrustManager {
     private static int verificationError(Reason reason) {
         return switch (reason) {
             case CERTIFICATE_EXPIRED -> CertificateVerifier.X509_V_ERR_CERT_HAS_EXPIRED;
-            case CERTIFICATE_REVOKED, CERTIFICATE_BLOCKED, KEY_NOT_ENROLLED ->
-                CertificateVerifier.X509_V_ERR_CERT_REVOKED;
+            case CERTIFICATE_REVOKED, CERTIFICATE_BLOCKED, KEY_REVOKED -> CertificateVerifier.X509_V_ERR_CERT_REVOKED;
             case CERTIFICATE_UNTRUSTED, NAMESPACE_UNKNOWN ->
                 CertificateVerifier.X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY;
             default -> CertificateVerifier.X509_V_ERR_CERT_REJECTED;

@@ -130,11 +130,12 @@ public final class ClientTrustManager extends ChainTrustManager {
                     Reason.CERTIFICATE_BLOCKED,
                     "the certificate was blocked by an administrator; see the console's security page for the reason");
         }
-        if (policy.enrolledKeys()
-                .filter(keys -> !keys.contains(validation.id().caller(), chain[0].getPublicKey()))
-                .isPresent()) {
-            throw new CertificateRefusedException(
-                    Reason.KEY_NOT_ENROLLED, "the identity was revoked or forgotten, or has enrolled another key");
+        EnrolledKeys keys = policy.enrolledKeys().orElse(null);
+        if (keys != null && !keys.contains(id.caller(), chain[0].getPublicKey())) {
+            throw keys.isRevoked(id.caller(), chain[0].getPublicKey())
+                    ? new CertificateRefusedException(Reason.KEY_REVOKED, "an administrator has revoked the key")
+                    : new CertificateRefusedException(
+                            Reason.KEY_NOT_ENROLLED, "the identity was forgotten, or has enrolled another key");
         }
         cache.put(chainHash, validation);
         return validation;

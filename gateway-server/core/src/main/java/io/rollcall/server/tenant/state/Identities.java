@@ -1,12 +1,15 @@
 package io.rollcall.server.tenant.state;
 
+import io.rollcall.join.KeyFingerprint;
 import io.rollcall.server.access.trust.EnrolledKeys;
+import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
 import io.rollcall.server.store.records.StoredRecords;
 import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
 import java.io.IOException;
+import java.security.PublicKey;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,11 +52,30 @@ public final class Identities {
 
     /** Returns the check of a namespace's certificates, which reads only memory. */
     public EnrolledKeys keysOf(Ref namespace) {
-        return caller -> {
-            String name = caller.toString().substring(namespace.name().length() + 1);
-            return records.get(namespace.key(name))
-                    .filter(identity -> identity.revocation() == null)
-                    .map(EnrolledIdentity::key);
+        return new EnrolledKeys() {
+            @Override
+            public Optional<String> fingerprintOf(Caller caller) {
+                return identity(caller)
+                        .filter(found -> found.revocation() == null)
+                        .map(EnrolledIdentity::key);
+            }
+
+            @Override
+            public boolean isRevoked(Caller caller, PublicKey publicKey) {
+                String key = KeyFingerprint.of(publicKey);
+                return identity(caller)
+                                .filter(found -> found.revocation() != null
+                                        && found.key().equals(key))
+                                .isPresent()
+                        || keys.get(namespace.key(key))
+                                .filter(EnrolledKey::revoked)
+                                .isPresent();
+            }
+
+            private Optional<EnrolledIdentity> identity(Caller caller) {
+                return records.get(namespace.key(
+                        caller.toString().substring(namespace.name().length() + 1)));
+            }
         };
     }
 
