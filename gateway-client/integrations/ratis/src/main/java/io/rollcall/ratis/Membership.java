@@ -7,11 +7,13 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.client.NodeDescription;
+import io.rollcall.client.NodeStatus;
 import io.rollcall.client.SessionListener;
 import io.rollcall.client.SessionState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -151,7 +153,8 @@ final class Membership implements Closeable {
             case EPOCH_ENDED ->
                 throw new IOException("epoch " + start.epoch() + " has ended, because the namespace was reset");
             case REPLACED -> throw new IOException("another process has registered as node " + member.nodeId());
-            case REMOVED -> throw new IOException("node " + member.nodeId() + " was removed from the namespace");
+            case REMOVED ->
+                throw new IOException("node " + member.nodeId() + " was removed from the namespace, or was revoked");
             default -> requireConfigured();
         }
         requireAlive();
@@ -202,7 +205,26 @@ final class Membership implements Closeable {
         if (server.hasMoved(Peers.of(node))) {
             restartFor(Peers.of(node));
         } else {
+            warnAboutAbsentVoters(node, group);
             admissions.add(node, group, server.division().getRaftServer());
+        }
+    }
+
+    /** Only an operator may remove such a voter, because it may have lost nothing but the gateway. */
+    private void warnAboutAbsentVoters(Node admitted, RaftGroup group) {
+        List<RaftPeer> absent = new ArrayList<>(
+                Admissions.replace(group, admitted.id(), List.of()).getServersInNewConf());
+        absent.remove(self);
+        nodes().stream()
+                .filter(node -> node.status() == NodeStatus.ACTIVE)
+                .map(Peers::of)
+                .forEach(absent::remove);
+        if (!absent.isEmpty()) {
+            log.warn(
+                    "Node {} is being added while the voters {} are unregistered or suspected. They still count toward"
+                            + " the majority, so call RatisMember.removeMember for each node that will not return",
+                    admitted.id(),
+                    absent.stream().map(RaftPeer::getId).toList());
         }
     }
 

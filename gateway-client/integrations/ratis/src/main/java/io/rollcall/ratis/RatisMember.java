@@ -172,7 +172,8 @@ public final class RatisMember implements Closeable {
 
     /**
      * Removes a node's peer from the group permanently, and waits until the change is committed. Does nothing if the
-     * node has no peer. The node can return only with an empty storage directory.
+     * node has no peer. The node can return only with an empty storage directory. Remove a running member before you
+     * stop it, because the change needs a majority of the previous voters.
      *
      * @throws IOException if the group has no majority, or is changed concurrently. The removal may still complete.
      */
@@ -185,8 +186,8 @@ public final class RatisMember implements Closeable {
 
     /**
      * Returns a future that completes when the server has stopped. It fails with the reason unless {@link #close} was
-     * the cause: the epoch has ended, the node was replaced or removed, or Ratis has failed. Each call creates a
-     * future that is retained until then, so keep the result instead of calling this method in a loop.
+     * the cause: the epoch has ended, the node was replaced, removed or revoked, or Ratis has failed. Each call creates
+     * a future that is retained until then, so keep the result instead of calling this method in a loop.
      */
     public CompletableFuture<Void> stopped() {
         return stopped.copy();

@@ -20,6 +20,7 @@ import io.rollcall.ratis.RatisMember;
 import io.rollcall.systemtests.frameworks.RatisFramework.Running;
 import io.rollcall.systemtests.frameworks.RatisFramework.SnapshotValues;
 import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.JvmSetup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,6 +99,7 @@ class RatisIT extends FrameworkScenarios {
 
         assertAllReplicate();
         assertThat(peerIds(id)).hasSize(3).doesNotContain(oldPeer);
+        assertThat(gateway.log()).noneMatch(line -> line.contains("is being added while"));
     }
 
     @ParameterizedTest(name = "new addresses: {0}")
@@ -212,6 +214,70 @@ class RatisIT extends FrameworkScenarios {
 
     @Test
     @Tag("long")
+    void twoReplacementsUnderNewIds_keepTheMajority_ifTheOldPeersAreRemoved() throws Exception {
+        formGroup(3);
+
+        for (int old = 1; old <= 2; old++) {
+            stop(old);
+            running.get(3).ratis().removeMember(old);
+            start(old + 3);
+            assertAllReplicate();
+        }
+
+        assertThat(peerIds(3)).containsExactlyInAnyOrder(peerId(3), peerId(4), peerId(5));
+        assertThat(gateway.log()).noneMatch(line -> line.contains("is being added while"));
+        stop(3);
+        assertAllReplicate();
+    }
+
+    @ParameterizedTest(name = "leader: {0}")
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void aGroupScalesDownToOneMember_ifEachIsRemovedBeforeItStops(boolean removesLeader) throws Exception {
+        formGroup(3);
+
+        while (running.size() > 1) {
+            int leader = awaitReportedLeader().leader().orElseThrow().id();
+            int follower = running.keySet().stream()
+                    .filter(id -> id != leader)
+                    .findFirst()
+                    .orElseThrow();
+            int removed = removesLeader ? leader : follower;
+            int kept = removesLeader ? follower : leader;
+            running.get(kept).ratis().removeMember(removed);
+            stop(removed);
+
+            assertAllReplicate();
+            assertThat(peerIds(kept)).hasSize(running.size());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void i2_aLeaderWhoseCertificateIsBlocked_stops_andItsReplacementIsAdmitted() throws Exception {
+        formGroup(3);
+        int leader = awaitReportedLeader().leader().orElseThrow().id();
+
+        ConsoleHttp admin = new ConsoleHttp(gateway);
+        admin.signIn("admin", gateway.consolePassword());
+        String serial = gateway.certs()
+                .namespace("alpha")
+                .node(leader)
+                .credential()
+                .certificate()
+                .getSerialNumber()
+                .toString(16);
+        Map<String, String> form = Map.of("member", "alpha/node/" + leader, "serial", serial, "reason", "stolen");
+        assertThat(admin.submit("/certificates/block", form).statusCode()).isEqualTo(303);
+
+        assertStops(leader, "was revoked");
+        running.get(leader % 3 + 1).ratis().removeMember(leader);
+        start(4);
+        assertAllReplicate();
+    }
+
+    @Test
+    @Tag("long")
     void b7_aMemberOfAnEndedEpoch_isRefused_andItsStorageIsUntouched() throws Exception {
         formGroup(1);
         operator.resetBootstrap("test", true);
@@ -254,15 +320,18 @@ class RatisIT extends FrameworkScenarios {
         formGroup(3);
         int leader = awaitReportedLeader().leader().orElseThrow().id();
         int lost = leader % 3 + 1;
+        RaftPeerId lostPeer = peerId(lost);
         stop(lost);
         // With another node id, the new peer does not replace the old one, so the leader keeps sending for both.
         Files.writeString(dir.resolve("storage-4.port"), Integer.toString(RatisFramework.port(storage(lost))));
 
         start(4);
 
+        gateway.awaitLogged("Node 4 is being added while the voters [" + lostPeer + "] are unregistered");
         gateway.awaitLogged("this address now belongs to " + peerId(4));
         stop(lost % 3 + 1);
         await().until(() -> !running.get(leader).isLeader()); // Two of four peers are not a majority.
+        await().until(() -> leaderId().isEmpty()); // L3
     }
 
     /** Raft cannot elect two leaders in one term, so the split needs two groups, and a gateway that lost its data. */
