@@ -209,7 +209,8 @@ func (c *Client) register(ctx context.Context, node *pb.RegisterNodeRequest,
 		}
 		var members []*pb.NodeInfo
 		for _, other := range session.Nodes {
-			if other.Status == "active" && other.Epoch == session.Epoch && !other.Joining && !other.LeaderIneligible {
+			if other.Status == "active" && other.Epoch == session.Epoch && !other.Joining && !other.Unready &&
+				!other.LeaderIneligible {
 				members = append(members, other)
 			}
 		}

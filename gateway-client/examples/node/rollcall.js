@@ -145,7 +145,8 @@ export class GatewayClient {
       }
       const {nodeId, epoch, isBootstrap} = session;
       const nodes = session.nodes.filter(
-          (node) => node.status === 'active' && node.epoch === epoch && !node.joining && !node.leaderIneligible);
+          (node) => node.status === 'active' && node.epoch === epoch && !node.joining && !node.unready &&
+              !node.leaderIneligible);
       if (isBootstrap || nodes.length > 0) {
         await onStart({isBootstrap, nodes});
         const report = {nodeId, incarnation: request.incarnation, epoch, bootstrapped: isBootstrap};

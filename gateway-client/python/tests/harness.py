@@ -223,12 +223,12 @@ class Gateway:
                     line,
                 )
 
-    def administer(self, path: str, **fields: object) -> dict:
-        """Posts the fields to a path below /api/v1/namespaces, and returns the response."""
+    def administer(self, path: str, method: str = "POST", **fields: object) -> dict:
+        """Sends the fields to a path below /api/v1/namespaces, and returns the response."""
         context = ssl.create_default_context(cafile=self._ca)
         headers = {"Authorization": f"Bearer {_ADMIN_TOKEN}", "Content-Type": "application/json"}
         with contextlib.closing(http.client.HTTPSConnection("localhost", self.console_port, context=context)) as api:
-            api.request("POST", f"/api/v1/namespaces{path}", json.dumps(fields), headers)
+            api.request(method, f"/api/v1/namespaces{path}", json.dumps(fields), headers)
             response = api.getresponse()
             content = response.read()
         assert response.status < 300, (response.status, content)

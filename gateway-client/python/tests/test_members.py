@@ -414,6 +414,24 @@ class MemberTest(GatewayCase):
         eventually(lambda: stats().leader_id is None, "the record is withdrawn again")
         self.assertEqual(3, stats().term)
 
+    def test_b9_unready_member_stays_unready_in_a_new_session_and_leads_again_when_it_is_ready(self):
+        member, nodes = self.ready(1, epoch_file=self.file), self.operator(self.gateway).nodes
+        self.assertRaisesRegex(ValueError, "has never been ready", self.join(2).set_ready, False)
+        member.report_leader(1, term=3)
+        eventually(lambda: member.view and member.view.leader_id == 1, "the leader is recorded")
+        member.set_ready(False)
+        eventually(lambda: member.view.leader_id is None, "an unready node does not lead")
+        self.assertEqual(((), True), (member.view.ready_members, self.file.has_been_ready()))
+        with member._loop._call_lock, member._reports._lock:  # No report can correct the registration.
+            member._loop.notifier.registered = lambda registration: None
+            member._loop._register_again()
+            self.assertTrue(nodes()[0].unready)
+        delayed = pb.ReportReadyRequest(node_id=1, incarnation=member._loop.incarnation, epoch=1)
+        member._reports._calls.call(REPORT_READY, delayed)
+        eventually(lambda: nodes()[0].unready, "the delayed report is corrected")
+        member.set_ready(True)
+        eventually(lambda: member.view.leader_id == 1, "the leader is recorded again")
+
     def test_l5_two_leaders_without_terms_are_a_conflict(self):
         members = [self.ready(1), self.ready(2)]
         for member in members:

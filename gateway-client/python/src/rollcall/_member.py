@@ -154,6 +154,17 @@ class ClusterMember:
         """
         self._wakeups.run(self._report_ready(start, timeout))
 
+    def set_ready(self, is_ready: bool) -> None:
+        """Takes back this node's ready report, or renews it (B9). Never blocks; the value is sent in the background.
+
+        An unready node remains a member of its epoch, and its epoch file does not change. It cannot be the leader, and
+        is not offered to joining nodes, xDS clients or Prometheus. Raises ValueError if the node has never been ready.
+        """
+        self._connections.require_own_process()
+        if not self._has_been_ready:
+            raise ValueError(f"node {self.node_id} has never been ready; call report_ready first")
+        self._reports.set_unready(not _arguments.instance("is_ready", is_ready, bool))
+
     def report_leader(self, leader_id: int, term: Optional[int] = None) -> None:
         """Reports which node leads the cluster, and in which Raft term. Never blocks, so any callback may call it.
 

@@ -80,6 +80,18 @@ class MemberReports:
                 self.send_soon()
             return report
 
+    def set_unready(self, is_unready: bool) -> None:
+        with self._lock:
+            if is_unready != self._loop.is_unready:
+                self._loop.is_unready = is_unready
+                self._repeat_ready()
+
+    def _repeat_ready(self) -> None:
+        """The first report of a node is never replaced, because a caller waits for its result."""
+        if self._ready is not None and (self._ready.has_been_ready or self._ready.is_acknowledged):
+            self._ready, self._settled_in = ReadyReport(self._ready.start, True), None
+            self.send_soon()
+
     def is_refused(self, start: ClusterStart) -> bool:
         """Returns whether the gateway has refused this start with EPOCH_ENDED since the latest registration."""
         report = self._ready
@@ -107,8 +119,11 @@ class MemberReports:
             self._leader = None
 
     def on_view(self, view: ClusterView) -> None:
-        """Repeats the leader report if the view shows that it has been undone."""
+        """Repeats a report if the view shows that it has been undone."""
+        node = view.all_nodes.get(self._loop.node_id)
         with self._lock:
+            if node is not None and node.is_live and node.unready != self._loop.is_unready:
+                self._repeat_ready()
             if self._leader is not None and self._leader.is_undone_in(view, self._loop.node_id):
                 self._undone_at = view.revision.number
                 self._repeat_if_undone()
@@ -141,7 +156,7 @@ class MemberReports:
         try:
             if ready.is_pending:
                 self._send_ready(ready, registration)
-            must_repeat = ready.is_acknowledged and self._send_leader(registration)
+            must_repeat = ready.is_acknowledged and not self._loop.is_unready and self._send_leader(registration)
         except (GatewayError, CredentialsError) as e:
             _log.debug("A report of node %s failed; retrying: %s", self._loop.node_id, e)
             self.failure = e
@@ -159,7 +174,8 @@ class MemberReports:
             node_id=self._loop.node_id,
             incarnation=registration.incarnation,
             epoch=report.start.epoch,
-            bootstrapped=report.start.is_bootstrap,
+            bootstrapped=report.start.is_bootstrap and not report.has_been_ready,
+            unready=self._loop.is_unready,
             has_disk=self._loop.has_disk,
         )
         try:

@@ -40,7 +40,7 @@ class Node:
 
     ``incarnation`` identifies the node's current session, and ``epoch`` is the epoch in which that session registered.
     ``joining`` is true until the node reports ready; see :class:`ClusterMember`. ``leader_eligible`` is false for a
-    node that can neither bootstrap nor lead the cluster.
+    node that can neither bootstrap nor lead the cluster. ``unready`` is true if it has taken back its ready report.
     """
 
     id: int
@@ -56,6 +56,7 @@ class Node:
     epoch: int
     joining: bool
     leader_eligible: bool
+    unready: bool = False
 
     @classmethod
     def of(cls, node: pb.NodeInfo) -> "Node":
@@ -73,6 +74,7 @@ class Node:
             node.epoch,
             node.joining,
             not node.leader_ineligible,
+            node.unready,
         )
 
     @classmethod

@@ -56,6 +56,7 @@ class SessionLoop:
         self.notifier = SessionNotifier(node_id, listener, self._thread, on_event)
         self.incarnation = _fresh_incarnation()
         self.member_of_epoch = 0
+        self.is_unready = False
         self.has_disk = False
         self.latest: Optional[Registration] = None
         """The most recent successful registration, or None before the first one."""
@@ -380,6 +381,7 @@ class SessionLoop:
             raise
 
     def _send_registration(self, timeout: float) -> Registration:
+        is_joining = self._is_joining
         request = pb.RegisterNodeRequest(
             node_id=self.node_id,
             ip_address=self._description.address[0],
@@ -389,7 +391,8 @@ class SessionLoop:
             incarnation=self.incarnation,
             has_disk=self.has_disk,
             member_of_epoch=self.member_of_epoch,
-            joining=self._is_joining,
+            joining=is_joining,
+            unready=self.is_unready and not is_joining,
             leader_ineligible=not self._description.leader_eligible,
         )
         reply = self._calls.call(REGISTER_NODE, request, timeout)

@@ -67,7 +67,10 @@ class ClusterView:
         return tuple(
             node
             for _, node in sorted(self.all_nodes.items())
-            if node.status == "active" and node.epoch == self.epoch and node.leader_eligible and not node.joining
+            if node.status == "active"
+            and node.epoch == self.epoch
+            and node.leader_eligible
+            and not (node.joining or node.unready)
         )
 
     @property

@@ -235,7 +235,7 @@ class LeaderState(_message.Message):
     def __init__(self, leader_id: _Optional[int] = ..., term: _Optional[int] = ..., conflict: _Optional[_Union[LeaderConflict, _Mapping]] = ...) -> None: ...
 
 class NodeInfo(_message.Message):
-    __slots__ = ["capabilities", "epoch", "incarnation", "ip_address", "join_timestamp", "joining", "last_seen", "leader_ineligible", "metadata", "node_id", "port", "revision", "status"]
+    __slots__ = ["capabilities", "epoch", "incarnation", "ip_address", "join_timestamp", "joining", "last_seen", "leader_ineligible", "metadata", "node_id", "port", "revision", "status", "unready"]
     class MetadataEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -256,6 +256,7 @@ class NodeInfo(_message.Message):
     PORT_FIELD_NUMBER: _ClassVar[int]
     REVISION_FIELD_NUMBER: _ClassVar[int]
     STATUS_FIELD_NUMBER: _ClassVar[int]
+    UNREADY_FIELD_NUMBER: _ClassVar[int]
     capabilities: _containers.RepeatedScalarFieldContainer[str]
     epoch: int
     incarnation: int
@@ -269,7 +270,8 @@ class NodeInfo(_message.Message):
     port: int
     revision: int
     status: str
-    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., status: _Optional[str] = ..., last_seen: _Optional[float] = ..., join_timestamp: _Optional[float] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., revision: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., epoch: _Optional[int] = ...) -> None: ...
+    unready: bool
+    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., status: _Optional[str] = ..., last_seen: _Optional[float] = ..., join_timestamp: _Optional[float] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., revision: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., epoch: _Optional[int] = ..., unready: bool = ...) -> None: ...
 
 class Position(_message.Message):
     __slots__ = ["branch", "registry_id", "revision"]
@@ -292,7 +294,7 @@ class ProbeTarget(_message.Message):
     def __init__(self, node_id: _Optional[int] = ..., host: _Optional[str] = ..., port: _Optional[int] = ...) -> None: ...
 
 class RegisterNodeRequest(_message.Message):
-    __slots__ = ["capabilities", "has_disk", "incarnation", "ip_address", "joining", "leader_ineligible", "member_of_epoch", "metadata", "node_id", "nodes_limit", "port"]
+    __slots__ = ["capabilities", "has_disk", "incarnation", "ip_address", "joining", "leader_ineligible", "member_of_epoch", "metadata", "node_id", "nodes_limit", "port", "unready"]
     class MetadataEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -311,6 +313,7 @@ class RegisterNodeRequest(_message.Message):
     NODES_LIMIT_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     PORT_FIELD_NUMBER: _ClassVar[int]
+    UNREADY_FIELD_NUMBER: _ClassVar[int]
     capabilities: _containers.RepeatedScalarFieldContainer[str]
     has_disk: bool
     incarnation: int
@@ -322,7 +325,8 @@ class RegisterNodeRequest(_message.Message):
     node_id: int
     nodes_limit: int
     port: int
-    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., member_of_epoch: _Optional[int] = ..., nodes_limit: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., has_disk: bool = ...) -> None: ...
+    unready: bool
+    def __init__(self, node_id: _Optional[int] = ..., ip_address: _Optional[str] = ..., port: _Optional[int] = ..., capabilities: _Optional[_Iterable[str]] = ..., metadata: _Optional[_Mapping[str, str]] = ..., incarnation: _Optional[int] = ..., member_of_epoch: _Optional[int] = ..., nodes_limit: _Optional[int] = ..., joining: bool = ..., leader_ineligible: bool = ..., has_disk: bool = ..., unready: bool = ...) -> None: ...
 
 class RegisterNodeResponse(_message.Message):
     __slots__ = ["branch", "epoch", "heartbeat_interval_ms", "is_bootstrap", "leader", "message", "node_id", "node_timeout_ms", "nodes", "registry_id", "registry_version", "revision", "status", "term"]
@@ -385,18 +389,20 @@ class RemoveNodeResponse(_message.Message):
     def __init__(self, status: _Optional[str] = ..., node_id: _Optional[int] = ..., message: _Optional[str] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ...) -> None: ...
 
 class ReportReadyRequest(_message.Message):
-    __slots__ = ["bootstrapped", "epoch", "has_disk", "incarnation", "node_id"]
+    __slots__ = ["bootstrapped", "epoch", "has_disk", "incarnation", "node_id", "unready"]
     BOOTSTRAPPED_FIELD_NUMBER: _ClassVar[int]
     EPOCH_FIELD_NUMBER: _ClassVar[int]
     HAS_DISK_FIELD_NUMBER: _ClassVar[int]
     INCARNATION_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    UNREADY_FIELD_NUMBER: _ClassVar[int]
     bootstrapped: bool
     epoch: int
     has_disk: bool
     incarnation: int
     node_id: int
-    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., epoch: _Optional[int] = ..., bootstrapped: bool = ..., has_disk: bool = ...) -> None: ...
+    unready: bool
+    def __init__(self, node_id: _Optional[int] = ..., incarnation: _Optional[int] = ..., epoch: _Optional[int] = ..., bootstrapped: bool = ..., has_disk: bool = ..., unready: bool = ...) -> None: ...
 
 class ReportReadyResponse(_message.Message):
     __slots__ = ["branch", "epoch", "registry_id", "revision"]

@@ -35,6 +35,7 @@ final class Formats {
         json.put("joined_at", node.joinedAt().toString());
         json.put("epoch", node.epoch());
         json.put("joining", node.joining());
+        json.put("unready", node.unready());
         json.put("leader_eligible", node.leaderEligible());
         return json;
     }
@@ -43,11 +44,14 @@ final class Formats {
         return node.status().name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns those of the words "joining" and "ineligible" that apply to the node. */
+    /** Returns those of the words "joining", "unready" and "ineligible" that apply to the node. */
     static List<String> roles(Node node) {
         List<String> roles = new ArrayList<>();
         if (node.joining()) {
             roles.add("joining");
+        }
+        if (node.unready()) {
+            roles.add("unready");
         }
         if (!node.leaderEligible()) {
             roles.add("ineligible");

@@ -20,7 +20,8 @@ record NodeWait(String reason, String text) {
 
     /** Returns whether {@link #of} may find a waiting node among these nodes. */
     static boolean isPossible(Collection<Node> nodes, long epoch) {
-        return nodes.stream().anyMatch(node -> node.joining() || (node.leaderEligible() && node.epoch() != epoch));
+        return nodes.stream()
+                .anyMatch(node -> node.joining() || node.unready() || (node.leaderEligible() && node.epoch() != epoch));
     }
 
     /** Returns the waits of the live nodes by ID, without the nodes that wait for nothing. */
@@ -37,7 +38,9 @@ record NodeWait(String reason, String text) {
                 ? forMembers(view)
                 : forBootstrap(isHolderJoining ? "bootstrap node " + holder : "the bootstrap");
         for (Node node : nodes) {
-            if (!node.leaderEligible()) {
+            if (node.unready() && node.epoch() == bootstrap.epoch()) {
+                waits.put(node.id(), new NodeWait("unready", "unready"));
+            } else if (!node.leaderEligible()) {
                 if (node.joining()) {
                     waits.put(node.id(), JOINING);
                 }

@@ -53,6 +53,7 @@ class FormatsTest {
                 1,
                 1,
                 false,
+                false,
                 true);
 
         assertThat(new NodeFormat("{node}\t{metadata.zone}").line(node)).contains("1\ta?2?b");

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
  */
 class XdsCommandTest {
     private static Node node(int id, String host, NodeStatus status) {
-        return new Node(id, host, 5000, List.of(), Map.of(), status, Instant.EPOCH, Instant.EPOCH, 1, 1, false, true);
+        return new Node(
+                id, host, 5000, List.of(), Map.of(), status, Instant.EPOCH, Instant.EPOCH, 1, 1, false, false, true);
     }
 
     /**

@@ -303,6 +303,20 @@ public final class ClusterMember implements AutoCloseable {
         }
     }
 
+    /**
+     * Takes back this node's ready report, or renews it (B9). An unready node remains a member of its epoch, and its
+     * epoch file does not change. It cannot be the leader, and is not offered to joining nodes, xDS clients or
+     * Prometheus. Never blocks; the latest value is sent in the background.
+     *
+     * @throws IllegalStateException if the node has never been ready
+     */
+    public void setReady(boolean isReady) {
+        if (!hasBeenReady) {
+            throw new IllegalStateException("node " + nodeId + " has never been ready; call reportReady first");
+        }
+        reports.setUnready(!isReady);
+    }
+
     private void store(ClusterStart start, EpochFile.State state) {
         if (epochFile != null) {
             EpochFile.Content content = new EpochFile.Content(start.epoch(), state);

@@ -40,7 +40,7 @@ public record ClusterView(
         }
         return allNodes.values().stream()
                 .filter(node -> node.status() == NodeStatus.ACTIVE && node.epoch() == bootstrap.epoch())
-                .filter(node -> node.leaderEligible() && !node.joining())
+                .filter(node -> node.leaderEligible() && !node.joining() && !node.unready())
                 .toList();
     }
 

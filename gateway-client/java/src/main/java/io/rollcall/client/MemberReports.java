@@ -86,6 +86,21 @@ final class MemberReports {
         return ready.result();
     }
 
+    synchronized void setUnready(boolean isUnready) {
+        if (isUnready != loop.isUnready()) {
+            loop.setUnready(isUnready);
+            repeatReady();
+        }
+    }
+
+    /** The first report of a node is never replaced, because a caller waits for its result. */
+    private synchronized void repeatReady() {
+        if (ready != null && (ready.hasBeenReady() || ready.isAcknowledged())) {
+            ready = new Ready(ready.start(), true, new CompletableFuture<>());
+            sendSoon();
+        }
+    }
+
     /** Returns whether the gateway has refused the current session's ready report for this start. */
     synchronized boolean hasEnded(ClusterStart start) {
         return refused != null
@@ -126,8 +141,11 @@ final class MemberReports {
         scheduler.schedule(Duration.ZERO, this::step);
     }
 
-    /** Repeats the leader report if the view shows that it has been undone. */
+    /** Repeats a report if the view shows that it has been undone. */
     synchronized void onView(ClusterView view, int self) {
+        if (view.find(self).filter(node -> node.unready() != loop.isUnready()).isPresent()) {
+            repeatReady();
+        }
         if (leader != null && leader.isUndoneIn(view, self)) {
             undoneAt = view.revision().number();
             repeatIfUndone();
@@ -154,7 +172,7 @@ final class MemberReports {
             if (!current.result().isDone()) {
                 sendReady(current, registration.get());
             }
-            if (current.isAcknowledged()) {
+            if (current.isAcknowledged() && !loop.isUnready()) {
                 sendLeader(registration.get());
             }
             failure = null;
@@ -186,7 +204,8 @@ final class MemberReports {
                 .setNodeId(registration.nodeId())
                 .setIncarnation(registration.incarnation())
                 .setEpoch(report.start().epoch())
-                .setBootstrapped(report.start().bootstrap())
+                .setBootstrapped(report.start().bootstrap() && !report.hasBeenReady())
+                .setUnready(loop.isUnready())
                 .setHasDisk(loop.hasDisk())
                 .build();
         try {

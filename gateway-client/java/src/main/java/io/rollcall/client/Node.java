@@ -15,6 +15,7 @@ import java.util.Map;
  * @param incarnation the number that identifies the node's current session
  * @param epoch the bootstrap epoch in which the node registered
  * @param joining whether the node has not reported ready yet; see {@link ClusterMember}
+ * @param unready whether the node has taken back its ready report; see {@link ClusterMember#setReady}
  * @param leaderEligible whether the node can bootstrap or lead the cluster
  */
 public record Node(
@@ -29,6 +30,7 @@ public record Node(
         long incarnation,
         long epoch,
         boolean joining,
+        boolean unready,
         boolean leaderEligible) {
 
     public Node {
@@ -54,6 +56,7 @@ public record Node(
                 info.getIncarnation(),
                 info.getEpoch(),
                 info.getJoining(),
+                info.getUnready(),
                 !info.getLeaderIneligible());
     }
 

@@ -71,6 +71,7 @@ final class SessionLoop {
     private volatile long incarnation;
     private volatile long memberOfEpoch;
     private volatile boolean isJoining;
+    private volatile boolean isUnready;
     private volatile boolean hasDisk;
 
     /** The {@link SessionScheduler#nanoTime} at which the session began or last recovered from an outage. */
@@ -392,6 +393,7 @@ final class SessionLoop {
 
     private RegisterNodeRequest registrationRequest() {
         NodeDescription details = description;
+        boolean joining = isJoining;
         return RegisterNodeRequest.newBuilder()
                 .setNodeId(nodeId)
                 .setIpAddress(details.host())
@@ -400,7 +402,8 @@ final class SessionLoop {
                 .putAllMetadata(details.metadata())
                 .setIncarnation(incarnation)
                 .setMemberOfEpoch(memberOfEpoch)
-                .setJoining(isJoining)
+                .setJoining(joining)
+                .setUnready(isUnready && !joining)
                 .setLeaderIneligible(!isLeaderEligible)
                 .setHasDisk(hasDisk)
                 .build();
@@ -559,6 +562,15 @@ final class SessionLoop {
         memberOfEpoch = epoch;
         isJoining = false;
         return true;
+    }
+
+    /** Makes later registrations declare whether the member has taken back its ready report (B9). */
+    void setUnready(boolean value) {
+        isUnready = value;
+    }
+
+    boolean isUnready() {
+        return isUnready;
     }
 
     void setMemberOfEpoch(long epoch) {

@@ -274,6 +274,31 @@ class ClusterMemberTest {
     }
 
     @Test
+    void b9_anUnreadyMember_staysUnreadyInANewRegistry_andLeadsAgainWhenItIsReady() throws Exception {
+        gateway.heartbeatInterval(FAST);
+        ClusterMember member = onDisk(1);
+        GatewayClient reader = clients.get(0);
+        assertThatThrownBy(() -> member.setReady(false)).hasMessageContaining("has never been ready");
+        becomeReady(member);
+        member.reportLeader(1, OptionalLong.of(5));
+        until(() -> member.view().flatMap(ClusterView::leaderNode).isPresent());
+
+        member.setReady(false);
+
+        until(() -> member.view().flatMap(ClusterView::leaderNode).isEmpty());
+        assertThat(member.view().orElseThrow().readyMembers()).isEmpty();
+        gateway.loseState();
+        until(() -> gateway.isRegistered(1));
+        assertThat(reader.nodes().find(1)).map(Node::unready).contains(true);
+        assertThat(gateway.claimedEpochs(1)).containsExactly(0L, 1L);
+        assertThat(epochFile()).hasContent("epoch=1 state=ready");
+
+        member.setReady(true);
+
+        until(() -> reader.leader().leader().isPresent());
+    }
+
+    @Test
     void aLeaderReport_doesNotThrowDuringAnOutage_andIsRetried() throws Exception {
         ClusterMember member = inMemory(1);
         becomeReady(member);

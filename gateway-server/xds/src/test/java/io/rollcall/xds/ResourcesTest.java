@@ -66,6 +66,7 @@ class ResourcesTest {
         assertThat(hasCluster("all")).isFalse();
 
         namespace.join(4, NodeRole.INELIGIBLE).join(5, NodeRole.JOINING);
+        namespace.join(6, NodeRole.UNREADY).join(7, NodeRole.UNREADY_INELIGIBLE);
         assertThat(addresses("raft")).containsExactly("10.0.0.4:5000");
 
         namespace.join(1).setBootstrap(1, true);

@@ -53,6 +53,10 @@ final class ReadinessRules {
     }
 
     private Optional<Wait> waitOf(Node node) {
+        if (node.role().isUnready() && node.epoch() == state.bootstrap().epoch()) {
+            return Optional.of(
+                    new Wait(Reason.UNREADY, "unready", "the node has taken back its ready report; check its log"));
+        }
         if (!node.role().isLeaderEligible()) {
             return node.role().isJoining() ? Optional.of(JOINING) : Optional.empty();
         }

@@ -125,7 +125,7 @@ public final class RegistryActions {
                 // A forgotten id is free, so a new node may already have it.
                 yield lacksEnrollment.test(new Caller.NodeCaller(namespace.name(), node))
                         ? namespace
-                                .submit(identity, new RemoveNode(node, 0, true, clock.instant()))
+                                .submit(identity, new RemoveNode(node, 0, true, true, clock.instant()))
                                 .thenApply(done -> outcome(""))
                         : CompletableFuture.completedFuture(outcome(""));
             }

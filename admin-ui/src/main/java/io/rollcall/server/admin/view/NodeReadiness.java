@@ -23,6 +23,7 @@ public record NodeReadiness(boolean ready, boolean joining, boolean leaderEligib
         CREATING_CLUSTER,
         BOOTSTRAP_PENDING,
         JOINING,
+        UNREADY,
         MEMBERS_SUSPECTED,
         NO_READY_MEMBER,
         EARLIER_EPOCH

@@ -137,6 +137,9 @@ class RegistryActionsTest {
         assertThat(removal.get().getRefusal()).isEmpty();
         assertThatThrownBy(late::get).hasMessageContaining("revoked");
         assertThat(state().node(NodeId.of(3))).isEmpty();
+        assertThat(state().endedSessions().byNode().get(NodeId.of(3)).get(0).expiredMember())
+                .as("B4: the node may still be running")
+                .isNotNull();
     }
 
     @Test

@@ -58,6 +58,7 @@ class AdmissionsTest {
                 1,
                 epoch,
                 true,
+                false,
                 true);
     }
 }

@@ -326,6 +326,7 @@ final class FakeNamespace {
         }
         put(NodeInfo.newBuilder()
                 .setJoining(isJoining)
+                .setUnready(earlier != null && isRetry ? earlier.getUnready() : request.getUnready())
                 .setLeaderIneligible(request.getLeaderIneligible())
                 .setEpoch(bootstrap.epoch())
                 .setNodeId(request.getNodeId())
@@ -381,8 +382,9 @@ final class FakeNamespace {
             throw FaultInjection.refusal(Status.Code.FAILED_PRECONDITION, "SESSION_ENDED");
         }
         FakeBootstrap next = bootstrap.afterReadyReport(node, request);
-        if (node.getJoining()) {
-            put(node.toBuilder().setJoining(false));
+        if (node.getJoining() || node.getUnready() != request.getUnready()) {
+            put(node.toBuilder().setJoining(false).setUnready(request.getUnready()));
+            vacateLeaderOf(node.getNodeId());
         }
         setBootstrap(next.withMember(request.getHasDisk() && isEligible(node)));
         return ReportReadyResponse.newBuilder()
@@ -430,7 +432,7 @@ final class FakeNamespace {
         boolean newer = request.hasTerm() ? request.getTerm() > term : term == 0;
         boolean repeated = request.getTerm() == term && (request.getLeaderId() == leader || leader == NO_NODE);
         NodeInfo reported = nodes.get(request.getLeaderId());
-        boolean accepted = (newer || repeated) && reported != null && isEligible(reported) && !reported.getJoining();
+        boolean accepted = (newer || repeated) && reported != null && isMember(reported) && !reported.getUnready();
         leaderReportCount++;
         if (request.getWithdraw()) {
             accepted = true;

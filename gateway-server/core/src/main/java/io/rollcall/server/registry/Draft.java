@@ -64,7 +64,8 @@ public final class Draft {
         Optional<Node> replaced =
                 state.live(node.id()).filter(live -> !live.session().equals(node.session()));
         if (replaced.isPresent()) {
-            add(new Change.NodeChanged(node.at(nextRevision()), end(replaced.get(), SessionEnd.Reason.REPLACED)));
+            add(new Change.NodeChanged(
+                    node.at(nextRevision()), end(replaced.get(), SessionEnd.Reason.REPLACED, false)));
             vacateLeaderOf(replaced.get(), now);
         } else {
             put(node);
@@ -72,8 +73,8 @@ public final class Draft {
     }
 
     /** Removes a live node at its own or an operator's request. */
-    void remove(Node node, Instant now) {
-        endSession(node, () -> drop(node.id(), end(node, SessionEnd.Reason.REMOVED)), now);
+    void remove(Node node, boolean mayBeRunning, Instant now) {
+        endSession(node, () -> drop(node.id(), end(node, SessionEnd.Reason.REMOVED, mayBeRunning)), now);
     }
 
     /** Marks a live node as failed. */
@@ -81,7 +82,8 @@ public final class Draft {
         endSession(
                 node,
                 () -> add(new Change.NodeChanged(
-                        node.with(NodeStatus.FAILED, now).at(nextRevision()), end(node, SessionEnd.Reason.EXPIRED))),
+                        node.with(NodeStatus.FAILED, now).at(nextRevision()),
+                        end(node, SessionEnd.Reason.EXPIRED, true))),
                 now);
     }
 
@@ -123,12 +125,12 @@ public final class Draft {
 
     /** Removes a live node in a way that makes its client register again. */
     void reset(Node node, Instant now) {
-        drop(node.id(), end(node, SessionEnd.Reason.RESET));
+        drop(node.id(), end(node, SessionEnd.Reason.RESET, false));
         vacateLeaderOf(node, now);
     }
 
-    private Optional<SessionEnd> end(Node node, SessionEnd.Reason reason) {
-        ExpiredMember expired = reason == SessionEnd.Reason.EXPIRED && node.role() == NodeRole.MEMBER
+    private Optional<SessionEnd> end(Node node, SessionEnd.Reason reason, boolean mayBeRunning) {
+        ExpiredMember expired = mayBeRunning && node.role().isMember()
                 ? ExpiredMember.of(node)
                 : ExpiredMember.find(state, node.id()).orElse(null);
         return Optional.of(new SessionEnd(node.session().incarnation(), reason, expired));

@@ -40,7 +40,7 @@ public record EpochWait(
                     .or(() -> Optional.of(forReset("a node to bootstrap the cluster")));
         }
         Optional<Node> member = state.liveNodes()
-                .filter(node -> node.role() == NodeRole.MEMBER && node.epoch() == bootstrap.epoch())
+                .filter(node -> node.role().isMember() && node.epoch() == bootstrap.epoch())
                 .max(Comparator.comparing(Node::revision)); // The last one to be suspected usually expires last.
         if (policy == BootstrapPolicy.ONCE || bootstrap.hasDisks()) {
             String example = member.map(Node::session)

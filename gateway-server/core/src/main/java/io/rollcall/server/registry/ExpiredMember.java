@@ -6,8 +6,8 @@ import io.rollcall.server.base.identity.Session;
 import java.util.Optional;
 
 /**
- * A member whose lease has expired. It may only have lost the gateway, so its epoch must not end before a waiting node
- * has probed its address (B4).
+ * A member whose lease has expired, or that was revoked. It may only have lost the gateway, so its epoch must not end
+ * before a waiting node has probed its address (B4).
  *
  * <p>The record is part of the node's latest {@link SessionEnd}. It therefore outlasts {@code failed-retention}, and
  * {@code quota-node-ids} bounds the number of records without any being dropped.
@@ -34,7 +34,7 @@ public record ExpiredMember(Session session, long epoch, String host, int port) 
     }
 
     private boolean isReplacedBy(Node node) {
-        return node.role() == NodeRole.MEMBER || node.details().probeAddress().equals(address());
+        return node.role().isMember() || node.details().probeAddress().equals(address());
     }
 
     public String address() {

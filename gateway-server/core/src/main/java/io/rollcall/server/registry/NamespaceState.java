@@ -186,9 +186,9 @@ public record NamespaceState(
         return liveNodes().filter(this::isReady);
     }
 
-    /** Returns whether the cluster of the current epoch was bootstrapped, but no ready member holds a lease (B4). */
+    /** Returns whether the cluster of the current epoch was bootstrapped, but no member holds a lease (B4). */
     public boolean isClusterGone() {
-        return bootstrap.confirmed() && !hasLiveNode(NodeRole.MEMBER);
+        return bootstrap.confirmed() && !hasLiveNode(NodeRole.MEMBER) && !hasLiveNode(NodeRole.UNREADY);
     }
 
     /** Returns whether a node of the current epoch has this role and holds a lease. */

@@ -60,8 +60,8 @@ public record Node(
         return equals(earlier.with(timing).at(revision));
     }
 
-    Node asReady() {
-        return new Node(session, details, status, statusSince, epoch, joinedAt, revision, role.asReady(), timing);
+    Node with(NodeRole newRole) {
+        return new Node(session, details, status, statusSince, epoch, joinedAt, revision, newRole, timing);
     }
 
     Node at(long newRevision) {

@@ -9,7 +9,11 @@ public enum NodeRole {
     /** A node that takes no part in the bootstrap and is never the leader (B8). */
     INELIGIBLE,
     /** A node that is not leader-eligible and has not reported ready yet. */
-    JOINING_INELIGIBLE;
+    JOINING_INELIGIBLE,
+    /** A leader-eligible member that has taken back its ready report (B9). */
+    UNREADY,
+    /** A node that is not leader-eligible and has taken back its ready report. */
+    UNREADY_INELIGIBLE;
 
     public static NodeRole of(boolean isJoining, boolean isLeaderEligible) {
         if (isLeaderEligible) {
@@ -23,7 +27,20 @@ public enum NodeRole {
     }
 
     public boolean isLeaderEligible() {
-        return this == MEMBER || this == JOINING;
+        return isMember() || this == JOINING;
+    }
+
+    /** Returns whether the node keeps its epoch from ending (B4). */
+    public boolean isMember() {
+        return this == MEMBER || this == UNREADY;
+    }
+
+    public boolean isUnready() {
+        return this == UNREADY || this == UNREADY_INELIGIBLE;
+    }
+
+    public NodeRole asUnready() {
+        return isLeaderEligible() ? UNREADY : UNREADY_INELIGIBLE;
     }
 
     NodeRole asReady() {

@@ -12,10 +12,15 @@ import java.util.Optional;
  * @param incarnationNumber the incarnation (session id) of the session to end, or 0 if the request had none
  * @param byOperator true if an operator requested the removal. An operator may remove a failed node, and may pass
  *     incarnation 0 to match any session of the node
+ * @param mayBeRunning whether the node is removed because it has lost its access, which does not prove that it has
+ *     stopped. Such a member counts as expired for B4
  * @param now the wall-clock time, for display
  */
-public record RemoveNode(NodeId id, long incarnationNumber, boolean byOperator, Instant now)
+public record RemoveNode(NodeId id, long incarnationNumber, boolean byOperator, boolean mayBeRunning, Instant now)
         implements Command<RemoveNode.Removal> {
+    public RemoveNode(NodeId id, long incarnationNumber, boolean byOperator, Instant now) {
+        this(id, incarnationNumber, byOperator, false, now);
+    }
 
     /** @param found whether a matching node existed and was removed */
     public record Removal(boolean found, NamespaceState state) {}
@@ -35,7 +40,7 @@ public record RemoveNode(NodeId id, long incarnationNumber, boolean byOperator, 
         Optional<Node> found = draft.state().node(id).filter(this::isTarget);
         found.ifPresent(node -> {
             if (node.isLive()) {
-                draft.remove(node, now);
+                draft.remove(node, mayBeRunning, now);
             } else {
                 draft.drop(id, Optional.empty());
             }

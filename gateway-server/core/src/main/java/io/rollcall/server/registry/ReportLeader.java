@@ -67,7 +67,7 @@ public record ReportLeader(
         }
         for (Node node : List.of(reportingNode.get(), reportedLeader.get())) {
             if (!node.role().isLeaderEligible() || !before.isReady(node)) {
-                String problem = node.role().isLeaderEligible() ? "is not ready yet" : "is not leader-eligible";
+                String problem = node.role().isLeaderEligible() ? "is not ready" : "is not leader-eligible";
                 return new Report(
                         false,
                         "node " + node.id() + " " + problem + ", so it can neither be nor report the leader",

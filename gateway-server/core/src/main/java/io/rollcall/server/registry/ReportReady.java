@@ -14,10 +14,17 @@ import java.util.Map;
  * @param epoch the epoch of the cluster that the node has created or joined
  * @param bootstrapped whether the node created that cluster and has not received an acknowledgment yet
  * @param hasDisk whether the node keeps its cluster's state on disk
+ * @param isUnready whether the node takes back its report, and remains a member that cannot serve (B9)
  * @param now the wall-clock time, for display
  */
 public record ReportReady(
-        NodeId id, long incarnationNumber, long epoch, boolean bootstrapped, boolean hasDisk, Instant now)
+        NodeId id,
+        long incarnationNumber,
+        long epoch,
+        boolean bootstrapped,
+        boolean hasDisk,
+        boolean isUnready,
+        Instant now)
         implements Command<NamespaceState> {
     @Override
     public String name() {
@@ -59,8 +66,12 @@ public record ReportReady(
             throw Refusal.BOOTSTRAP_PENDING.because(
                     "the bootstrap node has not reported ready yet, so there is no cluster to join");
         }
-        if (node.role().isJoining()) {
-            draft.put(node.asReady());
+        NodeRole role = isUnready ? node.role().asUnready() : node.role().asReady();
+        if (role != node.role()) {
+            draft.put(node.with(role));
+        }
+        if (isUnready) {
+            draft.vacateLeaderOf(node, now); // B8
         }
         if (node.role().isLeaderEligible()) {
             draft.set(bootstrap.asConfirmed().withMember(hasDisk), now);

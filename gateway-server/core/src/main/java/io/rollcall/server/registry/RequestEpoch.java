@@ -40,8 +40,7 @@ public record RequestEpoch(
     @Override
     public Result decide(Draft draft) {
         NamespaceState state = draft.state();
-        Node node = state.live(id)
-                .filter(live -> live.session().incarnation().matches(incarnationNumber))
+        Node node = state.live(id, incarnationNumber)
                 .orElseThrow(() ->
                         Refusal.SESSION_ENDED.because("incarnation: this session is not registered; register again"));
         if (!node.role().isLeaderEligible()) {

@@ -60,12 +60,19 @@ interface ModelCommand {
     }
 
     /** A node reports that it has created or joined the cluster of an epoch. */
-    record Ready(int node, long incarnation, long epoch, boolean bootstrapped) implements ModelCommand {
+    record Ready(int node, long incarnation, long epoch, boolean bootstrapped, boolean isUnready)
+            implements ModelCommand {
         @Override
         public String runOn(SynchronousNamespace server, long now) {
             try {
                 server.decide(new ReportReady(
-                        NodeId.of(node), incarnation, epoch, bootstrapped, false, Instant.ofEpochSecond(now)));
+                        NodeId.of(node),
+                        incarnation,
+                        epoch,
+                        bootstrapped,
+                        false,
+                        isUnready,
+                        Instant.ofEpochSecond(now)));
                 return "ready";
             } catch (RefusedException e) {
                 return e.refusal().name();
@@ -74,7 +81,7 @@ interface ModelCommand {
 
         @Override
         public String runOn(RegistryModel model, long now) {
-            return model.ready(node, incarnation, epoch, bootstrapped);
+            return model.ready(node, incarnation, epoch, bootstrapped, isUnready);
         }
     }
 
@@ -154,6 +161,20 @@ interface ModelCommand {
         @Override
         public String runOn(RegistryModel model, long now) {
             return model.report(reporter, incarnation, leader, term, isContested);
+        }
+    }
+
+    /** A node steps down. */
+    record Withdraw(int node, long incarnation, long term) implements ModelCommand {
+        @Override
+        public String runOn(SynchronousNamespace server, long now) {
+            NamespaceState before = server.state();
+            return server.withdraw(node, incarnation, term).equals(before) ? "unchanged" : "withdrawn";
+        }
+
+        @Override
+        public String runOn(RegistryModel model, long now) {
+            return model.withdraw(node, incarnation, term);
         }
     }
 

@@ -52,11 +52,14 @@ final class RandomCommands {
         }
         if (kind < 47) {
             long epoch = random.nextInt(4) > 0 ? model.epoch : epochNearCurrent();
-            return new Ready(node, incarnation(node, 5), epoch, random.nextInt(3) == 0);
+            return new Ready(node, incarnation(node, 5), epoch, random.nextInt(3) == 0, random.nextInt(4) == 0);
         }
         if (kind < 54) {
             boolean byOperator = random.nextInt(3) == 0;
             return new Remove(node, byOperator && random.nextBoolean() ? 0 : incarnation(node, 5), byOperator);
+        }
+        if (kind < 57) {
+            return new ModelCommand.Withdraw(node, incarnation(node, 5), usesTerms ? term() : 0);
         }
         if (kind < 76) {
             return new Report(

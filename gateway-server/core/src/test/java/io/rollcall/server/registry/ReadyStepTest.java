@@ -23,8 +23,8 @@ class ReadyStepTest {
         assertThat(alpha.register(1, 11, 0, JOINING).isBootstrapNode()).isTrue();
         alpha.register(2, 22, 0, JOINING);
         alpha.register(3, 33, 0, MEMBER);
-        assertRejected(alpha.report(1, 11, 1, 1), "node 1 is not ready yet");
-        assertRejected(alpha.report(3, 33, 3, 1), "node 3 is not ready yet");
+        assertRejected(alpha.report(1, 11, 1, 1), "node 1 is not ready, so");
+        assertRejected(alpha.report(3, 33, 3, 1), "node 3 is not ready, so");
         assertRefused(Refusal.BOOTSTRAP_PENDING, () -> alpha.ready(2, 22, 1, false));
         assertThat(bootstrap().confirmed()).isFalse();
         assertThat(readyNodes()).isEmpty();

@@ -185,10 +185,11 @@ final class RegistryInvariants {
                 command);
         require(
                 before.liveNodes()
-                        .noneMatch(node -> node.role() == NodeRole.MEMBER
+                        .noneMatch(node -> node.role().isLeaderEligible()
+                                && !node.role().isJoining()
                                 && node.epoch() == before.bootstrap().epoch()
                                 && node.id().value() != registering),
-                "B4: an epoch lasts while a ready member holds a lease",
+                "B4: an epoch lasts while a member holds a lease",
                 before);
         require(
                 after.liveNodes().anyMatch(node -> node.role() == NodeRole.JOINING),
@@ -242,7 +243,10 @@ final class RegistryInvariants {
                     ready.epoch() == after.bootstrap().epoch(),
                     "B3: a ready report of an ended epoch is refused",
                     ready);
-            require(after.isReady(after.live(NodeId.of(ready.node())).orElseThrow()), "B3: the node is ready", ready);
+            require(
+                    after.isReady(after.live(NodeId.of(ready.node())).orElseThrow()) != ready.isUnready(),
+                    "B3, B9: the latest report counts",
+                    ready);
         }
         after.leaderNode()
                 .ifPresent(leader -> require(

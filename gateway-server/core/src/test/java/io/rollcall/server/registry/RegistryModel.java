@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An independent reference implementation of the guarantees B1 to B8, L1 to L5 and T2 for one namespace. The model is
+ * An independent reference implementation of the guarantees B1 to B9, L1 to L5 and T2 for one namespace. The model is
  * mutable, and uses plain maps and none of the server's classes. {@link RegistryModelTest} compares the model with the
  * server.
  *
@@ -68,6 +68,7 @@ final class RegistryModel {
         final long epoch;
         final boolean isEligible;
         boolean isJoining;
+        boolean isUnready;
         long joinedAt;
         int port;
         String status = "active";
@@ -97,7 +98,8 @@ final class RegistryModel {
         @Override
         public String toString() {
             return session + " " + status + "@" + statusSince + " port " + port + " epoch " + epoch + " joined@"
-                    + joinedAt + (isJoining ? " joining" : "") + (isEligible ? "" : " ineligible");
+                    + joinedAt + (isJoining ? " joining" : "") + (isEligible ? "" : " ineligible")
+                    + (isUnready ? " unready" : "");
         }
     }
 
@@ -184,7 +186,7 @@ final class RegistryModel {
         isConfirmed = true;
     }
 
-    String ready(int node, long incarnation, long reportedEpoch, boolean bootstrapped) {
+    String ready(int node, long incarnation, long reportedEpoch, boolean bootstrapped, boolean isUnready) {
         Entry entry = live(node);
         if (entry == null || entry.session.incarnation != incarnation) {
             return "SESSION_ENDED";
@@ -202,7 +204,26 @@ final class RegistryModel {
             return "BOOTSTRAP_PENDING";
         }
         entry.isJoining = false;
+        entry.isUnready = isUnready;
+        if (isUnready) {
+            vacate(entry.session);
+        }
         return "ready";
+    }
+
+    String withdraw(int node, long incarnation, long lastTerm) {
+        if (leader == null || leader.node != node || leader.incarnation != incarnation || lastTerm < term) {
+            return "unchanged";
+        }
+        vacate(leader);
+        return "withdrawn";
+    }
+
+    private void vacate(Session session) {
+        if (leader == session) {
+            leader = null;
+            conflict = term == 0 ? null : conflict;
+        }
     }
 
     /** B4: a waiting node ends the epoch under when-empty. */
@@ -248,7 +269,7 @@ final class RegistryModel {
     }
 
     private boolean canLead(@Nullable Entry entry) {
-        return eligibleInEpoch().anyMatch(found -> found == entry && !found.isJoining)
+        return eligibleInEpoch().anyMatch(found -> found == entry && !found.isJoining && !found.isUnready)
                 && !isJoiningHolder(bootstrapNode);
     }
 
@@ -407,10 +428,7 @@ final class RegistryModel {
         if (sessions.size() > RETAINED_SESSIONS) {
             sessions.remove(0);
         }
-        if (leader == session) {
-            leader = null;
-            conflict = term == 0 ? null : conflict;
-        }
+        vacate(session);
         if (isJoiningHolder(session)) {
             openEpoch(epoch + 1); // B3
         }

@@ -26,7 +26,8 @@ final class RegistryView {
                 + node.statusSince().getEpochSecond() + " port "
                 + node.details().port() + " epoch " + node.epoch() + " joined@"
                 + node.joinedAt().getEpochSecond() + (node.role().isJoining() ? " joining" : "")
-                + (node.role().isLeaderEligible() ? "" : " ineligible");
+                + (node.role().isLeaderEligible() ? "" : " ineligible")
+                + (node.role().isUnready() ? " unready" : "");
     }
 
     private static String name(@Nullable Session session) {

@@ -99,6 +99,29 @@ class RequestEpochTest {
     }
 
     @Test
+    void b4_b9_anUnreadyMember_keepsItsEpoch_andIsProbedAfterItExpires() {
+        alpha.report(1, 11, 1, 7);
+
+        NamespaceState state = alpha.unready(1, 11, 1);
+
+        assertThat(state.readyNodes()).isEmpty();
+        assertThat(state.leaderNode()).isEmpty();
+        assertThat(alpha.register(3, 33, 0, JOINING).isBootstrapNode()).isFalse();
+        assertThat(remaining().kind()).isEqualTo(EpochWait.Kind.LEASE);
+        alpha.expire(1);
+        assertThat(toProbe()).containsExactly("10.0.0.1:5000");
+    }
+
+    @Test
+    void b4_aRevokedMember_isProbedLikeAnExpiredOne() {
+        alpha.decide(new RemoveNode(NodeId.of(1), 0, true, true, SynchronousNamespace.NOW));
+
+        assertThat(opens(Duration.ZERO, 0)).isFalse();
+        assertThat(toProbe()).containsExactly("10.0.0.1:5000");
+        assertThat(opens(TIMEOUT, remaining().probeId())).isTrue();
+    }
+
+    @Test
     void b4_anEpochWithDisks_endsOnlyByAReset() {
         alpha.hasDisk = true;
         alpha.register(3, 33, 0, JOINING);

@@ -68,7 +68,11 @@ public final class SynchronousNamespace {
     }
 
     NamespaceState ready(int node, long incarnation, long epoch, boolean bootstrapped) {
-        return decide(new ReportReady(NodeId.of(node), incarnation, epoch, bootstrapped, hasDisk, NOW));
+        return decide(new ReportReady(NodeId.of(node), incarnation, epoch, bootstrapped, hasDisk, false, NOW));
+    }
+
+    NamespaceState unready(int node, long incarnation, long epoch) {
+        return decide(new ReportReady(NodeId.of(node), incarnation, epoch, false, hasDisk, true, NOW));
     }
 
     RequestEpoch.Result requestEpoch(int node, long incarnation, Duration connected, long probeId) {

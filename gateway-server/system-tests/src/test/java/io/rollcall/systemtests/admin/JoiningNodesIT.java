@@ -13,6 +13,7 @@ import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.v1.ReportReadyRequest;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -87,6 +88,17 @@ class JoiningNodesIT {
                             .asBoolean())
                     .isTrue();
 
+            NodeCalls.stub(one)
+                    .reportReady(ReportReadyRequest.newBuilder()
+                            .setNodeId(1)
+                            .setIncarnation(101)
+                            .setEpoch(1)
+                            .setUnready(true)
+                            .build());
+            assertWaits("unready", "members_suspected", "", "");
+            assertThat(api.ok("GET /namespaces/alpha/nodes/1").get("ready").asBoolean())
+                    .isFalse();
+
             api.ok("POST /namespaces/alpha/nodes/1/remove", "{'reason': 'a test'}");
             api.ok("POST /namespaces/alpha/nodes/3/remove", "{'reason': 'a test'}");
             assertWaits("no_ready_member", "");
@@ -103,6 +115,7 @@ class JoiningNodesIT {
                             "node 2 registered as joining",
                             "node 3 updated its registration",
                             "node 1 became ready",
+                            "node 1 became unready",
                             "node 1 remained the leader when the conflict ended",
                             "RegisterNode request from node 2 was refused",
                             "make sure that the new epoch is intended"));

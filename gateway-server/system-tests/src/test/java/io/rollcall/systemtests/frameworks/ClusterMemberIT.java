@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -168,6 +169,21 @@ class ClusterMemberIT {
             await().until(() -> reader.leader().leader().isEmpty());
             assertThat(reader.leader().term()).isEqualTo(7);
         }
+    }
+
+    @Test
+    void b9_anUnreadyMember_correctsADelayedReadyReport() throws Exception {
+        ClusterMember member = inMemory(1);
+        member.start(start -> {});
+        Callable<Node> listed = () -> clients.get(0).nodes().find(1).orElseThrow();
+
+        member.setReady(false);
+
+        long incarnation = await().until(listed, Node::unready).incarnation();
+        try (MemberChannel channel = new MemberChannel(GATEWAY.gateway(), namespace.node(1))) {
+            NodeCalls.reportReady(channel, 1, incarnation, 1);
+        }
+        await().until(listed, Node::unready);
     }
 
     private ClusterMember inMemory(int id) {

@@ -98,7 +98,7 @@ final class ChangeDescriber {
 
     private static String statusChange(String method, Map<?, ?> fields) {
         if (method.equals("ReportReady")) {
-            return "became ready";
+            return fields.containsKey("unready") ? "became unready" : "became ready";
         }
         if (method.equals("ChangeLeaseTimings")) {
             return "got a new heartbeat interval or timeout";

@@ -60,7 +60,7 @@ final class MethodInference {
             if (before.epoch() != node.epoch() || !before.details().equals(node.details())) {
                 return ChangeDescriber.UPDATE;
             }
-            if (before.role().isJoining() && !node.role().isJoining()) {
+            if (before.role() != node.role()) {
                 return "ReportReady";
             }
             if (!before.timing().equals(node.timing())) {

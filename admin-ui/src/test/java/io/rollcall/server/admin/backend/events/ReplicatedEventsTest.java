@@ -95,12 +95,13 @@ class ReplicatedEventsTest extends AuditTrailFixture {
         Instant now = clock.instant();
 
         owner.registerAs(NodeRole.MEMBER, 3, 1);
-        owner.decide(new ReportReady(NodeId.of(2), 2, 1, false, false, now));
+        owner.decide(new ReportReady(NodeId.of(2), 2, 1, false, false, false, now));
         owner.report(2, 2, 2, 0);
         assertThat(owner.decide(new ReportLeader(NodeId.of(3), 3, NodeId.of(3), 0, now, true))
                         .accepted())
                 .isFalse();
         assertThat(owner.decide(new ClearConflict(owner.state().leader()))).isTrue();
+        owner.decide(new ReportReady(NodeId.of(3), 3, 1, false, false, true, now));
         owner.registerAs(NodeRole.JOINING_INELIGIBLE, 4, 0);
         owner.decide(new ChangeLeaseTimings(
                 Map.of(owner.state().node(NodeId.of(3)).orElseThrow().session(), new LeaseTiming(1_000, 5_000))));
@@ -117,6 +118,7 @@ class ReplicatedEventsTest extends AuditTrailFixture {
                         "Node 2 became the leader",
                         "Node 3 was reported as a second leader",
                         "Node 2 remained the leader when the conflict ended",
+                        "Node 3 became unready",
                         "Node 4 registered as joining (not leader-eligible)",
                         "Node 3 got a new heartbeat interval or timeout");
     }

@@ -9,6 +9,7 @@ import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.v1.RegisterNodeRequest;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -99,11 +100,15 @@ final class NodeFields {
         return text;
     }
 
-    static NodeRole role(boolean isJoining, boolean isIneligible, long incarnation) {
-        if (isJoining && incarnation == 0) {
+    static NodeRole role(RegisterNodeRequest request) {
+        if (request.getJoining() && request.getIncarnation() == 0) {
             throw invalid("incarnation: not set (expected: a nonzero number, because the node registers as joining)");
         }
-        return NodeRole.of(isJoining, !isIneligible);
+        if (request.getUnready() && (request.getJoining() || request.getMemberOfEpoch() == 0)) {
+            throw invalid("unready: only a member can set this field (expected: member_of_epoch, without joining)");
+        }
+        NodeRole role = NodeRole.of(request.getJoining(), !request.getLeaderIneligible());
+        return request.getUnready() ? role.asUnready() : role;
     }
 
     static long atLeast(String field, long value, long min) {

@@ -163,6 +163,7 @@ public final class RegistryMessages {
                 .setIncarnation(node.session().incarnation().number())
                 .setRevision(node.revision())
                 .setJoining(node.role().isJoining())
+                .setUnready(node.role().isUnready())
                 .setLeaderIneligible(!node.role().isLeaderEligible())
                 .setEpoch(node.epoch());
     }

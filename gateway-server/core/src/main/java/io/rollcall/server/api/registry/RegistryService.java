@@ -115,7 +115,7 @@ public final class RegistryService {
         NodeDetails details = NodeFields.details(
                 request.getIpAddress(), request.getPort(), request.getCapabilitiesList(), request.getMetadataMap());
         long memberOfEpoch = NodeFields.atLeast("member_of_epoch", request.getMemberOfEpoch(), 0);
-        NodeRole role = NodeFields.role(request.getJoining(), request.getLeaderIneligible(), request.getIncarnation());
+        NodeRole role = NodeFields.role(request);
         long limit = request.hasNodesLimit()
                 ? NodeFields.atLeast("nodes_limit", request.getNodesLimit(), 0)
                 : Long.MAX_VALUE;
@@ -200,6 +200,7 @@ public final class RegistryService {
                         epoch,
                         request.getBootstrapped(),
                         request.getHasDisk(),
+                        request.getUnready(),
                         clock.instant()),
                 state -> false);
         Replies.send(

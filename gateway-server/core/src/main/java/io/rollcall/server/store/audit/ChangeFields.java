@@ -56,6 +56,7 @@ public final class ChangeFields {
         put("status", lowerCaseName(node.status()));
         put("address", AuditEvent.truncate(node.details().address()));
         put("joining", node.role().isJoining() ? true : null);
+        put("unready", node.role().isUnready() ? true : null);
         put("leader_ineligible", node.role().isLeaderEligible() ? null : true);
     }
 

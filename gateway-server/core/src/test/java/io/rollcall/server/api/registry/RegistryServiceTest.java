@@ -210,6 +210,7 @@ class RegistryServiceTest {
         register(1);
         assertThatThrownBy(() -> register(request(1).setLeaderIneligible(true)))
                 .hasMessageStartingWith("leader_ineligible: ");
+        assertThatThrownBy(() -> register(request(2).setUnready(true))).hasMessageStartingWith("unready: ");
         assertThatThrownBy(() -> register(request(2).setJoining(true).clearIncarnation()))
                 .hasMessageStartingWith("incarnation: ");
         assertThatThrownBy(() -> register(request(2).setMemberOfEpoch(Long.MAX_VALUE)))

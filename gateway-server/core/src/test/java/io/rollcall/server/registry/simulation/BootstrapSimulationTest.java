@@ -130,6 +130,9 @@ class BootstrapSimulationTest {
             int kind = random.nextInt(56);
             if (kind < 16) {
                 restart(member, kind < 2);
+            } else if (kind == 16 && gateway.processes.get(member.id) == member.session) {
+                outlastPredecessors(member);
+                gateway.commit(new RemoveNode(member.id, 0, true, true, Instant.EPOCH)); // A revocation
             } else if (kind < 31) {
                 expireIf(member, node -> true);
             } else if (kind < 33) {

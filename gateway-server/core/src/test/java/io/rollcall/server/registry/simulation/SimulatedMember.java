@@ -78,6 +78,10 @@ final class SimulatedMember {
     void step(List<SimulatedMember> all, SafetyChecker checker) {
         if (isAcknowledged) {
             storage.hasBeenReady = true;
+            if (storage.cluster != null && (session.isUnready || random.nextInt(20) == 0 || isListedAsUnready())) {
+                session.isUnready = random.nextBoolean(); // B9
+                reportReady(storage.cluster, checker);
+            }
         } else if (storage.cluster != null) {
             reportReady(storage.cluster, checker);
         } else if (storage.isBootstrap) {
@@ -133,6 +137,10 @@ final class SimulatedMember {
         sendRequest(wait.probeId(), unreachable, all, checker);
     }
 
+    private boolean isListedAsUnready() {
+        return gateway.state.live(id).filter(node -> node.role().isUnready()).isPresent();
+    }
+
     private void awaitStart() {
         Registration registration = session.latest;
         if (registration == null || !session.isRegistered) {
@@ -162,8 +170,14 @@ final class SimulatedMember {
         }
         isReporting = true;
         boolean bootstrapped = storage.isBootstrap && !storage.hasBeenReady;
-        ReportReady report =
-                new ReportReady(id, session.latest.incarnation(), storage.epoch, bootstrapped, hasDisk, Instant.EPOCH);
+        ReportReady report = new ReportReady(
+                id,
+                session.latest.incarnation(),
+                storage.epoch,
+                bootstrapped,
+                hasDisk,
+                session.isUnready,
+                Instant.EPOCH);
         gateway.call(
                 () -> checker.onReadyAccepted(gateway.commit(report), cluster),
                 state -> {

@@ -25,6 +25,7 @@ final class SimulatedSession {
     long incarnation;
     long memberOfEpoch;
     boolean isJoining = true;
+    boolean isUnready;
     boolean isRegistered;
     boolean isEvicted;
     boolean hasEpochEnded;
@@ -80,6 +81,7 @@ final class SimulatedSession {
             gateway.call(() -> heartbeat(session), this::onHeartbeat, this::onFailure);
             return;
         }
+        NodeRole role = NodeRole.of(isJoining, isEligible);
         RegisterNode request = new RegisterNode(
                 id,
                 new NodeDetails("10.0.0.1", port, List.of(), Map.of()),
@@ -87,7 +89,7 @@ final class SimulatedSession {
                 memberOfEpoch,
                 Registrations.UNBOUNDED,
                 Instant.EPOCH,
-                NodeRole.of(isJoining, isEligible),
+                isUnready ? role.asUnready() : role,
                 gateway.policy,
                 TestSettings.TIMING,
                 hasDisk);
