@@ -68,7 +68,7 @@ record NodeWait(String reason, String text) {
                         && !node.joining()
                         && node.epoch() == view.bootstrap().epoch());
         return hasSuspectedMember
-                ? new NodeWait("members_suspected", "waiting for suspected members")
+                ? new NodeWait("members_suspected", "waiting for suspected or unready members")
                 : NO_READY_MEMBER;
     }
 

@@ -58,6 +58,7 @@ public final class BlockPages {
                         List.of(
                                 "Connections and streams that use the certificate are closed within five seconds, and new ones"
                                         + " are refused. The block applies to all gateways and survives restarts.",
+                                "A node that uses the certificate leaves its cluster, and must be restarted to return.",
                                 "The block does not cover renewed certificates. If the private key was stolen, make sure"
                                         + " that the CA issues no more certificates for that key.",
                                 "A blocked node stays listed until its lease expires, unless you also remove it.",

@@ -98,7 +98,8 @@ public final class EnrollmentPages {
         consequences.add(
                 "The identity's connections are closed within five seconds on all gateways. Its credentials stop working, and it cannot renew them.");
         if (identity.name().nodeId().isPresent()) {
-            consequences.add("The node is deregistered, so other nodes no longer see it.");
+            consequences.add(
+                    "The node is deregistered, and leaves its cluster. Check that the others keep a majority.");
         }
         usableToken(ctx, identity)
                 .ifPresent(

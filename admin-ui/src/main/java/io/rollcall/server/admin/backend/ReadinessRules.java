@@ -126,7 +126,7 @@ final class ReadinessRules {
         }
         return state.isClusterGone()
                 ? new Wait(Reason.NO_READY_MEMBER, "no ready member left", advice)
-                : new Wait(Reason.MEMBERS_SUSPECTED, "waiting for suspected members", advice);
+                : new Wait(Reason.MEMBERS_SUSPECTED, "waiting for suspected or unready members", advice);
     }
 
     /** States when the wait ends without an operator. */

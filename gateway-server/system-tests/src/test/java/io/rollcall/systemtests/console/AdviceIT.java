@@ -153,6 +153,8 @@ class AdviceIT {
             awaitPage(admin, page, "admin revoked the node: a test", "Forget node");
             submit(admin, "/namespaces/" + name + "/identities/node/7/forget", Map.of());
             refuse(current.connect(gateway), 7);
+            awaitPage(admin, page, "an administrator has revoked the key");
+            refuse(old.connect(gateway), 7);
             awaitPage(admin, page, "an administrator forgot the node");
 
             EnrollmentClient.Reply expired =

@@ -9,7 +9,6 @@ import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeQuery;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
-import io.rollcall.v1.RegisterNodeRequest;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -100,15 +99,16 @@ final class NodeFields {
         return text;
     }
 
-    static NodeRole role(RegisterNodeRequest request) {
-        if (request.getJoining() && request.getIncarnation() == 0) {
+    static NodeRole role(
+            boolean isJoining, boolean isUnready, boolean isIneligible, long incarnation, long memberOfEpoch) {
+        if (isJoining && incarnation == 0) {
             throw invalid("incarnation: not set (expected: a nonzero number, because the node registers as joining)");
         }
-        if (request.getUnready() && (request.getJoining() || request.getMemberOfEpoch() == 0)) {
+        if (isUnready && (isJoining || memberOfEpoch == 0)) {
             throw invalid("unready: only a member can set this field (expected: member_of_epoch, without joining)");
         }
-        NodeRole role = NodeRole.of(request.getJoining(), !request.getLeaderIneligible());
-        return request.getUnready() ? role.asUnready() : role;
+        NodeRole role = NodeRole.of(isJoining, !isIneligible);
+        return isUnready ? role.asUnready() : role;
     }
 
     static long atLeast(String field, long value, long min) {

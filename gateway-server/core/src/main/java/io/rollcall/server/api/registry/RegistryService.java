@@ -115,7 +115,12 @@ public final class RegistryService {
         NodeDetails details = NodeFields.details(
                 request.getIpAddress(), request.getPort(), request.getCapabilitiesList(), request.getMetadataMap());
         long memberOfEpoch = NodeFields.atLeast("member_of_epoch", request.getMemberOfEpoch(), 0);
-        NodeRole role = NodeFields.role(request);
+        NodeRole role = NodeFields.role(
+                request.getJoining(),
+                request.getUnready(),
+                request.getLeaderIneligible(),
+                request.getIncarnation(),
+                memberOfEpoch);
         long limit = request.hasNodesLimit()
                 ? NodeFields.atLeast("nodes_limit", request.getNodesLimit(), 0)
                 : Long.MAX_VALUE;
