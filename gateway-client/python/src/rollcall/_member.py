@@ -154,6 +154,17 @@ class ClusterMember:
         """
         self._wakeups.run(self._report_ready(start, timeout))
 
+    def set_ready(self, is_ready: bool) -> None:
+        """Takes back this node's ready report, or renews it (B9). Never blocks; the value is sent in the background.
+
+        An unready node remains a member of its epoch, and its epoch file does not change. It cannot be the leader, and
+        is not offered to joining nodes, xDS clients or Prometheus. Raises ValueError if the node has never been ready.
+        """
+        self._connections.require_own_process()
+        if not self._has_been_ready:
+            raise ValueError(f"node {self.node_id} has never been ready; call report_ready first")
+        self._reports.set_unready(not _arguments.instance("is_ready", is_ready, bool))
+
     def report_leader(self, leader_id: int, term: Optional[int] = None) -> None:
         """Reports which node leads the cluster, and in which Raft term. Never blocks, so any callback may call it.
 
@@ -165,9 +176,12 @@ class ClusterMember:
         self._reports.report_leader(_arguments.node_id("leader_id", leader_id), _arguments.term(term))
 
     def clear_leader_report(self) -> None:
-        """Stops sending the latest leader report. Call this when this node has stepped down. Never blocks."""
+        """Withdraws the latest leader report, if there is one. Call this when this node has stepped down.
+
+        If the gateway records this node as the leader, the namespace is left without one (L3). Never blocks.
+        """
         self._connections.require_own_process()
-        self._reports.clear_leader()
+        self._reports.withdraw_leader()
 
     def update_metadata(self, metadata: Mapping[str, str]) -> None:
         """Replaces the node's metadata, and blocks for one request, which counts toward the node's write rate.
@@ -257,7 +271,7 @@ class ClusterMember:
         if registration and view and self._loop.notifier.outage is None and is_outdated(registration, view):
             self._loop.send_heartbeat_soon()  # The response states why the session has ended.
         if view is not None:
-            self._reports.on_view(view.term, view.revision.number)
+            self._reports.on_view(view)
         self._requester.on_change()
         self._wakeups.notify()
 

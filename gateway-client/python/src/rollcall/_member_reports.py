@@ -10,6 +10,7 @@ from ._calls import REPORT_READY, UPDATE_LEADER, Calls
 from ._errors import CredentialsError, GatewayError
 from ._model import ClusterStart, Registration
 from ._session_loop import SessionLoop
+from ._watch import ClusterView
 from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
@@ -34,6 +35,14 @@ class ReadyReport:
 class _Leader(NamedTuple):
     id: int
     term: Optional[int]
+    is_withdrawn: bool = False
+
+    def is_undone_in(self, view: ClusterView, own_id: int) -> bool:
+        """Returns whether an operator (L1) or a delayed request of this node has undone the report."""
+        term = self.term or 0
+        if self.is_withdrawn:
+            return view.leader_id == own_id and view.term <= term
+        return view.term < term or (view.term == term and self.id == own_id and view.leader_id is None)
 
 
 class MemberReports:
@@ -55,7 +64,7 @@ class MemberReports:
         # session ends (L3), so the report is due again after the next registration.
         self._settled_in: Optional[Registration] = None
         self._answered_at = 0  # The revision in the reply that settled the leader report.
-        self._lower_term_at = 0  # The revision of the latest view with a lower term since that report was sent.
+        self._undone_at = 0  # The revision of the latest view that has contradicted that report since it was sent.
         self._failures = 0
         self._has_news = threading.Event()
         self._thread = threading.Thread(target=self._run, name=f"rollcall-reports-{loop.node_id}", daemon=True)
@@ -71,6 +80,18 @@ class MemberReports:
                 self.send_soon()
             return report
 
+    def set_unready(self, is_unready: bool) -> None:
+        with self._lock:
+            if is_unready != self._loop.is_unready:
+                self._loop.is_unready = is_unready
+                self._repeat_ready()
+
+    def _repeat_ready(self) -> None:
+        """The first report of a node is never replaced, because a caller waits for its result."""
+        if self._ready is not None and (self._ready.has_been_ready or self._ready.is_acknowledged):
+            self._ready, self._settled_in = ReadyReport(self._ready.start, True), None
+            self.send_soon()
+
     def is_refused(self, start: ClusterStart) -> bool:
         """Returns whether the gateway has refused this start with EPOCH_ENDED since the latest registration."""
         report = self._ready
@@ -83,23 +104,32 @@ class MemberReports:
 
     def report_leader(self, leader_id: int, term: Optional[int]) -> None:
         with self._lock:
-            if self._leader != (leader_id, term):
+            if self._leader != _Leader(leader_id, term):
                 self._leader, self._settled_in = _Leader(leader_id, term), None
+                self.send_soon()
+
+    def withdraw_leader(self) -> None:
+        with self._lock:
+            if self._leader is not None and not self._leader.is_withdrawn:
+                self._leader, self._settled_in = self._leader._replace(is_withdrawn=True), None
                 self.send_soon()
 
     def clear_leader(self) -> None:
         with self._lock:
             self._leader = None
 
-    def on_view(self, term: int, revision: int) -> None:
-        """Repeats the leader report if the term has fallen below the report's, because an operator cleared it (L1)."""
+    def on_view(self, view: ClusterView) -> None:
+        """Repeats a report if the view shows that it has been undone."""
+        node = view.all_nodes.get(self._loop.node_id)
         with self._lock:
-            if self._leader is not None and term < (self._leader.term or 0):
-                self._lower_term_at = revision
-                self._repeat_if_cleared()
+            if node is not None and node.is_live and node.unready != self._loop.is_unready:
+                self._repeat_ready()
+            if self._leader is not None and self._leader.is_undone_in(view, self._loop.node_id):
+                self._undone_at = view.revision.number
+                self._repeat_if_undone()
 
-    def _repeat_if_cleared(self) -> None:
-        if self._settled_in is not None and self._lower_term_at > self._answered_at:
+    def _repeat_if_undone(self) -> None:
+        if self._settled_in is not None and self._undone_at > self._answered_at:
             self._settled_in = None
             self.send_soon()
 
@@ -126,7 +156,7 @@ class MemberReports:
         try:
             if ready.is_pending:
                 self._send_ready(ready, registration)
-            must_repeat = ready.is_acknowledged and self._send_leader(registration)
+            must_repeat = ready.is_acknowledged and not self._loop.is_unready and self._send_leader(registration)
         except (GatewayError, CredentialsError) as e:
             _log.debug("A report of node %s failed; retrying: %s", self._loop.node_id, e)
             self.failure = e
@@ -144,7 +174,8 @@ class MemberReports:
             node_id=self._loop.node_id,
             incarnation=registration.incarnation,
             epoch=report.start.epoch,
-            bootstrapped=report.start.is_bootstrap,
+            bootstrapped=report.start.is_bootstrap and not report.has_been_ready,
+            unready=self._loop.is_unready,
             has_disk=self._loop.has_disk,
         )
         try:
@@ -165,17 +196,21 @@ class MemberReports:
             leader = self._leader
             if leader is None or self._settled_in is registration:
                 return False
-            self._lower_term_at = 0
-        request = pb.UpdateLeaderRequest(leader_id=leader.id, incarnation=registration.incarnation, term=leader.term)
+            self._undone_at = 0
+        request = pb.UpdateLeaderRequest(
+            leader_id=leader.id, incarnation=registration.incarnation, term=leader.term, withdraw=leader.is_withdrawn
+        )
         reply = self._calls.call(UPDATE_LEADER, request)
         # A report without a term is always repeated, so that the gateway can detect a split (L5). One with a term is
         # repeated only if it may still succeed, for example after the reported leader has become ready.
-        if leader.term is None or (reply.status != "updated" and reply.term <= leader.term):
+        if not leader.is_withdrawn and (
+            leader.term is None or (reply.status != "updated" and reply.term <= leader.term)
+        ):
             return True
         with self._lock:
             if self._leader is leader:
                 self._settled_in, self._answered_at = registration, reply.revision
-                self._repeat_if_cleared()  # The watch may have been faster than the reply.
+                self._repeat_if_undone()  # The watch may have been faster than the reply.
         return False
 
 

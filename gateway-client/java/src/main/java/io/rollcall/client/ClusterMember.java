@@ -89,7 +89,7 @@ public final class ClusterMember implements AutoCloseable {
             @Override
             public void snapshot(ClusterView view) {
                 loop.onRevision(view.revision());
-                reports.onView(view);
+                reports.onView(view, nodeId);
                 requester.onView(view);
                 onChange(Optional.of(view));
             }
@@ -303,6 +303,20 @@ public final class ClusterMember implements AutoCloseable {
         }
     }
 
+    /**
+     * Takes back this node's ready report, or renews it (B9). An unready node remains a member of its epoch, and its
+     * epoch file does not change. It cannot be the leader, and is not offered to joining nodes, xDS clients or
+     * Prometheus. Never blocks; the latest value is sent in the background.
+     *
+     * @throws IllegalStateException if the node has never been ready
+     */
+    public void setReady(boolean isReady) {
+        if (!hasBeenReady) {
+            throw new IllegalStateException("node " + nodeId + " has never been ready; call reportReady first");
+        }
+        reports.setUnready(!isReady);
+    }
+
     private void store(ClusterStart start, EpochFile.State state) {
         if (epochFile != null) {
             EpochFile.Content content = new EpochFile.Content(start.epoch(), state);
@@ -328,9 +342,12 @@ public final class ClusterMember implements AutoCloseable {
         reports.reportLeader(leaderId, term);
     }
 
-    /** Stops sending the latest leader report. Call this when this node has stepped down. Never blocks. */
+    /**
+     * Withdraws the latest leader report, if there is one. Call this when this node has stepped down. If the gateway
+     * records this node as the leader, the namespace is left without one (L3). Never blocks.
+     */
     public void clearLeaderReport() {
-        reports.clearLeader();
+        reports.withdrawLeader();
     }
 
     /** Waits for a result, and fails if the session has ended or cannot begin. */

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  *   REJOINING  → EPOCH_ENDED  the gateway refuses a member of an earlier epoch; the loop stops
  *   REGISTERED → REPLACED     a heartbeat returns not_found with the reason REPLACED; the loop stops
  *   REGISTERED → REMOVED      a heartbeat returns not_found with the reason REMOVED; the loop stops
+ *   (any)      → REMOVED      the gateway refuses the node's current certificate as revoked; the loop stops
  * </pre>
  *
  * <p>{@link #join} runs on the caller's thread. After that, {@link #step} runs only on the session's thread. Each step
@@ -70,6 +71,7 @@ final class SessionLoop {
     private volatile long incarnation;
     private volatile long memberOfEpoch;
     private volatile boolean isJoining;
+    private volatile boolean isUnready;
     private volatile boolean hasDisk;
 
     /** The {@link SessionScheduler#nanoTime} at which the session began or last recovered from an outage. */
@@ -172,6 +174,9 @@ final class SessionLoop {
         } catch (GatewayException e) {
             if (e.hasReason("EPOCH_ENDED")) {
                 endWithEpoch();
+            } else if (isRevoked(e, stamps)) {
+                log.error("Node {} was revoked: {}", nodeId, e.getMessage());
+                end(SessionState.REMOVED);
             } else if (!state.isTerminal()) {
                 if (state == SessionState.REGISTERED) {
                     notifier.heartbeatLost(e);
@@ -194,6 +199,16 @@ final class SessionLoop {
         } finally {
             callLock.unlock();
         }
+    }
+
+    /**
+     * A new node has nothing to stop, and receives the refusal as an exception instead. If the files have changed during
+     * the call, only the previous certificate may be revoked.
+     */
+    private boolean isRevoked(GatewayException failure, List<String> stampsBeforeCall) {
+        return failure.hasReason(GatewayException.REVOKED)
+                && (registration != null || memberOfEpoch != 0)
+                && stampsBeforeCall.equals(calls.credentialStamps());
     }
 
     /**
@@ -378,6 +393,7 @@ final class SessionLoop {
 
     private RegisterNodeRequest registrationRequest() {
         NodeDescription details = description;
+        boolean joining = isJoining;
         return RegisterNodeRequest.newBuilder()
                 .setNodeId(nodeId)
                 .setIpAddress(details.host())
@@ -386,7 +402,8 @@ final class SessionLoop {
                 .putAllMetadata(details.metadata())
                 .setIncarnation(incarnation)
                 .setMemberOfEpoch(memberOfEpoch)
-                .setJoining(isJoining)
+                .setJoining(joining)
+                .setUnready(isUnready && !joining)
                 .setLeaderIneligible(!isLeaderEligible)
                 .setHasDisk(hasDisk)
                 .build();
@@ -545,6 +562,15 @@ final class SessionLoop {
         memberOfEpoch = epoch;
         isJoining = false;
         return true;
+    }
+
+    /** Makes later registrations declare whether the member has taken back its ready report (B9). */
+    void setUnready(boolean value) {
+        isUnready = value;
+    }
+
+    boolean isUnready() {
+        return isUnready;
     }
 
     void setMemberOfEpoch(long epoch) {

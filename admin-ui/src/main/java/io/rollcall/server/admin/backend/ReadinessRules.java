@@ -58,6 +58,10 @@ final class ReadinessRules {
     }
 
     private Optional<Wait> waitOf(Node node) {
+        if (node.role().isUnready() && node.epoch() == state.bootstrap().epoch()) {
+            return Optional.of(
+                    new Wait(Reason.UNREADY, "unready", "the node has taken back its ready report; check its log"));
+        }
         if (!node.role().isLeaderEligible()) {
             return node.role().isJoining() ? Optional.of(JOINING) : Optional.empty();
         }
@@ -122,7 +126,7 @@ final class ReadinessRules {
         }
         return state.isClusterGone()
                 ? new Wait(Reason.NO_READY_MEMBER, "no ready member left", advice)
-                : new Wait(Reason.MEMBERS_SUSPECTED, "waiting for suspected members", advice);
+                : new Wait(Reason.MEMBERS_SUSPECTED, "waiting for suspected or unready members", advice);
     }
 
     /** States when the wait ends without an operator. */

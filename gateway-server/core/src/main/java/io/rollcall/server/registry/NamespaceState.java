@@ -134,6 +134,11 @@ public record NamespaceState(
         return live(session.node()).filter(node -> node.session().equals(session));
     }
 
+    /** Returns the node if the incarnation number of a request names its live session. */
+    public Optional<Node> live(NodeId id, long incarnationNumber) {
+        return live(id).filter(node -> node.session().incarnation().matches(incarnationNumber));
+    }
+
     /** Returns the nodes whose lease has not expired, ordered by id. */
     public Stream<Node> liveNodes() {
         return nodes.values().stream().filter(Node::isLive);
@@ -186,9 +191,9 @@ public record NamespaceState(
         return liveNodes().filter(this::isReady);
     }
 
-    /** Returns whether the cluster of the current epoch was bootstrapped, but no ready member holds a lease (B4). */
+    /** Returns whether the cluster of the current epoch was bootstrapped, but no member holds a lease (B4). */
     public boolean isClusterGone() {
-        return bootstrap.confirmed() && !hasLiveNode(NodeRole.MEMBER);
+        return bootstrap.confirmed() && !hasLiveNode(NodeRole.MEMBER) && !hasLiveNode(NodeRole.UNREADY);
     }
 
     /** Returns whether a node of the current epoch has this role and holds a lease. */

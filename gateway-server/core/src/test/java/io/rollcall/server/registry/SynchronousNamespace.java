@@ -68,7 +68,11 @@ public final class SynchronousNamespace {
     }
 
     NamespaceState ready(int node, long incarnation, long epoch, boolean bootstrapped) {
-        return decide(new ReportReady(NodeId.of(node), incarnation, epoch, bootstrapped, hasDisk, NOW));
+        return decide(new ReportReady(NodeId.of(node), incarnation, epoch, bootstrapped, hasDisk, false, NOW));
+    }
+
+    NamespaceState unready(int node, long incarnation, long epoch) {
+        return decide(new ReportReady(NodeId.of(node), incarnation, epoch, false, hasDisk, true, NOW));
     }
 
     RequestEpoch.Result requestEpoch(int node, long incarnation, Duration connected, long probeId) {
@@ -85,6 +89,10 @@ public final class SynchronousNamespace {
 
     public ReportLeader.Report report(int reporter, long incarnation, int leader, long term) {
         return decide(new ReportLeader(NodeId.of(reporter), incarnation, NodeId.of(leader), term, NOW, false));
+    }
+
+    NamespaceState withdraw(int node, long incarnation, long term) {
+        return decide(new WithdrawLeader(NodeId.of(node), incarnation, term, NOW));
     }
 
     NamespaceState reset(boolean force, long epoch) {

@@ -99,11 +99,16 @@ final class NodeFields {
         return text;
     }
 
-    static NodeRole role(boolean isJoining, boolean isIneligible, long incarnation) {
+    static NodeRole role(
+            boolean isJoining, boolean isUnready, boolean isIneligible, long incarnation, long memberOfEpoch) {
         if (isJoining && incarnation == 0) {
             throw invalid("incarnation: not set (expected: a nonzero number, because the node registers as joining)");
         }
-        return NodeRole.of(isJoining, !isIneligible);
+        if (isUnready && (isJoining || memberOfEpoch == 0)) {
+            throw invalid("unready: only a member can set this field (expected: member_of_epoch, without joining)");
+        }
+        NodeRole role = NodeRole.of(isJoining, !isIneligible);
+        return isUnready ? role.asUnready() : role;
     }
 
     static long atLeast(String field, long value, long min) {

@@ -131,6 +131,9 @@ class BootstrapSimulationTest {
             if (kind < 16) {
                 restart(member, kind < 2);
                 members.get(member.id.value()).session.isCutOff = random.nextInt(4) == 0;
+            } else if (kind == 16 && gateway.processes.get(member.id) == member.session) {
+                outlastPredecessors(member);
+                gateway.commit(new RemoveNode(member.id, 0, true, true, Instant.EPOCH)); // A revocation
             } else if (kind < 31) {
                 expireIf(member, node -> true);
             } else if (kind < 33) {
