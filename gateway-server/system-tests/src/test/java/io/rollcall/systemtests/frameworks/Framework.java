@@ -21,6 +21,11 @@ interface Framework {
          */
         String clusterId();
 
+        /** Returns random data that the members share, and that is lost with the cluster. */
+        default String data() {
+            return clusterId();
+        }
+
         int memberCount();
 
         boolean isLeader();

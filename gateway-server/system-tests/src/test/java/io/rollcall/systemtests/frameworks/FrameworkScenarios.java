@@ -51,7 +51,7 @@ abstract class FrameworkScenarios {
     InProcessGateway gateway;
     GatewayClient operator;
 
-    private final Framework framework;
+    final Framework framework;
     private final String policy;
     private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
     final ExecutorService threads = Executors.newCachedThreadPool();
@@ -339,7 +339,7 @@ abstract class FrameworkScenarios {
         return settings(gateway.certs().namespace("alpha").nodeDirectory(id));
     }
 
-    private Map<String, String> settings(Path credentials) {
+    Map<String, String> settings(Path credentials) {
         return Map.of("credentials", credentials.toString(), "targets", gateway.target());
     }
 

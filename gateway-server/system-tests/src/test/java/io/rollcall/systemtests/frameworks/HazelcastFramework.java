@@ -15,6 +15,7 @@ import java.util.UUID;
 import java.util.logging.ConsoleHandler;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.IntStream;
 
 /** Runs Hazelcast members. A restarted member binds its previous port, as it would in production. */
 final class HazelcastFramework implements Framework {
@@ -81,6 +82,16 @@ final class HazelcastFramework implements Framework {
         @Override
         public String clusterId() {
             return String.valueOf(cluster().getClusterId());
+        }
+
+        /** Writes each entry that is missing, so the result changes if a partition has been lost. */
+        @Override
+        public String data() {
+            Map<Integer, UUID> map = hazelcast.getMap("random");
+            return IntStream.range(0, 20)
+                    .mapToObj(key -> map.computeIfAbsent(key, missing -> UUID.randomUUID()))
+                    .toList()
+                    .toString();
         }
 
         @Override

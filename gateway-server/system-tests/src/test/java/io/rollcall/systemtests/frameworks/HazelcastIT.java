@@ -40,13 +40,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the Hazelcast discovery strategy with real members and clients. */
-class HazelcastIT extends FrameworkScenarios {
-    private static final int CLOSED_PORT = 1;
+class HazelcastIT extends InMemoryScenarios {
 
     private final List<String> log = new CopyOnWriteArrayList<>();
 
     HazelcastIT() {
-        super(new HazelcastFramework(), "when-empty");
+        super(new HazelcastFramework());
     }
 
     @BeforeEach

@@ -22,12 +22,10 @@ import org.jgroups.stack.ProtocolStack;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-class JGroupsIT extends FrameworkScenarios {
-    /** Nothing listens on this port, so a relay that is redirected to it cuts its clients off. */
-    private static final int CLOSED_PORT = 1;
+class JGroupsIT extends InMemoryScenarios {
 
     JGroupsIT() {
-        super(new JGroups(), "when-empty");
+        super(new JGroups());
     }
 
     @Test

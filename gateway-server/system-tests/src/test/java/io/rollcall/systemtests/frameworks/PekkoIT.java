@@ -37,12 +37,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-class PekkoIT extends FrameworkScenarios {
+class PekkoIT extends InMemoryScenarios {
     /** With this setting, the extension starts only at the first call of {@link Rollcall#ready}. */
     private static final String START_LATER = "pekko.extensions = []";
 
     PekkoIT() {
-        super(new PekkoFramework(), "when-empty");
+        super(new PekkoFramework());
     }
 
     @Test
