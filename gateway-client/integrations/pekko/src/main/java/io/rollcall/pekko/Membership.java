@@ -39,6 +39,13 @@ final class Membership implements Extension {
     }
 
     static Membership start(ExtendedActorSystem system) {
+        if (system.settings()
+                .config()
+                .getString("pekko.remote.artery.transport")
+                .equalsIgnoreCase("aeron-udp")) {
+            throw new ConfigurationException("pekko.remote.artery.transport must be tcp or tls-tcp, so that a waiting"
+                    + " node can check whether this member is still running.");
+        }
         Membership membership = new Membership(system);
         membership.checkClusterSettings();
         membership.register();

@@ -16,6 +16,9 @@ import io.rollcall.client.SessionListener;
 import io.rollcall.pekko.Rollcall;
 import io.rollcall.systemtests.harness.JvmSetup;
 import io.rollcall.systemtests.harness.Relay;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +36,7 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.event.Logging;
 import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -40,6 +44,9 @@ import org.slf4j.LoggerFactory;
 class PekkoIT extends InMemoryScenarios {
     /** With this setting, the extension starts only at the first call of {@link Rollcall#ready}. */
     private static final String START_LATER = "pekko.extensions = []";
+
+    private static final String LASTING_SPLITS =
+            "pekko.remote.artery.advanced.test-mode = on, pekko.cluster.downing-provider-class = \"\"";
 
     PekkoIT() {
         super(new PekkoFramework());
@@ -50,6 +57,9 @@ class PekkoIT extends InMemoryScenarios {
     void invalidSettings_failTheCreationOfTheActorSystem() {
         assertThatThrownBy(() -> create(1, "pekko.cluster.seed-nodes = [\"pekko://test@127.0.0.1:1\"]"))
                 .hasMessageContaining("seed-nodes must be empty");
+        // The local provider does not load Aeron, which is not on the class path.
+        assertThatThrownBy(() -> create(1, "pekko.remote.artery.transport = aeron-udp, pekko.actor.provider = local"))
+                .hasMessageContaining("must be tcp or tls-tcp");
         assertThatThrownBy(() -> create(Map.of(), "")).hasMessageContaining("credentials: missing");
         assertThat(operator.nodes().nodes()).isEmpty();
     }
@@ -155,19 +165,85 @@ class PekkoIT extends InMemoryScenarios {
     @Test
     @Tag("long")
     void l5_aSplit_appearsAsAConflict_andClearsWhenItHeals() throws Exception {
-        String settings = "pekko.remote.artery.advanced.test-mode = on, pekko.cluster.downing-provider-class = \"\"";
-        ActorSystem one = create(1, settings);
+        ActorSystem one = create(1, LASTING_SPLITS);
         Framework.Member first = PekkoFramework.awaitReady(one);
-        ActorSystem other = create(2, settings);
+        ActorSystem other = create(2, LASTING_SPLITS);
         List<Framework.Member> members = List.of(first, PekkoFramework.awaitReady(other));
         assertOneCluster(members);
 
         setPartitioned(one, other, true);
         await().until(() -> operator.leader().conflict().isPresent());
+        gateway.clock().freeze(); // Only a withdrawal can end the conflict now.
 
         setPartitioned(one, other, false);
         assertOneCluster(members);
         await().until(() -> operator.leader().conflict().isEmpty());
+    }
+
+    @Test
+    @Tag("long")
+    void anIsolatedFollower_isNeverShownAsTheLeader() throws Exception {
+        List<ActorSystem> systems = threeMembersByAddress();
+        ActorSystem isolated = systems.get(1);
+        Cluster cluster = Cluster.get(isolated);
+        int leader = leaderId().orElseThrow();
+        ThrowingRunnable isUnchanged = () -> {
+            assertThat(leaderId()).contains(leader);
+            assertThat(operator.leader().conflict()).isEmpty();
+        };
+
+        setPartitioned(isolated, systems.get(0), true);
+        setPartitioned(isolated, systems.get(2), true);
+
+        // The node misses the leader first, and still counts the third member as reachable.
+        await().during(Duration.ofSeconds(3)).failFast(isUnchanged).until(() -> {
+            cluster.failureDetector().heartbeat(addressOf(systems.get(2)));
+            return cluster.selfAddress().equals(cluster.state().getLeader());
+        });
+        await().during(Duration.ofSeconds(3))
+                .failFast(isUnchanged)
+                .until(() -> cluster.state().getUnreachable().size() == 2);
+    }
+
+    @Test
+    @Tag("long")
+    void l3_anIsolatedLeader_withdraws_andLeadsAgainWhenTheSplitHeals() throws Exception {
+        List<ActorSystem> systems = threeMembersByAddress();
+
+        setPartitioned(systems.get(0), systems.get(1), true);
+        setPartitioned(systems.get(0), systems.get(2), true);
+        awaitSoleLeader(systems.get(1));
+
+        setPartitioned(systems.get(1), systems.get(2), true);
+        await().untilAsserted(() -> assertThat(leaderId()).isEmpty());
+
+        setPartitioned(systems.get(0), systems.get(1), false);
+        setPartitioned(systems.get(0), systems.get(2), false);
+        setPartitioned(systems.get(1), systems.get(2), false);
+        awaitSoleLeader(systems.get(0));
+    }
+
+    /** Pekko's leader is the first reachable member in this order. */
+    private List<ActorSystem> threeMembersByAddress() throws Exception {
+        List<ActorSystem> systems = new ArrayList<>();
+        List<Framework.Member> members = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            ActorSystem system = create(id, LASTING_SPLITS);
+            systems.add(system);
+            members.add(PekkoFramework.awaitReady(system));
+        }
+        assertOneCluster(members);
+        systems.sort(Comparator.comparing(PekkoIT::addressOf, Address.addressOrdering()));
+        awaitSoleLeader(systems.get(0));
+        return systems;
+    }
+
+    private void awaitSoleLeader(ActorSystem system) {
+        await().during(Duration.ofSeconds(2)).untilAsserted(() -> {
+            assertThat(operator.leader().leader().map(Node::port))
+                    .isEqualTo(addressOf(system).getPort());
+            assertThat(operator.leader().conflict()).isEmpty();
+        });
     }
 
     @Test
