@@ -167,6 +167,18 @@ final class MemberDiscovery extends RollcallDiscoveryStrategy {
     private void shutDown(String reason) {
         getLogger().severe("Rollcall is shutting down this member, because " + reason);
         // A graceful shutdown migrates the member's partitions, which takes too long for the session's thread.
-        new Thread(local().lifecycle()::shutdown, "rollcall-hazelcast-shutdown").start();
+        Thread thread = new Thread(this::leave, "rollcall-hazelcast-shutdown");
+        thread.setDaemon(false); // Otherwise the JVM could exit with code 0 first.
+        thread.start();
+    }
+
+    private void leave() {
+        try {
+            local().lifecycle().shutdown();
+        } finally {
+            if (Boolean.parseBoolean((String) getProperties().get("exit-jvm"))) {
+                System.exit(1);
+            }
+        }
     }
 }

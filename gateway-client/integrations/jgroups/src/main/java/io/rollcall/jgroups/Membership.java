@@ -22,6 +22,7 @@ final class Membership implements AutoCloseable {
     private static final String CAPABILITY = "jgroups";
 
     private final JChannel channel;
+    private final boolean exitJvm;
     private final Log log;
     private final GatewayClient client;
     private final ClusterMember member;
@@ -32,8 +33,9 @@ final class Membership implements AutoCloseable {
     /** Written only while holding the lock of {@code this}. */
     private volatile boolean isConnected;
 
-    Membership(GatewayClientBuilder builder, IpAddress address, JChannel channel, Log log) {
+    Membership(GatewayClientBuilder builder, IpAddress address, JChannel channel, boolean exitJvm, Log log) {
         this.channel = channel;
+        this.exitJvm = exitJvm;
         this.log = log;
         // The zone of an IPv6 address has no meaning on other hosts.
         String host = address.getIpAddress().getHostAddress().replaceFirst("%.*", "");
@@ -111,7 +113,19 @@ final class Membership implements AutoCloseable {
         if (isConnected) {
             log.error("Rollcall node %d is disconnecting from its cluster, because %s", member.nodeId(), reason);
             // Disconnecting closes the session, which the session's own callback must not wait for.
-            new Thread(channel::disconnect, "rollcall-disconnect").start();
+            Thread thread = new Thread(this::disconnect, "rollcall-disconnect");
+            thread.setDaemon(false); // Otherwise the JVM could exit with code 0 first.
+            thread.start();
+        }
+    }
+
+    private void disconnect() {
+        try {
+            channel.disconnect();
+        } finally {
+            if (exitJvm) {
+                System.exit(1);
+            }
         }
     }
 

@@ -20,6 +20,7 @@ import org.jgroups.View;
 import org.jgroups.annotations.MBean;
 import org.jgroups.annotations.Property;
 import org.jgroups.conf.ClassConfigurator;
+import org.jgroups.protocols.BasicTCP;
 import org.jgroups.protocols.Discovery;
 import org.jgroups.protocols.PingData;
 import org.jgroups.protocols.PingHeader;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@code JChannel.connect} blocks until the node has created or joined the cluster, or until its thread is
  * interrupted. The channel is disconnected when the node's epoch ends, or when the node is replaced or removed.
+ * With {@code exit_jvm="true"}, the JVM then exits with code 1.
  */
 @MBean(description = "Discovery through a Rollcall gateway")
 public final class ROLLCALL_PING extends Discovery {
@@ -64,6 +66,9 @@ public final class ROLLCALL_PING extends Discovery {
     @Property(name = "kubernetes_token", description = "The file with the pod's service account token")
     private @Nullable String kubernetesToken;
 
+    @Property(name = "exit_jvm", description = "Whether the JVM exits with code 1 when the node must leave its cluster")
+    private boolean exitJvm;
+
     /** Neither annotated nor named after its property, because JGroups would then print the join token. */
     private @Nullable String secret;
 
@@ -79,6 +84,11 @@ public final class ROLLCALL_PING extends Discovery {
     @Override
     public void init() throws Exception {
         super.init();
+        if (!(getTransport() instanceof BasicTCP)) {
+            throw new IllegalArgumentException("ROLLCALL_PING needs a TCP port, at which a waiting node can check"
+                    + " whether this member is still running; replace "
+                    + getTransport().getName() + " with TCP");
+        }
         for (Protocol other : stack.getProtocols()) {
             if (other instanceof Discovery && !other.equals(this)) {
                 throw new IllegalArgumentException("ROLLCALL_PING must be the only discovery protocol; remove "
@@ -96,16 +106,15 @@ public final class ROLLCALL_PING extends Discovery {
     public void handleConnect() {
         // With a limit, GMS creates its own cluster after that number of failed attempts.
         stack.<GMS>findProtocol(GMS.class).setMaxJoinAttempts(0);
-        if (!(physicalAddressOf(local_addr) instanceof IpAddress address)) {
-            throw new IllegalArgumentException("ROLLCALL_PING needs a transport with an IP address, such as TCP");
-        }
+        IpAddress address = (IpAddress) Objects.requireNonNull(physicalAddressOf(local_addr));
         Map<String, @Nullable String> settings = new HashMap<>();
         settings.put("credentials", credentials);
         settings.put("targets", targets);
         settings.put("server-name", serverName);
         settings.put("join-token", secret);
         settings.put("kubernetes-token", kubernetesToken);
-        membership = new Membership(GatewayClient.builder().settings(settings::get), address, stack.getChannel(), log);
+        membership = new Membership(
+                GatewayClient.builder().settings(settings::get), address, stack.getChannel(), exitJvm, log);
     }
 
     @Override

@@ -13,21 +13,31 @@ import org.junit.jupiter.api.Test;
 /** Tests the handling of a stack's XML. JGroupsIT tests the protocol against a gateway. */
 class StackSettingsTest {
     private static JChannel channel(String attributes, String otherProtocols) throws Exception {
+        return channel("TCP", attributes, otherProtocols);
+    }
+
+    private static JChannel channel(String transport, String attributes, String otherProtocols) throws Exception {
         String xml = """
                 <config>
-                  <TCP bind_addr="127.0.0.1" bind_port="0" diag.enabled="false"/>
+                  <%s bind_addr="127.0.0.1" bind_port="0" diag.enabled="false"/>
                   <io.rollcall.jgroups.ROLLCALL_PING %s/>
                   %s
                   <pbcast.NAKACK2/>
                   <pbcast.GMS print_local_addr="false"/>
                 </config>
-                """.formatted(attributes, otherProtocols);
+                """.formatted(transport, attributes, otherProtocols);
         return new JChannel(new ByteArrayInputStream(xml.getBytes(UTF_8)));
     }
 
     @Test
     void aSecondDiscoveryProtocol_isRefused() {
         assertThatThrownBy(() -> channel("", "<PING/>")).hasMessageContaining("remove PING");
+    }
+
+    @Test
+    void b4_aTransportWithoutATcpPort_isRefused() throws Exception {
+        assertThatThrownBy(() -> channel("UDP", "", "")).hasMessageContaining("replace UDP with TCP");
+        channel("TCP_NIO2", "", "").close();
     }
 
     @Test

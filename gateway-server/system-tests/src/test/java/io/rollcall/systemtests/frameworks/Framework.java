@@ -9,7 +9,7 @@ interface Framework {
     /**
      * Starts a member on a free loopback port, and blocks until it is ready.
      *
-     * @param settings the settings {@code credentials} and {@code targets}
+     * @param settings the settings {@code credentials} and {@code targets}, and {@code exit-jvm} in a separate process
      * @param storage the member's directory, if the framework has one
      */
     Member start(int id, Map<String, String> settings, Path storage) throws Exception;

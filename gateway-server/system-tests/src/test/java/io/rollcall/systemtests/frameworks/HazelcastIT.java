@@ -256,6 +256,7 @@ class HazelcastIT extends InMemoryScenarios {
                     .forEach(other -> member.cluster().suspectMember(other, "a forced split", true));
         }
         await().until(() -> operator.leader().conflict().isPresent());
+        gateway.clock().freeze(); // Only a withdrawal can end the conflict now.
         assertThat(members).allMatch(Instance::isLeader);
 
         canDiscover.set(true);

@@ -13,6 +13,7 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.JvmSetup;
 import io.rollcall.systemtests.harness.Relay;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +35,26 @@ abstract class InMemoryScenarios extends FrameworkScenarios {
 
     InMemoryScenarios(Framework framework) {
         super(framework, "when-empty");
+    }
+
+    /** Members in the test's own JVM lack the option, so the other tests of removal are the control. */
+    @Test
+    @Tag("long")
+    void b5_withTheExitOption_aFencedMemberExitsWithAFailure() throws Exception {
+        List<MemberProcess> members = startProcesses(1, 2);
+        awaitOneCluster(members);
+
+        operator.remove(2);
+        assertExits(members.remove(1), "has been removed");
+        awaitOneCluster(members);
+
+        operator.resetBootstrap("end the epoch", true);
+        assertExits(members.get(0), "epoch has ended");
+    }
+
+    private static void assertExits(MemberProcess member, String reason) throws InterruptedException {
+        assertThat(member.process().exitCode()).isNotZero();
+        assertThat(member.process().lines()).anyMatch(line -> line.contains(reason));
     }
 
     /**
@@ -61,7 +82,9 @@ abstract class InMemoryScenarios extends FrameworkScenarios {
         for (String namespace : headStarts.keySet()) {
             Outage outage = new Outage(namespace, 1 + tries.size() % 3);
             Future<?> run = inBackground(() -> {
-                outage.run(headStarts.get(namespace));
+                try (outage) {
+                    outage.run(headStarts.get(namespace));
+                }
                 return null;
             });
             tries.add(run::get);
@@ -70,7 +93,7 @@ abstract class InMemoryScenarios extends FrameworkScenarios {
     }
 
     /** A cluster of three members, which reach the gateway through relays and each other directly. */
-    private final class Outage {
+    private final class Outage implements AutoCloseable {
         private final String namespace;
         private final int restartedId;
         private final Relay ofRestarted = closedAfterTest(new Relay(gateway.port()));
@@ -118,6 +141,14 @@ abstract class InMemoryScenarios extends FrameworkScenarios {
             assertFirstEpoch();
             for (Framework.Member member : members) {
                 member.serve();
+            }
+        }
+
+        /** Frees the machine for the remaining tries. */
+        @Override
+        public void close() throws IOException {
+            for (Framework.Member member : members) {
+                member.close();
             }
         }
 

@@ -91,6 +91,7 @@ class JGroupsIT extends InMemoryScenarios {
 
         partition(first, second);
         await().until(() -> operator.leader().conflict().isPresent());
+        gateway.clock().freeze(); // Only a withdrawal can end the conflict now.
 
         discard(second).discardAll(false);
         assertOneCluster(List.of(first, second));

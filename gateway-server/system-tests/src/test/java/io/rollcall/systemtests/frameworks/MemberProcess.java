@@ -88,7 +88,7 @@ final class MemberProcess implements AutoCloseable {
         }
         Framework framework =
                 (Framework) Class.forName(arguments[0]).getDeclaredConstructor().newInstance();
-        Map<String, String> settings = Map.of("credentials", arguments[2], "targets", arguments[3]);
+        Map<String, String> settings = Map.of("credentials", arguments[2], "targets", arguments[3], "exit-jvm", "true");
         Framework.Member member;
         try {
             member = framework.start(Integer.parseInt(arguments[1]), settings, Path.of(arguments[4]));
@@ -98,9 +98,9 @@ final class MemberProcess implements AutoCloseable {
             return;
         }
         for (long served = 0; ; Thread.sleep(500)) {
-            System.out.println(
-                    STATUS + member.clusterId() + " " + member.memberCount() + " " + member.isLeader() + " " + served);
             try {
+                System.out.println(STATUS + member.clusterId() + " " + member.memberCount() + " " + member.isLeader()
+                        + " " + served);
                 member.serve();
                 served++;
             } catch (Exception e) {

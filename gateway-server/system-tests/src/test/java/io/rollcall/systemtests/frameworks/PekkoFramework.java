@@ -58,7 +58,8 @@ final class PekkoFramework implements Framework {
 
     @Override
     public Member start(int id, Map<String, String> settings, Path storage) throws Exception {
-        ActorSystem system = create(settings, "");
+        ActorSystem system =
+                create(settings, "pekko.coordinated-shutdown.exit-jvm = " + settings.containsKey("exit-jvm"));
         try {
             return awaitReady(system);
         } catch (Exception e) {
