@@ -120,6 +120,7 @@ class JGroupsIT extends InMemoryScenarios {
         relay.redirect(CLOSED_PORT);
         ChannelMember successor = member(settings(2), "");
         await().until(() -> operator.nodes().nodes().isEmpty());
+        operator.resetBootstrap("the old member still answers probes", true);
         successor.connect();
         assertThat(epoch()).isEqualTo(2);
         assertThat(old.channel.isConnected()).isTrue();

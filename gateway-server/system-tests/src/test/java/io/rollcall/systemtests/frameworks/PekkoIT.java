@@ -151,6 +151,7 @@ class PekkoIT extends InMemoryScenarios {
         Framework.Member oldMember = PekkoFramework.awaitReady(old);
         relay.redirect(1);
         await().until(() -> operator.nodes().nodes().stream().noneMatch(Node::isLive));
+        operator.resetBootstrap("the old member still answers probes", true);
 
         Framework.Member current = PekkoFramework.awaitReady(create(2, ""));
         assertThat(epoch()).isEqualTo(2);
