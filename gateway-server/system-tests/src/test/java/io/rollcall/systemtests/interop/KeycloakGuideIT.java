@@ -12,6 +12,7 @@ import io.rollcall.systemtests.distribution.Distribution;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +60,10 @@ class KeycloakGuideIT {
                                 gateway.certs().namespace("alpha").operatorDirectory()))
                         .build()) {
             ChildProcess first = start(guide, gateway, 1);
+            Node listed = operator.nodes().nodes().get(0);
+            new Socket(listed.host(), listed.port()).close(); // A waiting node probes a member in this way.
             ChildProcess second = start(guide, gateway, 2);
+            assertThat(first.lines()).noneMatch(line -> line.contains("failed accepting connection"));
             assertThat(second.lines()).anyMatch(line -> line.matches(".*new cluster view.* \\(2\\) .*"));
             assertThat(operator.nodes().nodes()).extracting(Node::id).containsExactly(1, 2);
 
@@ -97,7 +101,7 @@ class KeycloakGuideIT {
         command.addAll(List.of(find(COMMAND, guide).group(1).split(" ")));
         command.addAll(List.of(
                 "--db=dev-file",
-                "--db-url=jdbc:h2:file:" + dir.resolve("db") + ";AUTO_SERVER=TRUE;DB_CLOSE_ON_EXIT=TRUE",
+                "--db-url=jdbc:h2:file:" + dir.resolve("db") + ";AUTO_SERVER=TRUE;NON_KEYWORDS=VALUE",
                 "--hostname-strict=false",
                 "--http-enabled=true",
                 "--http-host=127.0.0.1",
