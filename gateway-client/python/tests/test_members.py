@@ -122,6 +122,22 @@ class MemberTest(GatewayCase):
             self.addCleanup(cleanup)
         return process
 
+    def test_b8_registered_nodes_leave_the_bootstrap_to_the_first_node_that_joins(self):
+        for node_id in (1, 2):
+            self.client(node_id, self.gateway.target).register("10.0.0.1", 5000).update(metadata={"zone": "a"})
+        self.assertFalse(self.operator(self.gateway).stats().bootstrap_initiated)
+        with self.join(3).start() as start:
+            self.assertEqual((1, True), (start.epoch, start.is_bootstrap))
+
+    def test_b3_b4_a_failed_start_releases_the_grant_and_a_successful_one_confirms_it(self):
+        first = self.join(1)
+        with self.assertRaisesRegex(OSError, "port in use"), first.start():
+            raise OSError("port in use")
+        self.assertIs(SessionState.CLOSED, first.state)
+        with self.join(2) as second, second.start() as start:
+            self.assertEqual((2, True), (start.epoch, start.is_bootstrap))
+        self.assert_waits_for(self.join(3), "a ready member")
+
     def test_metadata_update_keeps_the_member_ready_and_is_transient_before_the_registration(self):
         relay = self.relay(self.gateway)
         relay.cut()
@@ -137,7 +153,7 @@ class MemberTest(GatewayCase):
         self.assertEqual([({"round": "7"}, False)], [(node.metadata, node.joining) for node in nodes])
 
     def test_b3_b8_nodes_join_only_through_ready_leader_eligible_members(self):
-        service = self.client(0, self.gateway.target).register("10.0.0.0", 80, leader_eligible=False)
+        service = self.client(0, self.gateway.target).register("10.0.0.0", 80)
         service.update(metadata={"path": "/"})
         first = self.join(1)
         start = first.wait_for_start()
@@ -354,7 +370,7 @@ class MemberTest(GatewayCase):
 
     def test_l1_report_is_repeated_after_an_operator_has_cleared_the_leader(self):
         member = self.ready(1)
-        other = self.client(2, self.gateway.target).register("10.0.0.2", 5000)
+        other = self.client(2, self.gateway.target)._register_eligible("10.0.0.2", 5000)
         member.report_leader(1, term=3)
         eventually(lambda: member._reports._settled_in, "the report is accepted")
         for term in (3, 4):  # The report of term 4 is refused at first.
@@ -380,6 +396,42 @@ class MemberTest(GatewayCase):
         eventually(lambda: stats().leader_id == 1, "the leader is reported again")
         self.assertEqual([False], [node.joining for node in self.operator(self.gateway).nodes()])
 
+    def test_l3_leader_that_steps_down_withdraws_its_record_and_corrects_delayed_requests(self):
+        member, stats = self.ready(1), self.operator(self.gateway).stats
+
+        def deliver_late(withdraw):
+            incarnation = member._loop.registration.incarnation
+            request = pb.UpdateLeaderRequest(leader_id=1, incarnation=incarnation, term=3, withdraw=withdraw)
+            self.assertEqual(0 if withdraw else 1, member._reports._calls.call(UPDATE_LEADER, request).leader_id)
+
+        member.report_leader(1, term=3)
+        eventually(lambda: stats().leader_id == 1, "the leader is recorded")
+        deliver_late(withdraw=True)
+        eventually(lambda: stats().leader_id == 1, "the leader is recorded again")
+        member.clear_leader_report()
+        eventually(lambda: stats().leader_id is None, "the record is withdrawn")
+        deliver_late(withdraw=False)
+        eventually(lambda: stats().leader_id is None, "the record is withdrawn again")
+        self.assertEqual(3, stats().term)
+
+    def test_b9_unready_member_stays_unready_in_a_new_session_and_leads_again_when_it_is_ready(self):
+        member, nodes = self.ready(1, epoch_file=self.file), self.operator(self.gateway).nodes
+        self.assertRaisesRegex(ValueError, "has never been ready", self.join(2).set_ready, False)
+        member.report_leader(1, term=3)
+        eventually(lambda: member.view and member.view.leader_id == 1, "the leader is recorded")
+        member.set_ready(False)
+        eventually(lambda: member.view.leader_id is None, "an unready node does not lead")
+        self.assertEqual(((), True), (member.view.ready_members, self.file.has_been_ready()))
+        with member._loop._call_lock, member._reports._lock:  # No report can correct the registration.
+            member._loop.notifier.registered = lambda registration: None
+            member._loop._register_again()
+            self.assertTrue(nodes()[0].unready)
+        delayed = pb.ReportReadyRequest(node_id=1, incarnation=member._loop.incarnation, epoch=1)
+        member._reports._calls.call(REPORT_READY, delayed)
+        eventually(lambda: nodes()[0].unready, "the delayed report is corrected")
+        member.set_ready(True)
+        eventually(lambda: member.view.leader_id == 1, "the leader is recorded again")
+
     def test_l5_two_leaders_without_terms_are_a_conflict(self):
         members = [self.ready(1), self.ready(2)]
         for member in members:
@@ -387,9 +439,10 @@ class MemberTest(GatewayCase):
         eventually(lambda: members[0].view.conflict, "the conflict")
         self.assertRegex(members[0].view.conflict, "nodes [12] and [12] both keep reporting themselves")
         members[1].clear_leader_report()
+        eventually(lambda: members[1]._reports._settled_in, "the report is withdrawn")
         with self.recording(members[1], UPDATE_LEADER) as leader_reports:
             self.await_heartbeats(members[1], 4)
-            self.assertLessEqual(leader_reports(), 1)  # One report may have been due already.
+            self.assertEqual(0, leader_reports())
 
     @long_form
     def test_l5_conflict_clears_when_one_leader_steps_down(self):

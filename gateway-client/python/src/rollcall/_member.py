@@ -1,9 +1,11 @@
 """Creates or joins a namespace's cluster, so that exactly one cluster forms."""
 
+import contextlib
 import logging
+import math
 import threading
 import time
-from typing import Callable, Mapping, Optional, TypeVar
+from typing import Callable, Iterator, Mapping, Optional, TypeVar
 
 from . import _arguments
 from ._calls import Calls
@@ -32,23 +34,20 @@ class ClusterMember:
     ::
 
         with client.join("10.0.0.7", 5000) as member:
-            while True:
-                start = member.wait_for_start()
-                ...  # create the cluster if start.is_bootstrap, or else join start.members
-                try:
-                    member.report_ready(start)
-                    break  # Serve only from here on.
-                except EpochEndedError:
-                    ...  # discard that cluster, because another node has taken over
+            with member.start() as start:
+                ...  # Create the cluster if start.is_bootstrap, or else join start.members.
+            member.wait_for_end()  # Serve until this call returns, and then leave the cluster.
+
+    To set timeouts, or to try again after a failed start, call :meth:`wait_for_start` and :meth:`report_ready` instead.
 
     A member belongs to one epoch once it has been ready, or has written its :class:`EpochFile`. When that epoch ends,
     the member cannot be used anymore, and waiting calls raise :class:`EpochEndedError`. If the member has been ready,
     its listener also receives :meth:`SessionListener.epoch_ended`. To start again, leave the old cluster, close the
     member and create a new one.
 
-    Leaving the ``with`` block calls :meth:`close`. This class is thread-safe. Only :meth:`wait_for_start`,
+    Leaving the ``with`` block calls :meth:`close`. This class is thread-safe. Only :meth:`start`, the two waits,
     :meth:`report_ready`, :meth:`update_metadata` and :meth:`close` block. The listener may call ``close``, but must not
-    wait in the other three.
+    wait in the others.
     """
 
     def __init__(
@@ -92,6 +91,29 @@ class ClusterMember:
         """The namespace's latest known state, which is kept during an outage, or None if none is known yet."""
         return self._watch.view
 
+    @contextlib.contextmanager
+    def start(self) -> Iterator[ClusterStart]:
+        """Calls :meth:`wait_for_start` before a ``with`` block, and :meth:`report_ready` after it.
+
+        The block must create or join the cluster, and the node may serve after the block. If a step raises, the member
+        is closed, so that another node can take over the bootstrap immediately (B3). After an EpochEndedError, discard
+        the cluster that the block has created or joined.
+        """
+        try:
+            start = self.wait_for_start()
+            yield start
+            self.report_ready(start)
+        except BaseException:
+            self.close()
+            raise
+
+    def wait_for_end(self) -> SessionState:
+        """Waits until the session has ended, and returns its final state. The node must then leave its cluster.
+
+        An outage of the gateway does not end the session.
+        """
+        return self._wakeups.run(self._wait_for_end())
+
     def wait_for_start(self, timeout: Optional[float] = None) -> ClusterStart:
         """Waits until this node must either bootstrap the cluster or join at least one ready member.
 
@@ -132,6 +154,17 @@ class ClusterMember:
         """
         self._wakeups.run(self._report_ready(start, timeout))
 
+    def set_ready(self, is_ready: bool) -> None:
+        """Takes back this node's ready report, or renews it (B9). Never blocks; the value is sent in the background.
+
+        An unready node remains a member of its epoch, and its epoch file does not change. It cannot be the leader, and
+        is not offered to joining nodes, xDS clients or Prometheus. Raises ValueError if the node has never been ready.
+        """
+        self._connections.require_own_process()
+        if not self._has_been_ready:
+            raise ValueError(f"node {self.node_id} has never been ready; call report_ready first")
+        self._reports.set_unready(not _arguments.instance("is_ready", is_ready, bool))
+
     def report_leader(self, leader_id: int, term: Optional[int] = None) -> None:
         """Reports which node leads the cluster, and in which Raft term. Never blocks, so any callback may call it.
 
@@ -143,9 +176,12 @@ class ClusterMember:
         self._reports.report_leader(_arguments.node_id("leader_id", leader_id), _arguments.term(term))
 
     def clear_leader_report(self) -> None:
-        """Stops sending the latest leader report. Call this when this node has stepped down. Never blocks."""
+        """Withdraws the latest leader report, if there is one. Call this when this node has stepped down.
+
+        If the gateway records this node as the leader, the namespace is left without one (L3). Never blocks.
+        """
         self._connections.require_own_process()
-        self._reports.clear_leader()
+        self._reports.withdraw_leader()
 
     def update_metadata(self, metadata: Mapping[str, str]) -> None:
         """Replaces the node's metadata, and blocks for one request, which counts toward the node's write rate.
@@ -183,6 +219,12 @@ class ClusterMember:
         self._reports.start()
         self._watch._start()
         self._loop.start_joining()
+
+    def _wait_for_end(self) -> Wait[SessionState]:
+        self._connections.require_own_process()
+        while not self.state.is_terminal:
+            yield math.inf
+        return self.state
 
     def _wait_for_start(self, timeout: Optional[float]) -> Wait[ClusterStart]:
         self._connections.require_own_process()
@@ -229,7 +271,7 @@ class ClusterMember:
         if registration and view and self._loop.notifier.outage is None and is_outdated(registration, view):
             self._loop.send_heartbeat_soon()  # The response states why the session has ended.
         if view is not None:
-            self._reports.on_view(view.term, view.revision.number)
+            self._reports.on_view(view)
         self._requester.on_change()
         self._wakeups.notify()
 

@@ -10,7 +10,7 @@ from typing import Callable, Dict, Mapping, Optional, Sequence, Tuple
 from ._backoff import INITIAL_BACKOFF, Failure, jitter, needs_intervention, retry_delay
 from ._calls import HEARTBEAT, REGISTER_NODE, REMOVE_NODE, Calls
 from ._description import NodeDescription
-from ._errors import CredentialsError, GatewayError
+from ._errors import REVOKED, CredentialsError, GatewayError
 from ._heartbeats import HeartbeatSender
 from ._model import Registration, Revision
 from ._session_events import SessionListener, SessionNotifier, SessionState
@@ -37,6 +37,7 @@ class SessionLoop:
         REGISTERED → EPOCH_ENDED  the session of a member was reset
         REGISTERED → REPLACED     another process has registered as the node
         REGISTERED → REMOVED      the node was removed
+        (any)      → REMOVED      the gateway refuses the node's current certificate as revoked
 
     ``on_event`` is called before each callback of the listener, and ``on_end`` when the loop has stopped.
     """
@@ -55,6 +56,7 @@ class SessionLoop:
         self.notifier = SessionNotifier(node_id, listener, self._thread, on_event)
         self.incarnation = _fresh_incarnation()
         self.member_of_epoch = 0
+        self.is_unready = False
         self.has_disk = False
         self.latest: Optional[Registration] = None
         """The most recent successful registration, or None before the first one."""
@@ -76,6 +78,7 @@ class SessionLoop:
         self._next_step_at = 0.0
         self._retry_not_before = 0.0
         self._is_heartbeat_due = False  # Whether send_heartbeat_soon was called since the last heartbeat began.
+        self._awaits_first_heartbeat = False  # Whether no heartbeat has confirmed the latest registration.
         # The highest epoch of each registry that any reply has carried since the last heartbeat was scheduled.
         self._seen_epochs: Dict[str, int] = {}
         self._call_lock = threading.RLock()  # Serializes the session's registrations and heartbeats across threads.
@@ -189,7 +192,7 @@ class SessionLoop:
             elif self._state is SessionState.REGISTERED and _continues(self.registration, updated):
                 self.latest = updated
                 self._on_response()
-                self._schedule_heartbeat()
+                self.send_heartbeat_soon()  # The gateway ignores a broken stream unless it carried the latest renewal.
             else:
                 self._on_registered(updated)
         return updated
@@ -274,12 +277,28 @@ class SessionLoop:
                     self._rejoin()
             self.notifier.warn_about_expiry(self._calls.connections)
         except (GatewayError, CredentialsError) as e:
-            if not self._state.is_terminal:
+            if self._is_revoked(e, stamp):
+                _log.error("Node %s was revoked: %s", self.node_id, e)
+                self._end(SessionState.REMOVED)
+            elif not self._state.is_terminal:
                 self._on_failure(e, stamp)
         except Exception:  # pylint: disable=broad-except
             if not self._state.is_terminal:
                 _log.exception("Unexpected error in the session of node %s; the session continues", self.node_id)
                 self._schedule(self.heartbeat_interval)
+
+    def _is_revoked(self, failure: Failure, stamp_before_call: object) -> bool:
+        """A new node has nothing to stop, and receives the refusal as an exception instead.
+
+        If the files have changed during the call, only the previous certificate may be revoked. A node whose
+        credentials have expired learns of its revocation from their renewal.
+        """
+        return (
+            isinstance(failure, GatewayError)
+            and failure.reason in (REVOKED, "identity_revoked")
+            and (self.latest is not None or self.member_of_epoch != 0)
+            and self._calls.connections.credentials.stamp_with_token() == stamp_before_call
+        )
 
     def _send_heartbeat(self) -> bool:
         self._is_heartbeat_due = False
@@ -293,6 +312,7 @@ class SessionLoop:
         if reply.epoch > self.registration.revision.epoch:
             self._register_again()
         else:
+            self._awaits_first_heartbeat = False
             self._schedule_heartbeat()
         return True
 
@@ -361,6 +381,7 @@ class SessionLoop:
             raise
 
     def _send_registration(self, timeout: float) -> Registration:
+        is_joining = self._is_joining
         request = pb.RegisterNodeRequest(
             node_id=self.node_id,
             ip_address=self._description.address[0],
@@ -370,7 +391,8 @@ class SessionLoop:
             incarnation=self.incarnation,
             has_disk=self.has_disk,
             member_of_epoch=self.member_of_epoch,
-            joining=self._is_joining,
+            joining=is_joining,
+            unready=self.is_unready and not is_joining,
             leader_ineligible=not self._description.leader_eligible,
         )
         reply = self._calls.call(REGISTER_NODE, request, timeout)
@@ -401,6 +423,11 @@ class SessionLoop:
             return
         self._on_response()
         self.notifier.registered(registration)
+        # The first heartbeat opens the stream that reveals a crash. It waits only if the previous session ended at its
+        # first heartbeat, so that gateways with different registries cannot cause a busy loop.
+        if not self._awaits_first_heartbeat:
+            self._is_heartbeat_due = True
+        self._awaits_first_heartbeat = True
         self._schedule_heartbeat()
 
     def _schedule_heartbeat(self) -> None:

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -20,18 +21,12 @@ import org.jspecify.annotations.Nullable;
  * the background, and is listed as joining until it reports ready (B3).
  *
  * <pre>{@code
- * ClusterMember member = client.join(NodeDescription.of("10.0.0.7", 5000), new SessionListener() {});
- * while (true) {
- *     ClusterStart start = member.awaitStart();
- *     System.out.println(start.bootstrap() ? "create the cluster" : "join " + start.members());
- *     try {
- *         member.reportReady(start);
- *         break; // Serve only from here on.
- *     } catch (EpochEndedException e) {
- *         System.out.println("discard that cluster, because another node has taken over");
- *     }
- * }
+ * ClusterMember member = client.join(NodeDescription.of("10.0.0.7", 5000));
+ * member.start(start -> System.out.println(start.bootstrap() ? "create the cluster" : "join " + start.members()));
+ * member.awaitEnd(); // Serve until this call returns, and then leave the cluster.
  * }</pre>
+ *
+ * <p>To set timeouts, or to try again after a failed start, call {@link #awaitStart} and {@link #reportReady} instead.
  *
  * <p>A member belongs to one epoch once it has been ready, or has written its {@link EpochFile}. When that epoch ends,
  * the member cannot be used anymore, and waiting calls throw {@link EpochEndedException}. If the member has been ready,
@@ -39,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * member and create a new one.
  *
  * <p>This class is thread-safe. Only the methods that declare {@link InterruptedException}, and {@link #close}, block.
- * The listener may call {@code close}, but must not wait in {@code awaitStart} or {@code reportReady}.
+ * The listener may call {@code close}, but must not wait in the other blocking methods.
  */
 public final class ClusterMember implements AutoCloseable {
     private static final Duration FOREVER = Duration.ofDays(100 * 365);
@@ -48,6 +43,7 @@ public final class ClusterMember implements AutoCloseable {
     private final RetryingCalls calls;
     private final @Nullable EpochFile epochFile;
     private final Waiter waiter;
+    private final CountDownLatch ended = new CountDownLatch(1);
     private final SessionLoop loop;
     private final MemberReports reports;
     private final EpochRequester requester;
@@ -93,7 +89,7 @@ public final class ClusterMember implements AutoCloseable {
             @Override
             public void snapshot(ClusterView view) {
                 loop.onRevision(view.revision());
-                reports.onView(view);
+                reports.onView(view, nodeId);
                 requester.onView(view);
                 onChange(Optional.of(view));
             }
@@ -105,11 +101,14 @@ public final class ClusterMember implements AutoCloseable {
         });
     }
 
-    void start() {
+    void register() {
         calls.addObserver(observer);
         loop.startJoining(() -> {
             reports.sendSoon();
             onChange(view());
+            if (state().isTerminal()) {
+                ended.countDown();
+            }
         });
     }
 
@@ -149,6 +148,40 @@ public final class ClusterMember implements AutoCloseable {
     /** Returns the namespace's latest known state, which is kept during an outage, or empty if none is known yet. */
     public Optional<ClusterView> view() {
         return watch.view();
+    }
+
+    /** The application's code that creates or joins the cluster, and may throw {@code E}. */
+    @FunctionalInterface
+    public interface Starter<E extends Exception> {
+        /** Returns when this node has created or joined the cluster, as {@code start} specifies. */
+        void start(ClusterStart start) throws E;
+    }
+
+    /**
+     * Calls {@link #awaitStart()}, runs {@code starter} once on this thread, and calls {@link #reportReady(ClusterStart)}.
+     * The node may serve when this method returns. If a step throws, the member is closed, so that another node can
+     * take over the bootstrap immediately (B3).
+     *
+     * @throws EpochEndedException if the node must discard the cluster that it has created or joined
+     */
+    public <E extends Exception> void start(Starter<E> starter) throws E, InterruptedException {
+        try {
+            ClusterStart start = awaitStart();
+            starter.start(start);
+            reportReady(start);
+        } catch (Throwable e) {
+            close();
+            throw e;
+        }
+    }
+
+    /**
+     * Waits until the session has ended, and returns its final state. The node must then leave its cluster. An outage
+     * of the gateway does not end the session.
+     */
+    public SessionState awaitEnd() throws InterruptedException {
+        ended.await();
+        return state();
     }
 
     /** Like {@link #awaitStart(Duration)}, but without a timeout. */
@@ -270,6 +303,20 @@ public final class ClusterMember implements AutoCloseable {
         }
     }
 
+    /**
+     * Takes back this node's ready report, or renews it (B9). An unready node remains a member of its epoch, and its
+     * epoch file does not change. It cannot be the leader, and is not offered to joining nodes, xDS clients or
+     * Prometheus. Never blocks; the latest value is sent in the background.
+     *
+     * @throws IllegalStateException if the node has never been ready
+     */
+    public void setReady(boolean isReady) {
+        if (!hasBeenReady) {
+            throw new IllegalStateException("node " + nodeId + " has never been ready; call reportReady first");
+        }
+        reports.setUnready(!isReady);
+    }
+
     private void store(ClusterStart start, EpochFile.State state) {
         if (epochFile != null) {
             EpochFile.Content content = new EpochFile.Content(start.epoch(), state);
@@ -295,9 +342,12 @@ public final class ClusterMember implements AutoCloseable {
         reports.reportLeader(leaderId, term);
     }
 
-    /** Stops sending the latest leader report. Call this when this node has stepped down. Never blocks. */
+    /**
+     * Withdraws the latest leader report, if there is one. Call this when this node has stepped down. If the gateway
+     * records this node as the leader, the namespace is left without one (L3). Never blocks.
+     */
     public void clearLeaderReport() {
-        reports.clearLeader();
+        reports.withdrawLeader();
     }
 
     /** Waits for a result, and fails if the session has ended or cannot begin. */
@@ -354,6 +404,7 @@ public final class ClusterMember implements AutoCloseable {
         requester.close();
         watch.close();
         waiter.wakeUp();
+        ended.countDown();
         onClose.accept(this);
     }
 }

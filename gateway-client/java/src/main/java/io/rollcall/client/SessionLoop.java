@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  *   REJOINING  → EPOCH_ENDED  the gateway refuses a member of an earlier epoch; the loop stops
  *   REGISTERED → REPLACED     a heartbeat returns not_found with the reason REPLACED; the loop stops
  *   REGISTERED → REMOVED      a heartbeat returns not_found with the reason REMOVED; the loop stops
+ *   (any)      → REMOVED      the gateway refuses the node's current certificate as revoked; the loop stops
  * </pre>
  *
  * <p>{@link #join} runs on the caller's thread. After that, {@link #step} runs only on the session's thread. Each step
@@ -47,6 +48,7 @@ final class SessionLoop {
 
     private final RetryingCalls calls;
     private final int nodeId;
+    private final boolean isLeaderEligible;
     private volatile NodeDescription description;
     /** The details that the gateway last accepted. They lag behind after an update has failed transiently. */
     private volatile NodeDescription acceptedDescription;
@@ -69,6 +71,7 @@ final class SessionLoop {
     private volatile long incarnation;
     private volatile long memberOfEpoch;
     private volatile boolean isJoining;
+    private volatile boolean isUnready;
     private volatile boolean hasDisk;
 
     /** The {@link SessionScheduler#nanoTime} at which the session began or last recovered from an outage. */
@@ -85,6 +88,9 @@ final class SessionLoop {
     /** Whether {@link #sendHeartbeatSoon} was called since the last heartbeat began. */
     private volatile boolean isHeartbeatDue;
 
+    /** Whether no heartbeat has confirmed the latest registration. */
+    private volatile boolean awaitsFirstHeartbeat;
+
     SessionLoop(
             RetryingCalls calls,
             int nodeId,
@@ -94,6 +100,7 @@ final class SessionLoop {
             RandomGenerator random) {
         this.calls = calls;
         this.nodeId = nodeId;
+        this.isLeaderEligible = description.leaderEligible();
         this.description = description;
         this.acceptedDescription = description;
         this.notifier = new SessionNotifier(nodeId, listener);
@@ -167,6 +174,9 @@ final class SessionLoop {
         } catch (GatewayException e) {
             if (e.hasReason("EPOCH_ENDED")) {
                 endWithEpoch();
+            } else if (isRevoked(e, stamps)) {
+                log.error("Node {} was revoked: {}", nodeId, e.getMessage());
+                end(SessionState.REMOVED);
             } else if (!state.isTerminal()) {
                 if (state == SessionState.REGISTERED) {
                     notifier.heartbeatLost(e);
@@ -189,6 +199,16 @@ final class SessionLoop {
         } finally {
             callLock.unlock();
         }
+    }
+
+    /**
+     * A new node has nothing to stop, and receives the refusal as an exception instead. If the files have changed during
+     * the call, only the previous certificate may be revoked.
+     */
+    private boolean isRevoked(GatewayException failure, List<String> stampsBeforeCall) {
+        return failure.hasReason(GatewayException.REVOKED)
+                && (registration != null || memberOfEpoch != 0)
+                && stampsBeforeCall.equals(calls.credentialStamps());
     }
 
     /**
@@ -260,6 +280,7 @@ final class SessionLoop {
         } else if (reply.getEpoch() > latest.epoch()) {
             registerAgain();
         } else {
+            awaitsFirstHeartbeat = false;
             scheduleHeartbeat();
         }
     }
@@ -372,6 +393,7 @@ final class SessionLoop {
 
     private RegisterNodeRequest registrationRequest() {
         NodeDescription details = description;
+        boolean joining = isJoining;
         return RegisterNodeRequest.newBuilder()
                 .setNodeId(nodeId)
                 .setIpAddress(details.host())
@@ -380,9 +402,10 @@ final class SessionLoop {
                 .putAllMetadata(details.metadata())
                 .setIncarnation(incarnation)
                 .setMemberOfEpoch(memberOfEpoch)
-                .setJoining(isJoining)
+                .setJoining(joining)
+                .setUnready(isUnready && !joining)
+                .setLeaderIneligible(!isLeaderEligible)
                 .setHasDisk(hasDisk)
-                .setLeaderIneligible(!details.leaderEligible())
                 .build();
     }
 
@@ -425,6 +448,7 @@ final class SessionLoop {
             scheduleStep(Duration.ZERO);
         } else {
             registration = updated;
+            sendHeartbeatSoon(); // The gateway ignores a broken stream unless it carried the latest renewal.
         }
         return updated;
     }
@@ -444,6 +468,12 @@ final class SessionLoop {
         }
         recordResponse();
         notifier.registered(newRegistration);
+        // The first heartbeat opens the stream that reveals a crash. It waits only if the previous session ended at its
+        // first heartbeat, so that gateways with different registries cannot cause a busy loop.
+        if (!awaitsFirstHeartbeat) {
+            isHeartbeatDue = true;
+        }
+        awaitsFirstHeartbeat = true;
         scheduleHeartbeat();
     }
 
@@ -532,6 +562,15 @@ final class SessionLoop {
         memberOfEpoch = epoch;
         isJoining = false;
         return true;
+    }
+
+    /** Makes later registrations declare whether the member has taken back its ready report (B9). */
+    void setUnready(boolean value) {
+        isUnready = value;
+    }
+
+    boolean isUnready() {
+        return isUnready;
     }
 
     void setMemberOfEpoch(long epoch) {

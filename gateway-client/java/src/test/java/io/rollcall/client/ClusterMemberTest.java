@@ -95,6 +95,41 @@ class ClusterMemberTest {
     }
 
     @Test
+    void b3_aStartThatThrows_releasesTheGrant() throws Exception {
+        ClusterMember first = inMemory(1);
+
+        assertThatThrownBy(() -> first.start(start -> {
+                    throw new IOException("port in use");
+                }))
+                .hasMessage("port in use");
+
+        assertThat(gateway.isRegistered(1)).isFalse();
+        assertThat(first.awaitEnd()).isEqualTo(SessionState.CLOSED);
+        assertThat(inMemory(2).awaitStart(TIMEOUT)).isEqualTo(bootstrap(2));
+    }
+
+    @Test
+    void b3_aStartWhoseEpochEnds_failsAndClosesTheMember() {
+        ClusterMember member = inMemory(1);
+
+        assertThatThrownBy(() -> member.start(start -> gateway.incrementEpoch()))
+                .isInstanceOf(EpochEndedException.class);
+
+        assertThat(member.state()).isEqualTo(SessionState.CLOSED);
+    }
+
+    @Test
+    void b5_aStartedMember_isReady_untilItsEpochEnds() throws Exception {
+        ClusterMember member = onDisk(1);
+        member.start(start -> assertThat(epochFile()).hasContent("epoch=1 state=bootstrapping"));
+        assertThat(epochFile()).hasContent("epoch=1 state=ready");
+
+        gateway.reset();
+
+        assertThat(member.awaitEnd()).isEqualTo(SessionState.EPOCH_ENDED);
+    }
+
+    @Test
     void aRefusedFirstRegistration_endsTheWait() {
         gateway.refuse(Status.Code.UNAUTHENTICATED, "TOKEN_EXPIRED");
 
@@ -177,7 +212,7 @@ class ClusterMemberTest {
         ClusterStart voided = member.awaitStart(TIMEOUT);
         member.reportLeader(1, OptionalLong.of(9));
 
-        client(2).register(NODE.memberOfEpoch(1));
+        new DiscoveryNode(client(2)).joinCluster(NODE.memberOfEpoch(1));
 
         assertThatThrownBy(() -> member.reportReady(voided, TIMEOUT)).isInstanceOf(EpochEndedException.class);
         assertThat(becomeReady(member).members()).extracting(Node::id).containsExactly(2);
@@ -231,10 +266,36 @@ class ClusterMemberTest {
         member.reportLeader(1, OptionalLong.empty());
         until(() -> gateway.leaderReportCount() >= 3);
         member.clearLeaderReport();
+        until(() -> clients.get(0).leader().leader().isEmpty());
 
         int sent = gateway.leaderReportCount();
         awaitHeartbeats(5);
-        assertThat(gateway.leaderReportCount()).as("at most one was in flight").isLessThanOrEqualTo(sent + 1);
+        assertThat(gateway.leaderReportCount()).isEqualTo(sent);
+    }
+
+    @Test
+    void b9_anUnreadyMember_staysUnreadyInANewRegistry_andLeadsAgainWhenItIsReady() throws Exception {
+        gateway.heartbeatInterval(FAST);
+        ClusterMember member = onDisk(1);
+        GatewayClient reader = clients.get(0);
+        assertThatThrownBy(() -> member.setReady(false)).hasMessageContaining("has never been ready");
+        becomeReady(member);
+        member.reportLeader(1, OptionalLong.of(5));
+        until(() -> member.view().flatMap(ClusterView::leaderNode).isPresent());
+
+        member.setReady(false);
+
+        until(() -> member.view().flatMap(ClusterView::leaderNode).isEmpty());
+        assertThat(member.view().orElseThrow().readyMembers()).isEmpty();
+        gateway.loseState();
+        until(() -> gateway.isRegistered(1));
+        assertThat(reader.nodes().find(1)).map(Node::unready).contains(true);
+        assertThat(gateway.claimedEpochs(1)).containsExactly(0L, 1L);
+        assertThat(epochFile()).hasContent("epoch=1 state=ready");
+
+        member.setReady(true);
+
+        until(() -> reader.leader().leader().isPresent());
     }
 
     @Test
@@ -254,7 +315,7 @@ class ClusterMemberTest {
     @Test
     void b4_whenEmpty_aWaitingNodeBootstrapsAfterTheLastMemberHasGone() throws Exception {
         gateway.bootstrapWhenEmpty();
-        client(3).register(NODE.notLeaderEligible());
+        client(3).register(NODE);
         ClusterMember first = inMemory(1);
         assertThat(becomeReady(first)).as("node 3 has no grant (B8)").isEqualTo(bootstrap(1));
         ClusterMember second = inMemory(2);

@@ -15,14 +15,21 @@ import io.rollcall.client.NodeDescription;
 import io.rollcall.client.SessionListener;
 import io.rollcall.client.SessionState;
 import io.rollcall.devcerts.DevNamespace;
+import io.rollcall.systemtests.harness.DiscoveryNode;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.JvmSetup;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.v1.GatewayServiceGrpc.GatewayServiceBlockingStub;
+import io.rollcall.v1.UpdateLeaderRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -89,14 +96,14 @@ class ClusterMemberIT {
         long highest = 1L << 52;
         NodeDescription node = NodeDescription.of("10.0.0.1", 5000);
         GatewayClient member = client(namespace.nodeDirectory(1));
-        assertThatThrownBy(() -> member.register(node.memberOfEpoch(highest + 1)))
+        assertThatThrownBy(() -> new DiscoveryNode(member).joinCluster(node.memberOfEpoch(highest + 1)))
                 .hasMessageContaining("expected: 0 to " + highest);
-        member.register(node.memberOfEpoch(highest)).close();
+        new DiscoveryNode(member).joinCluster(node.memberOfEpoch(highest)).close();
         client(namespace.operatorDirectory()).resetBootstrap("test", true);
 
-        assertThatThrownBy(() -> member.register(node.memberOfEpoch(highest + 2)))
+        assertThatThrownBy(() -> new DiscoveryNode(member).joinCluster(node.memberOfEpoch(highest + 2)))
                 .hasMessageContaining("member_of_epoch: " + (highest + 2));
-        member.register(node.memberOfEpoch(highest + 1)).close();
+        new DiscoveryNode(member).joinCluster(node.memberOfEpoch(highest + 1)).close();
         assertThat(member.stats().revision().epoch()).isEqualTo(highest + 1);
     }
 
@@ -136,6 +143,47 @@ class ClusterMemberIT {
             assertThat(leadership.conflict()).isEmpty();
             assertThat(leadership.leader().map(Node::id)).contains(2);
         });
+    }
+
+    @Test
+    void l3_aLeaderThatStepsDown_withdrawsItsRecord_andCorrectsDelayedRequests() throws Exception {
+        ClusterMember member = inMemory(1);
+        member.reportReady(member.awaitStart(TIMEOUT), TIMEOUT);
+        GatewayClient reader = clients.get(0);
+        member.reportLeader(1, OptionalLong.of(7));
+        Node leader = await().until(() -> reader.leader().leader(), Optional::isPresent)
+                .orElseThrow();
+        UpdateLeaderRequest.Builder delayed =
+                UpdateLeaderRequest.newBuilder().setLeaderId(1).setTerm(7).setIncarnation(leader.incarnation());
+        try (MemberChannel channel = new MemberChannel(GATEWAY.gateway(), namespace.node(1))) {
+            GatewayServiceBlockingStub stub = NodeCalls.stub(channel);
+            assertThat(stub.updateLeader(delayed.setWithdraw(true).build()).hasLeaderNodeId())
+                    .isFalse();
+            await().until(() -> reader.leader().leader().isPresent());
+
+            member.clearLeaderReport();
+            await().until(() -> reader.leader().leader().isEmpty());
+
+            assertThat(stub.updateLeader(delayed.setWithdraw(false).build()).getLeaderNodeId())
+                    .isEqualTo(1);
+            await().until(() -> reader.leader().leader().isEmpty());
+            assertThat(reader.leader().term()).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void b9_anUnreadyMember_correctsADelayedReadyReport() throws Exception {
+        ClusterMember member = inMemory(1);
+        member.start(start -> {});
+        Callable<Node> listed = () -> clients.get(0).nodes().find(1).orElseThrow();
+
+        member.setReady(false);
+
+        long incarnation = await().until(listed, Node::unready).incarnation();
+        try (MemberChannel channel = new MemberChannel(GATEWAY.gateway(), namespace.node(1))) {
+            NodeCalls.reportReady(channel, 1, incarnation, 1);
+        }
+        await().until(listed, Node::unready);
     }
 
     private ClusterMember inMemory(int id) {
