@@ -14,6 +14,11 @@ interface Framework {
      */
     Member start(int id, Map<String, String> settings, Path storage) throws Exception;
 
+    /** Returns a variant whose idle members use little CPU time, for a test that runs dozens of them. */
+    default Framework forManyMembers() {
+        return this;
+    }
+
     /** A running member. Every result comes from the framework itself, never from the gateway. */
     interface Member extends AutoCloseable {
         /**

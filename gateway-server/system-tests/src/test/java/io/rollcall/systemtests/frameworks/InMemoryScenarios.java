@@ -14,6 +14,7 @@ import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.JvmSetup;
 import io.rollcall.systemtests.harness.Relay;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -113,11 +114,14 @@ abstract class InMemoryScenarios extends FrameworkScenarios {
                 members.add(result(start(id)));
             }
             assertOneCluster(members);
-            await().until(() -> watch.view().isPresent());
+            await().until(() -> watch.view().isPresent() && liveNodes().size() == 3);
         }
 
         /** @param headStart how long the other members stay cut off after the restarted one has registered */
         void run(Duration headStart) throws Exception {
+            for (Node node : view().nodes().values()) {
+                new Socket(node.host(), node.port()).close(); // Every member accepts a probe, not only the first.
+            }
             String data = members.get(0).data();
             ofRestarted.redirect(CLOSED_PORT);
             ofOthers.redirect(CLOSED_PORT);
@@ -160,8 +164,8 @@ abstract class InMemoryScenarios extends FrameworkScenarios {
                                     .nodeDirectory(id)
                                     .toString(),
                     "targets", (id == restartedId ? ofRestarted : ofOthers).target());
-            return inBackground(() ->
-                    closedAfterTest(framework.start(id, settings, storage(id).resolve(namespace))));
+            return inBackground(() -> closedAfterTest(
+                    framework.forManyMembers().start(id, settings, storage(id).resolve(namespace))));
         }
 
         private void assertEpochLasts(Duration time) {

@@ -39,7 +39,8 @@ final class JGroups implements Framework {
 
     @Override
     public ChannelMember start(int id, Map<String, String> settings, Path storage) throws Exception {
-        return new ChannelMember(rollcallPing(settings, "")).connect();
+        String attributes = settings.containsKey("exit-jvm") ? "exit_jvm=\"true\"" : "";
+        return new ChannelMember(rollcallPing(settings, attributes)).connect();
     }
 
     static String rollcallPing(Map<String, String> settings, String attributes) {

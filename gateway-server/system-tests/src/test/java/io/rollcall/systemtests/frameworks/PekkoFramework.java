@@ -58,8 +58,26 @@ final class PekkoFramework implements Framework {
 
     @Override
     public Member start(int id, Map<String, String> settings, Path storage) throws Exception {
-        ActorSystem system =
-                create(settings, "pekko.coordinated-shutdown.exit-jvm = " + settings.containsKey("exit-jvm"));
+        return start(settings, "pekko.coordinated-shutdown.exit-jvm = " + settings.containsKey("exit-jvm"));
+    }
+
+    /** Restores Pekko's default intervals, and slows down its timer thread. */
+    @Override
+    public Framework forManyMembers() {
+        return (id, settings, storage) -> start(settings, """
+                pekko.scheduler.tick-duration = 100ms
+                pekko.cluster {
+                  scheduler.tick-duration = 100ms
+                  gossip-interval = 1s
+                  leader-actions-interval = 1s
+                  seed-node-timeout = 5s
+                  split-brain-resolver.stable-after = 20s
+                }
+                """);
+    }
+
+    private static Member start(Map<String, String> settings, String overrides) throws Exception {
+        ActorSystem system = create(settings, overrides);
         try {
             return awaitReady(system);
         } catch (Exception e) {
