@@ -9,10 +9,15 @@ interface Framework {
     /**
      * Starts a member on a free loopback port, and blocks until it is ready.
      *
-     * @param settings the settings {@code credentials} and {@code targets}
+     * @param settings the settings {@code credentials} and {@code targets}, and {@code exit-jvm} in a separate process
      * @param storage the member's directory, if the framework has one
      */
     Member start(int id, Map<String, String> settings, Path storage) throws Exception;
+
+    /** Returns a variant whose idle members use little CPU time, for a test that runs dozens of them. */
+    default Framework forManyMembers() {
+        return this;
+    }
 
     /** A running member. Every result comes from the framework itself, never from the gateway. */
     interface Member extends AutoCloseable {
@@ -20,6 +25,11 @@ interface Framework {
          * Returns a text without spaces that is the same on members that started in the same cluster, and only then.
          */
         String clusterId();
+
+        /** Returns random data that the members share, and that is lost with the cluster. */
+        default String data() {
+            return clusterId();
+        }
 
         int memberCount();
 

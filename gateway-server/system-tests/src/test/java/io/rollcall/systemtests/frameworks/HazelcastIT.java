@@ -41,13 +41,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the Hazelcast discovery strategy with real members and clients. */
-class HazelcastIT extends FrameworkScenarios {
-    private static final int CLOSED_PORT = 1;
+class HazelcastIT extends InMemoryScenarios {
 
     private final List<String> log = new CopyOnWriteArrayList<>();
 
     HazelcastIT() {
-        super(new HazelcastFramework(), "when-empty");
+        super(new HazelcastFramework());
     }
 
     @BeforeEach
@@ -258,6 +257,7 @@ class HazelcastIT extends FrameworkScenarios {
                     .forEach(other -> member.cluster().suspectMember(other, "a forced split", true));
         }
         await().until(() -> operator.leader().conflict().isPresent());
+        gateway.clock().freeze(); // Only a withdrawal can end the conflict now.
         assertThat(members).allMatch(Instance::isLeader);
 
         canDiscover.set(true);

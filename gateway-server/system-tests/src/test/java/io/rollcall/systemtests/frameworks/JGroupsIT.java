@@ -22,12 +22,10 @@ import org.jgroups.stack.ProtocolStack;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-class JGroupsIT extends FrameworkScenarios {
-    /** Nothing listens on this port, so a relay that is redirected to it cuts its clients off. */
-    private static final int CLOSED_PORT = 1;
+class JGroupsIT extends InMemoryScenarios {
 
     JGroupsIT() {
-        super(new JGroups(), "when-empty");
+        super(new JGroups());
     }
 
     @Test
@@ -93,6 +91,7 @@ class JGroupsIT extends FrameworkScenarios {
 
         partition(first, second);
         await().until(() -> operator.leader().conflict().isPresent());
+        gateway.clock().freeze(); // Only a withdrawal can end the conflict now.
 
         discard(second).discardAll(false);
         assertOneCluster(List.of(first, second));
@@ -121,6 +120,7 @@ class JGroupsIT extends FrameworkScenarios {
         relay.redirect(CLOSED_PORT);
         ChannelMember successor = member(settings(2), "");
         await().until(() -> operator.nodes().nodes().isEmpty());
+        operator.resetBootstrap("the old member still answers probes", true);
         successor.connect();
         assertThat(epoch()).isEqualTo(2);
         assertThat(old.channel.isConnected()).isTrue();
