@@ -64,6 +64,24 @@ apt_unpack() {
   done
 }
 
+# conda_install NAME PACKAGE...: installs the packages from conda-forge into $TOOLS/NAME, unless the directory already
+# holds them or micromamba is missing.
+conda_install() {
+  local prefix=$TOOLS/$1 output
+  shift
+  [[ $(cat "$prefix/installed" 2>/dev/null) != "$*" ]] && command -v micromamba >/dev/null || return 0
+  say "installing $* into $prefix"
+  rm -rf "$prefix"
+  output=$(micromamba create -y -p "$prefix" -c conda-forge --override-channels "$@" 2>&1) ||
+    die "micromamba could not install $*:"$'\n'"$output"
+  echo "$*" >"$prefix/installed"
+}
+
+install_torch() {
+  # conda-forge has no grpcio that fits torch 2.14.
+  conda_install torch python=3.11 pytorch-cpu=2.13.0 numpy=2.4.6 cryptography=50.0.2 grpcio=1.83.1 protobuf=7.35.1
+}
+
 # find_tool PROGRAM: prints the path of an installed or unpacked program, or fails.
 find_tool() {
   PATH=$PATH:/usr/sbin:$TOOLS/usr/bin:$TOOLS/usr/sbin command -v "$1"

@@ -1,0 +1,67 @@
+"""A node of the recovery benchmark: node.py ROLE CREDENTIALS [ARGUMENT]
+
+Prints one line per event, which begins with the time of the system-wide monotonic clock. This program also runs with
+the client of a baseline, so it uses only the public API.
+"""
+
+import socket
+import sys
+import time
+
+import rollcall
+
+HOST = "127.0.0.1"
+
+
+def report(event):
+    print(time.monotonic(), event, flush=True)
+
+
+def serve(listener):
+    while True:
+        listener.accept()[0].close()
+
+
+def bootstrap_forever(client):
+    listener = socket.create_server((HOST, 0))
+    if client.join(*listener.getsockname()).wait_for_start().is_bootstrap:
+        report("bootstrapping")
+    serve(listener)
+
+
+def join(client, port):
+    listener = socket.create_server((HOST, int(port)))
+    member = client.join(*listener.getsockname())
+    report("joining")
+    while True:
+        try:
+            member.report_ready(member.wait_for_start())
+            break
+        except rollcall.EpochEndedError:
+            report("retrying")
+    report("ready")
+    serve(listener)
+
+
+def register(client, last_event):
+    listener = socket.create_server((HOST, 0))
+    session = client.register(*listener.getsockname())
+    if last_event == "updated":
+        time.sleep(1)
+        session.update(metadata={"version": "2"})
+    report(last_event)
+    serve(listener)
+
+
+def watch(client):
+    for change in client.watch():
+        report(change.node.status if change.node else change.kind)
+
+
+if __name__ == "__main__":
+    role, credentials, *arguments = sys.argv[1:]
+    if role == "enroll":
+        rollcall.enroll(sys.stdin.read().strip(), credentials)
+    else:
+        roles = {"bootstrap": bootstrap_forever, "join": join, "register": register, "watch": watch}
+        roles[role](rollcall.GatewayClient(credentials=credentials), *arguments)
