@@ -1,8 +1,10 @@
 """Tests the protocol of the torchrun backend without torch. test_torchrun.py runs real agents."""
 
 import contextlib
+import itertools
 import logging
 import math
+import socket
 import subprocess
 import sys
 import time
@@ -13,18 +15,19 @@ from types import SimpleNamespace
 from unittest import mock
 
 import rollcall
-from harness import TIMEOUT, GatewayCase, eventually
+from harness import SHORT_LEASES, TIMEOUT, GatewayCase, eventually, long_form
+from rollcall._presence import Peer, Prober, Responder, answer_of
 from rollcall._rendezvous import ClosedError, Job, Rendezvous
 from rollcall._rounds import RUNNING, WAITING, AgentState, holders, queue
 
 JOB = Job("job", min_agents=2, max_agents=3, last_call_timeout=0, join_timeout=math.inf)
 
 
-class RendezvousTest(GatewayCase):
+class AgentCase(GatewayCase):
     def setUp(self):
         super().setUp()
         self.gateway = self.shared()
-        self.pool = ThreadPoolExecutor(4)
+        self.pool = ThreadPoolExecutor(8)
         self.addCleanup(self.pool.shutdown)
         self.skipped = 0
         self.messages = []
@@ -36,7 +39,7 @@ class RendezvousTest(GatewayCase):
     def agent(self, node_id, job=JOB, target=None):
         """The agent's clock runs fast, so that the agent soon logs what it is waiting for."""
         client = self.client(node_id, target or self.gateway.target)
-        agent = Rendezvous(client, ("10.0.0.1", 5000 + node_id), job, lambda: 1000 * time.monotonic() + self.skipped)
+        agent = Rendezvous(client, ("127.0.0.1", 5000 + node_id), job, lambda: 1000 * time.monotonic() + self.skipped)
         self.addCleanup(agent.close)
         return agent
 
@@ -50,6 +53,8 @@ class RendezvousTest(GatewayCase):
     def await_message(self, text):
         eventually(lambda: any(text in message for message in self.messages), text)
 
+
+class RendezvousTest(AgentCase):
     def test_job_grows_loses_rank_0_and_finishes(self):
         first, second = self.agent(2), self.agent(3)
         self.assert_round(self.enter(first, second), 1, (2, 3))
@@ -107,7 +112,9 @@ class RendezvousTest(GatewayCase):
         job = replace(JOB, max_agents=4, last_call_timeout=1e9)
         agents = self.agent(0, job), self.agent(1, job)
         client = self.client(2, self.gateway.target)
-        stalled = client.register("10.0.0.1", 5002, metadata=AgentState("job", WAITING, 1).to_metadata())
+        stalled = client.register(
+            "10.0.0.1", 5002, metadata=AgentState("job", WAITING, 1, since=math.inf).to_metadata()
+        )
         joining = self.enter(*agents)
         eventually(lambda: agents[0]._view and len(queue(agents[0]._view, "job")) == 3, "all agents are waiting")
         self.await_message("Node 0 is waiting for more agents")
@@ -145,11 +152,108 @@ class RendezvousTest(GatewayCase):
             self.assertEqual(0, starting.result(TIMEOUT).node_id)
 
 
+class OutageTest(AgentCase):
+    OPTIONS = SHORT_LEASES
+
+    def setUp(self):
+        super().setUp()
+        patch = mock.patch("rollcall._presence._PROBE_INTERVAL", 0.2)
+        patch.start()
+        self.addCleanup(patch.stop)
+
+    def cut_off_round(self):
+        """Forms a round of nodes 2 and 3, and cuts them off from the gateway until their leases have expired."""
+        self.relays = {node_id: self.relay(self.gateway) for node_id in (2, 3)}
+        agents = [self.agent(node_id, target=relay.target) for node_id, relay in self.relays.items()]
+        (self.number,) = {future.result(TIMEOUT).number for future in self.enter(*agents)}
+        self.watch = self.operator(self.gateway).watch()
+        for relay in self.relays.values():
+            relay.cut()
+        self.watch.wait_for(lambda view: view.term and not view.nodes, TIMEOUT)
+        return agents
+
+    def hold_during_probes(self, agent, condition):
+        """Checks the condition until the agent has completed a probe of a peer, and has begun the next one."""
+        with mock.patch.object(agent._prober, "_silent", wraps=agent._prober._silent) as probes:
+            eventually(lambda: not condition() or sum(bool(c.args[0]) for c in probes.call_args_list) > 2, "probes")
+        self.assertTrue(condition())
+
+    def assert_round_survives(self, first, second):
+        newcomers = self.agent(0), self.agent(1)
+        joining = self.enter(*newcomers)
+        self.watch.wait_for(lambda view: len(queue(view, "job")) == 2 or view.term > self.number, TIMEOUT)
+        self.hold_during_probes(newcomers[0], lambda: self.watch.view.term == self.number)
+
+        self.relays[2].restore()
+        eventually(lambda: {0, 1, 2} == set(first._view.nodes), "rank 0 is back, and sees the new agents")
+        self.hold_during_probes(first, lambda: first.restart_reasons() == second.restart_reasons() == 0)
+        self.watch.wait_for(lambda view: view.leader_id == 2, TIMEOUT)
+        return joining
+
+    def test_round_outlasts_the_leases_and_ends_when_a_member_stops_answering(self):
+        first, second = self.cut_off_round()
+        joining = self.assert_round_survives(first, second)
+
+        self.enter(second)  # The workers have failed, which the agent cannot publish.
+        eventually(lambda: first.restart_reasons() == 1, "rank 0 notices that the member has left")
+        self.enter(first)
+        self.assertGreater(joining[0].result(TIMEOUT).number, self.number)
+
+    @long_form
+    def test_round_outlasts_the_retention_of_failed_nodes_and_its_members_keep_their_ranks(self):
+        for policy in ("once", "when-empty"):
+            with self.subTest(policy):
+                timing = ("--heartbeat-interval", "1s", "--node-timeout", "5s", "--failed-retention", "0s")
+                self.gateway = self.start(*timing, "--bootstrap-policy", policy)
+                first, second = self.cut_off_round()
+                self.watch.wait_for(lambda view: not view.all_nodes, TIMEOUT)
+                joining = self.assert_round_survives(first, second)
+
+                self.relays[3].restore()
+                eventually(lambda: first.restart_reasons() == second.restart_reasons() == 1, "the round can grow")
+                self.assert_round(joining[:1] + self.enter(first, second), self.number + 1, (2, 3, 0))
+
+    @long_form
+    def test_next_job_starts_without_a_reset_after_all_agents_were_lost(self):
+        for agent in self.cut_off_round():
+            agent.close()
+        job = replace(JOB, id="next")
+        self.assert_round(self.enter(self.agent(0, job), self.agent(1, job)), self.number + 1, (0, 1))
+
+
+class PresenceTest(unittest.TestCase):
+    def setUp(self):
+        self.responder = Responder()
+        self.addCleanup(self.responder.close)
+        self.peer = Peer(1, "127.0.0.1", self.responder.port, 7)
+
+    def test_only_the_same_agent_in_the_same_round_counts_as_an_answer(self):
+        self.assertFalse(self.peer.answers())
+        self.responder.answer = answer_of(1, 7)
+        self.assertTrue(self.peer.answers())
+        self.assertFalse(self.peer._replace(node_id=2).answers())
+        self.assertFalse(self.peer._replace(round=8).answers())
+        with socket.create_server(("127.0.0.1", 0)) as frozen, mock.patch("rollcall._presence._PROBE_TIMEOUT", 0.01):
+            self.assertFalse(self.peer._replace(port=frozen.getsockname()[1]).answers())
+        self.responder.close()
+        self.assertFalse(self.peer.answers())
+
+    def test_silence_counts_only_if_it_continues_after_the_gateway_has_responded(self):
+        cases = {"no gateway": ([False], False, [1]), "glitch": ([False, True], True, [1]), "gone": ([False], True, [])}
+        for name, (answers, reaches_gateway, expected) in cases.items():
+            peer = mock.Mock(node_id=1, answers=mock.Mock(side_effect=itertools.cycle(answers)))
+            with self.subTest(name), mock.patch("rollcall._presence._PROBE_INTERVAL", 0.001):
+                with contextlib.closing(Prober(lambda: reaches_gateway)) as prober:
+                    prober.remaining([peer])
+                    eventually(lambda: peer.answers.call_count > 2, "a complete probe")
+                    self.assertEqual(expected, prober.remaining([peer]))
+
+
 class RoundsTest(unittest.TestCase):
     def view(self, leader_id, *nodes):
         """Returns a view in term 7. Each node is a tuple of status, phase and round; the ids count from 0."""
         listed = {
-            i: SimpleNamespace(id=i, joined_at=0, status=status, metadata=AgentState("job", *state).to_metadata())
+            i: SimpleNamespace(id=i, status=status, metadata=AgentState("job", *state).to_metadata())
             for i, (status, *state) in enumerate(nodes)
         }
         return SimpleNamespace(term=7, leader_id=leader_id, nodes=listed)
@@ -164,7 +268,7 @@ class RoundsTest(unittest.TestCase):
         self.assertEqual([], holders(self.view(0, ("active", WAITING, 8))))
 
     def test_large_round_fits_the_metadata_limits(self):
-        state = AgentState("job", RUNNING, 1, tuple(range(2**31 - 1, 2**31 - 1001, -1)), "key")
+        state = AgentState("job", RUNNING, 1, tuple(range(2**31 - 1, 2**31 - 1001, -1)), "key", 5000, 1.8e9)
         metadata = state.to_metadata()
         self.assertLessEqual(max(map(len, metadata.values())), 1024)
         self.assertLessEqual(sum(map(len, [*metadata, *metadata.values()])), 15_000)

@@ -128,6 +128,30 @@ class TorchrunTest(GatewayCase):
         self.assertEqual(1, len({self.steps(name)[-1]["weights"] for name in agents}))
 
     @long_form
+    def test_workers_outlast_their_leases_and_no_second_world_forms(self):
+        gateway = self.start("--heartbeat-interval", "1s", "--node-timeout", "10s", "--failed-retention", "0s")
+        relays, watch = [self.relay(gateway), self.relay(gateway)], self.operator(gateway).watch()
+        agents = [self.agent(name, node_id, relays[node_id].target) for node_id, name in enumerate("ab")]
+        world = self.await_training("ab")["a"]["world"]
+
+        for relay in relays:
+            relay.cut()
+        term = watch.wait_for(lambda view: not view.all_nodes, TIMEOUT).term
+        self.agent("c", 2, gateway.target)
+        self.agent("d", 3, gateway.target)
+        for name in "cd":
+            eventually(lambda: f"to stop answering in round {term}" in self.output(name), f"agent {name} is blocked")
+
+        relays[0].restore()
+        watch.wait_for(lambda view: 0 in view.nodes, TIMEOUT)
+        for _ in range(30):  # The agent's watch may reconnect up to ten seconds after its session.
+            self.assertEqual(world, self.await_training("ab")["a"]["world"], "the workers were never restarted")
+        self.assertEqual((term, [], []), (watch.view.term, self.steps("c"), self.steps("d")))
+
+        agents[1].kill()
+        self.assertEqual(0, self.await_training("acd")["a"]["rank"], "the agent with the model's state is rank 0")
+
+    @long_form
     def test_job_survives_a_frozen_rank_0_and_a_late_agent_that_cannot_reach_the_store(self):
         gateway = self.shared()
         unresponsive = socket.create_server(("127.0.0.1", 0))

@@ -6,10 +6,11 @@ import math
 import secrets
 import threading
 import time
-from dataclasses import dataclass
-from typing import Callable, Optional, Tuple, TypeVar, Union
+from dataclasses import dataclass, replace
+from typing import Callable, Dict, Optional, Tuple, TypeVar, Union
 
 from ._errors import CredentialsError, GatewayError
+from ._presence import Peer, Prober, Responder, answer_of
 from ._rounds import (
     FINISHED,
     RUNNING,
@@ -18,6 +19,7 @@ from ._rounds import (
     Round,
     absent_members,
     announced_round,
+    expired_holders,
     holders,
     phase_in,
     queue,
@@ -90,9 +92,18 @@ class Rendezvous:
     ) -> None:
         self._job = job
         self._clock = clock
-        self._session = _register(client, address, job.join_timeout)
+        host, self._store_port = address
+        self._responder = Responder()
+        try:
+            self._session = _register(client, (host, self._responder.port), job.join_timeout)
+        except BaseException:
+            self._responder.close()
+            raise
         self.node_id = self._session.node_id
         self._round: Optional[Round] = None
+        self._peers: Dict[int, Peer] = {}  # The members of the round. The view drops them during a long outage.
+        self._prober = Prober(self._reaches_gateway)
+        self._since = 0.0
         self._deadline = math.inf
         self._last_call_ends = math.inf
         self._claimed_members: Tuple[int, ...] = ()
@@ -118,6 +129,8 @@ class Rendezvous:
         self._round = None
         self._deadline = self._clock() + self._job.join_timeout
         while self._round is None:
+            self._responder.answer = b""
+            self._since = self._since or self._repeat(self._registration_time)
             self._round = self._try_round(self._repeat(lambda view: view.term + 1))
         return self._round
 
@@ -134,8 +147,13 @@ class Rendezvous:
             return len(current.members)
         if self._is_job_finished:
             return 0  # The remaining workers are about to finish too.
-        vacancies = self._job.max_agents - len(current.members)
-        return len(absent_members(view, current)) or min(vacancies, len(queue(view, self._job.id)))
+        absent = absent_members(view, current)
+        unlisted = [peer for member in absent if member not in view.nodes and (peer := self._peers.get(member))]
+        cut_off = self._prober.remaining(unlisted)
+        if absent or any(view.nodes[member].status != "active" for member in current.members):
+            # A member that has lost the gateway could not enter the next round, so new agents must wait for it.
+            return len(absent) - len(cut_off)
+        return min(self._job.max_agents - len(current.members), len(queue(view, self._job.id)))
 
     def close(self, is_job_finished: bool = False) -> None:
         """Deregisters the agent, whose workers must have stopped. A finished job is announced to the other agents."""
@@ -144,7 +162,9 @@ class Rendezvous:
                 self._publish_once(AgentState(self._job.id, FINISHED, self._round.number))
             except GatewayError as e:
                 _log.warning("Node %s could not announce that job %s has finished: %s", self.node_id, self._job.id, e)
+        self._responder.close()
         self._session.close()
+        self._prober.close()
         self._watch.close()
         self._watcher.join()
 
@@ -162,8 +182,32 @@ class Rendezvous:
             state = AgentState.of(change.node) if change.node and change.node.status == "active" else None
             if state is not None and (state.job, state.phase) == (self._job.id, FINISHED):
                 self._is_job_finished = True
+            if change.node_id is not None and self._view is not None and change.node_id in self._view.nodes:
+                self._peers.pop(change.node_id, None)  # The node was removed while it had a lease, so it has left.
             self._view = change.view
             self._changed.set()
+            self._restore_leader(change.view)
+
+    def _restore_leader(self, view: ClusterView) -> None:
+        """The gateway clears the leader when its lease expires (L3), although the round may continue."""
+        current = self._round
+        is_rank_0 = current is not None and (current.number, current.members[0]) == (view.term, self.node_id)
+        if is_rank_0 and view.leader_id is None and self.node_id in view.nodes:
+            try:
+                self._session.report_leader(self.node_id, view.term)
+            except GatewayError as e:
+                _log.warning("Node %s could not report that it still leads round %s: %s", self.node_id, view.term, e)
+
+    def _reaches_gateway(self) -> bool:
+        try:
+            return self._session.heartbeat()
+        except (GatewayError, CredentialsError, ValueError) as e:  # ValueError means that the session has ended.
+            _log.debug("Node %s ignores failed probes, because its heartbeat has failed too: %s", self.node_id, e)
+            return False
+
+    def _registration_time(self, view: ClusterView) -> Union[float, _Pending]:
+        node = view.nodes.get(self.node_id)
+        return _Pending("its registration") if node is None else node.joined_at.timestamp()
 
     def _try_round(self, number: int) -> Optional[Round]:
         """Returns None if the round forms without this agent, or is abandoned before it starts."""
@@ -184,7 +228,8 @@ class Rendezvous:
         if phase_in(view, view.leader_id, number) != WAITING:
             return announced_round(view)
         if view.leader_id == self.node_id:
-            self._publish_once(AgentState(self._job.id, RUNNING, number, self._claimed_members, self._key))
+            announcement = AgentState(self._job.id, RUNNING, number, self._claimed_members, self._key, self._store_port)
+            self._publish_once(announcement)
         else:
             self._extend_deadline()
         return _Pending(f"node {view.leader_id} to announce round {number}")
@@ -194,9 +239,13 @@ class Rendezvous:
         has_minimum = len(waiting) >= job.min_agents
         last_call_ends = min(self._last_call_ends, self._clock() + job.last_call_timeout)
         self._last_call_ends = last_call_ends if has_minimum else math.inf
+        cut_off = self._prober.remaining(expired_holders(view))
         if blocking:
             self._extend_deadline()
-            return _Pending(f"nodes {blocking} to leave round {view.term}, or for their leases to expire")
+            return _Pending(f"nodes {blocking} to leave round {view.term}")
+        if cut_off:
+            self._extend_deadline()
+            return _Pending(f"nodes {cut_off}, whose leases have expired, to stop answering in round {view.term}")
         if not has_minimum:
             return _Pending(f"{job.min_agents} agents of job {job.id} (present: nodes {waiting})")
         if len(waiting) < job.max_agents and self._clock() < self._last_call_ends:
@@ -220,15 +269,22 @@ class Rendezvous:
         for member in absent:
             if phase_in(view, member, announced.number) != WAITING or view.nodes[member].status != "active":
                 return None
-        return _Pending(f"nodes {absent} to enter round {announced.number}") if absent else announced
+        if absent:
+            return _Pending(f"nodes {absent} to enter round {announced.number}")
+        nodes = (view.nodes[member] for member in announced.members)
+        self._peers = {node.id: Peer(node.id, node.host, node.port, announced.number) for node in nodes}
+        return announced
 
     def _publish(self, state: AgentState) -> None:
         self._repeat(lambda _: self._publish_once(state))
 
     def _publish_once(self, state: AgentState) -> None:
+        if state.phase == RUNNING:
+            # The lease may expire at any time after the update, so the agent must answer before it.
+            self._responder.answer = answer_of(self.node_id, state.round)
         if state != self._published:
             self._published = None  # A call that fails may still have taken effect.
-            self._session.update(metadata=state.to_metadata())
+            self._session.update(metadata=replace(state, since=self._since).to_metadata())
             self._published = state
 
     def _repeat(self, step: Callable[[ClusterView], Union[T, _Pending]]) -> T:

@@ -8,15 +8,17 @@ A round is a term, and its rank 0 is the leader of that term. Each agent publish
     3. The leader publishes "running", with the members that it has chosen. Each member then publishes "running" too.
     4. The workers start once a single view shows the leader in its term, and all members as running.
 
-The leader holds a round from step 2, and the other members from step 3, until they publish another state or lose their
-leases (L3). Step 4 ensures that there is no gap: every member is a holder before the leader can cease to be one. So no
-view of term T permits step 2 while a member of round T has a lease and may still run workers.
+The leader holds a round from step 2, and the other members from step 3, until they publish another state or leave the
+namespace. Step 4 ensures that there is no gap: every member is a holder before the leader can cease to be one. A member
+whose lease has expired may only have lost the gateway, so it holds the round for as long as it answers probes (see
+``_presence``). So step 2 waits for every member of round T that may run workers, if it has a lease or is reachable.
 """
 
 from dataclasses import dataclass
 from typing import Dict, List, Optional, Tuple
 
 from ._model import Node
+from ._presence import Peer
 from ._watch import ClusterView
 
 WAITING, RUNNING, FINISHED = "waiting", "running", "finished"
@@ -26,13 +28,19 @@ _IDS_PER_ENTRY = 90  # A metadata value has at most 1024 characters, and a node 
 
 @dataclass(frozen=True)
 class AgentState:
-    """An agent's node metadata. Only the leader of a round sets ``members`` and ``key``; see :class:`Round`."""
+    """An agent's node metadata. Only the leader of a round sets ``members``, ``key`` and ``port``; see :class:`Round`.
+
+    ``since`` is the gateway's time of the agent's first registration, in seconds since the Unix epoch. Unlike the
+    node's ``joined_at``, it does not change when the agent registers again after an outage.
+    """
 
     job: str
     phase: str
     round: int
     members: Tuple[int, ...] = ()
     key: str = ""
+    port: int = 0
+    since: float = 0.0
 
     @classmethod
     def of(cls, node: Optional[Node]) -> Optional["AgentState"]:
@@ -48,13 +56,17 @@ class AgentState:
                 int(entries["torchrun.round"]),
                 tuple(map(int, ids.split())),
                 entries.get("torchrun.key", ""),
+                int(entries.get("torchrun.port", 0)),
+                float(entries["torchrun.since"]),
             )
         except (KeyError, ValueError):
             return None
 
     def to_metadata(self) -> Dict[str, str]:
         entries = {"torchrun.job": self.job, "torchrun.phase": self.phase, "torchrun.round": str(self.round)}
+        entries["torchrun.since"] = str(self.since)
         if self.key:
+            entries["torchrun.port"] = str(self.port)
             entries["torchrun.key"] = self.key
         for start in range(0, len(self.members), _IDS_PER_ENTRY):
             ids = self.members[start : start + _IDS_PER_ENTRY]
@@ -64,7 +76,7 @@ class AgentState:
 
 @dataclass(frozen=True)
 class Round:
-    """``members`` are node ids in the order of their ranks. ``host`` and ``port`` are the address of rank 0.
+    """``members`` are node ids in the order of their ranks. ``host`` and ``port`` locate the store of rank 0.
 
     ``key`` is random. Unlike ``number``, it is not reused after the namespace is reset or restored.
     """
@@ -92,14 +104,28 @@ def holders(view: ClusterView) -> List[int]:
     ]
 
 
+def expired_holders(view: ClusterView) -> List[Peer]:
+    """Returns the expired nodes that may be in the current round. They hold the round if they answer."""
+    return [
+        Peer(node.id, node.host, node.port, view.term)
+        for node in view.all_nodes.values()
+        if not node.is_live and (state := AgentState.of(node)) and (state.phase, state.round) == (RUNNING, view.term)
+    ]
+
+
 def queue(view: ClusterView, job: str) -> List[int]:
     """Returns the job's agents that wait for the next round and are not suspected.
 
     The oldest come first, so that a new agent neither displaces a member nor becomes rank 0 without the model's state.
     """
-    waiting = AgentState(job, WAITING, view.term + 1)
-    nodes = [node for node in view.nodes.values() if node.status == "active" and AgentState.of(node) == waiting]
-    return [node.id for node in sorted(nodes, key=lambda node: (node.joined_at, node.id))]
+    waiting = [
+        (state.since, node.id)
+        for node in view.nodes.values()
+        if node.status == "active"
+        and (state := AgentState.of(node)) is not None
+        and (state.job, state.phase, state.round) == (job, WAITING, view.term + 1)
+    ]
+    return [node_id for _, node_id in sorted(waiting)]
 
 
 def announced_round(view: ClusterView) -> Optional[Round]:
@@ -107,7 +133,7 @@ def announced_round(view: ClusterView) -> Optional[Round]:
     leader, state = view.leader, AgentState.of(view.leader)
     if leader is None or state is None or (state.phase, state.round) != (RUNNING, view.term):
         return None
-    return Round(state.round, state.members, state.key, leader.host, leader.port)
+    return Round(state.round, state.members, state.key, leader.host, state.port)
 
 
 def absent_members(view: ClusterView, current: Round) -> List[int]:

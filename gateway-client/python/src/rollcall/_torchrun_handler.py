@@ -36,7 +36,7 @@ T = TypeVar("T")
 
 
 class RollcallHandler(RendezvousHandler):
-    """Every agent serves a store at its registered address, so that any agent can become rank 0."""
+    """Every agent serves a store, so that any agent can become rank 0."""
 
     def __init__(self, parameters: RendezvousParameters) -> None:
         self._job = _job_of(parameters)

@@ -1,0 +1,109 @@
+"""Lets torchrun agents check without the gateway whether another agent is still in a round. Needs no torch.
+
+An agent answers each connection to its registered address with its node id and its round. A connection to torch's store
+would prove less: the store outlives a round, and the kernel also accepts connections for a frozen process.
+"""
+
+import contextlib
+import logging
+import selectors
+import socket
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from typing import Callable, FrozenSet, Iterable, List, NamedTuple
+
+_log = logging.getLogger("rollcall")
+_PROBE_TIMEOUT = 3.0
+_PROBE_INTERVAL = 2.0
+_MAX_CONCURRENT_PROBES = 64
+
+
+class Peer(NamedTuple):
+    """An agent that may be in the given round."""
+
+    node_id: int
+    host: str
+    port: int
+    round: int
+
+    def answers(self) -> bool:
+        expected = answer_of(self.node_id, self.round)
+        try:
+            with socket.create_connection((self.host, self.port), _PROBE_TIMEOUT) as connection:
+                return connection.recv(len(expected)) == expected
+        except (OSError, UnicodeError) as e:  # The latter is raised for a host name that IDNA cannot encode.
+            _log.debug("Node %s does not answer: %s", self.node_id, e)
+            return False
+
+
+def answer_of(node_id: int, number: int) -> bytes:
+    return f"node {node_id} is in round {number}\n".encode()
+
+
+class Responder:
+    """Listens on a random port of all addresses, like torch's store, and sends ``answer``. Never reads."""
+
+    def __init__(self) -> None:
+        self.answer = b""
+        has_ipv6 = socket.has_dualstack_ipv6()
+        family = socket.AF_INET6 if has_ipv6 else socket.AF_INET
+        self._listener = socket.create_server(("", 0), family=family, backlog=socket.SOMAXCONN, dualstack_ipv6=has_ipv6)
+        self._listener.setblocking(False)
+        self.port: int = self._listener.getsockname()[1]
+        self._stop, self._stopped = socket.socketpair()
+        self._thread = threading.Thread(target=self._serve, name="rollcall-responder", daemon=True)
+        self._thread.start()
+
+    def close(self) -> None:
+        with contextlib.suppress(OSError), self._stop:  # The responder may be closed already.
+            self._stop.shutdown(socket.SHUT_WR)  # Unlike close, this also works if a forked worker has the socket.
+        self._thread.join()
+
+    def _serve(self) -> None:
+        with self._listener, self._stopped, selectors.DefaultSelector() as selector:
+            selector.register(self._listener, selectors.EVENT_READ)
+            selector.register(self._stopped, selectors.EVENT_READ)
+            while all(key.fileobj is self._listener for key, _ in selector.select()):
+                try:
+                    with self._listener.accept()[0] as connection:
+                        connection.sendall(self.answer)
+                except OSError as e:
+                    _log.debug("Could not answer a probe: %s", e)
+
+
+class Prober:
+    """Probes peers repeatedly on a background thread, which also calls ``reaches_gateway``."""
+
+    def __init__(self, reaches_gateway: Callable[[], bool]) -> None:
+        self._reaches_gateway = reaches_gateway
+        self._peers: FrozenSet[Peer] = frozenset()
+        self._gone: FrozenSet[Peer] = frozenset()
+        self._is_closed = False
+        self._wake = threading.Event()
+        self._thread = threading.Thread(target=self._run, name="rollcall-prober", daemon=True)
+        self._thread.start()
+
+    def remaining(self, peers: Iterable[Peer]) -> List[int]:
+        """Selects the peers to probe, and returns the ids of those that are not known to have left. Never blocks."""
+        previous, self._peers = self._peers, frozenset(peers)
+        if self._peers != previous:
+            self._wake.set()
+        return sorted(peer.node_id for peer in self._peers - self._gone)
+
+    def close(self) -> None:
+        self._is_closed = True
+        self._wake.set()
+        self._thread.join()
+
+    def _run(self) -> None:
+        while not self._is_closed:
+            silent = self._silent(self._peers)
+            # This agent may have lost its own network. Silence counts only if it continues after the gateway responded.
+            self._gone = self._silent(silent) if silent and self._reaches_gateway() else frozenset()
+            self._wake.wait(_PROBE_INTERVAL)
+            self._wake.clear()
+
+    def _silent(self, peers: FrozenSet[Peer]) -> FrozenSet[Peer]:
+        with ThreadPoolExecutor(_MAX_CONCURRENT_PROBES, "rollcall-probe") as pool:
+            answers = pool.map(lambda peer: self._is_closed or peer.answers(), peers)
+            return frozenset(peer for peer, has_answered in zip(peers, answers) if not has_answered)
