@@ -7,8 +7,9 @@ import secrets
 import threading
 import time
 from dataclasses import dataclass, replace
-from typing import Callable, Dict, Optional, Tuple, TypeVar, Union
+from typing import Callable, Dict, List, Optional, Tuple, TypeVar, Union
 
+from ._calls import GET_LEADER
 from ._errors import CredentialsError, GatewayError
 from ._presence import Peer, Prober, Responder, answer_of
 from ._rounds import (
@@ -27,6 +28,7 @@ from ._rounds import (
 from ._session import EligibleSession
 from ._watch import ClusterView
 from .client import GatewayClient
+from .v1 import gateway_pb2 as pb
 
 _log = logging.getLogger("rollcall")
 _POLL_INTERVAL = 0.2
@@ -90,6 +92,7 @@ class Rendezvous:
     def __init__(
         self, client: GatewayClient, address: Tuple[str, int], job: Job, clock: Callable[[], float] = time.monotonic
     ) -> None:
+        self._client = client
         self._job = job
         self._clock = clock
         host, self._store_port = address
@@ -103,6 +106,7 @@ class Rendezvous:
         self._round: Optional[Round] = None
         self._peers: Dict[int, Peer] = {}  # The members of the round. The view drops them during a long outage.
         self._prober = Prober(self._reaches_gateway)
+        self._last_leader: Optional[pb.GetLeaderResponse] = None
         self._since = 0.0
         self._deadline = math.inf
         self._last_call_ends = math.inf
@@ -212,6 +216,7 @@ class Rendezvous:
     def _try_round(self, number: int) -> Optional[Round]:
         """Returns None if the round forms without this agent, or is abandoned before it starts."""
         self._last_call_ends, self._claimed_members, self._key = math.inf, (), secrets.token_hex(8)
+        self._last_leader = None
         self._publish(AgentState(self._job.id, WAITING, number))
         announced = self._repeat(lambda view: self._find_round(view, number))
         if announced is None or self.node_id not in announced.members:
@@ -239,7 +244,7 @@ class Rendezvous:
         has_minimum = len(waiting) >= job.min_agents
         last_call_ends = min(self._last_call_ends, self._clock() + job.last_call_timeout)
         self._last_call_ends = last_call_ends if has_minimum else math.inf
-        cut_off = self._prober.remaining(expired_holders(view))
+        cut_off = self._prober.remaining([] if blocking else expired_holders(view) + self._unlisted_rank_0(view))
         if blocking:
             self._extend_deadline()
             return _Pending(f"nodes {blocking} to leave round {view.term}")
@@ -256,6 +261,14 @@ class Rendezvous:
             self._session.report_leader(self.node_id, view.term + 1)
             self._changed.wait(_RETRY_DELAY)
         return _Pending(f"node {waiting[0]} to begin round {view.term + 1}")
+
+    def _unlisted_rank_0(self, view: ClusterView) -> List[Peer]:
+        """Returns the current round's rank 0 if the view lacks it, as after an outage beyond ``failed-retention``."""
+        reply = self._last_leader or self._client._reads.read(GET_LEADER, pb.GetLeaderRequest())
+        self._last_leader = reply  # A term has only one winner (L2), so one read per round is enough.
+        if not reply.HasField("elected") or reply.elected.node_id in view.all_nodes:
+            return []
+        return [Peer(reply.elected.node_id, reply.elected.host, reply.elected.port, reply.term)]
 
     def _extend_deadline(self) -> None:
         """Restarts ``join_timeout`` while another agent holds a round, unless the view may be stale."""

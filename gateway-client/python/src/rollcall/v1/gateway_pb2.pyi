@@ -47,9 +47,10 @@ class GetLeaderRequest(_message.Message):
     def __init__(self, not_before: _Optional[_Union[Position, _Mapping]] = ...) -> None: ...
 
 class GetLeaderResponse(_message.Message):
-    __slots__ = ["branch", "conflict", "epoch", "leader", "message", "registry_id", "registry_version", "revision", "state_age_ms", "term"]
+    __slots__ = ["branch", "conflict", "elected", "epoch", "leader", "message", "registry_id", "registry_version", "revision", "state_age_ms", "term"]
     BRANCH_FIELD_NUMBER: _ClassVar[int]
     CONFLICT_FIELD_NUMBER: _ClassVar[int]
+    ELECTED_FIELD_NUMBER: _ClassVar[int]
     EPOCH_FIELD_NUMBER: _ClassVar[int]
     LEADER_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
@@ -60,6 +61,7 @@ class GetLeaderResponse(_message.Message):
     TERM_FIELD_NUMBER: _ClassVar[int]
     branch: int
     conflict: LeaderConflict
+    elected: ProbeTarget
     epoch: int
     leader: NodeInfo
     message: str
@@ -68,7 +70,7 @@ class GetLeaderResponse(_message.Message):
     revision: int
     state_age_ms: int
     term: int
-    def __init__(self, leader: _Optional[_Union[NodeInfo, _Mapping]] = ..., registry_version: _Optional[int] = ..., message: _Optional[str] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., term: _Optional[int] = ..., conflict: _Optional[_Union[LeaderConflict, _Mapping]] = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ...) -> None: ...
+    def __init__(self, leader: _Optional[_Union[NodeInfo, _Mapping]] = ..., registry_version: _Optional[int] = ..., message: _Optional[str] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., term: _Optional[int] = ..., conflict: _Optional[_Union[LeaderConflict, _Mapping]] = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ..., elected: _Optional[_Union[ProbeTarget, _Mapping]] = ...) -> None: ...
 
 class GetNodesRequest(_message.Message):
     __slots__ = ["capabilities", "excluded_node_id", "known_branch", "known_registry_id", "known_revision", "not_before", "page_size", "page_token", "requesting_node_id", "statuses"]

@@ -33,6 +33,12 @@ public record ExpiredMember(Session session, long epoch, String host, int port) 
                 .filter(member -> state.live(id).filter(member::isReplacedBy).isEmpty());
     }
 
+    /** Returns the record of the current term's winner, or the record that it would leave if it expired now. */
+    public static Optional<ExpiredMember> ofElected(NamespaceState state) {
+        return Optional.ofNullable(state.leader().elected())
+                .flatMap(id -> state.live(id).map(ExpiredMember::of).or(() -> find(state, id)));
+    }
+
     private boolean isReplacedBy(Node node) {
         return node.role() == NodeRole.MEMBER || node.details().probeAddress().equals(address());
     }

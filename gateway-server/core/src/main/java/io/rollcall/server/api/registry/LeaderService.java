@@ -8,6 +8,7 @@ import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.Command;
+import io.rollcall.server.registry.ExpiredMember;
 import io.rollcall.server.registry.LeaderClaims;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
@@ -61,6 +62,7 @@ public final class LeaderService {
     private GetLeaderResponse leader(NamespaceName namespace, NamespaceState state) {
         GetLeaderResponse.Builder response = envelope.stamp(GetLeaderResponse.newBuilder(), state);
         messages.conflict(state).ifPresent(response::setConflict);
+        ExpiredMember.ofElected(state).map(RegistryMessages::probeTarget).ifPresent(response::setElected);
         messages.leader(namespace, state)
                 .ifPresentOrElse(response::setLeader, () -> response.setMessage("no leader is known"));
         return response.build();

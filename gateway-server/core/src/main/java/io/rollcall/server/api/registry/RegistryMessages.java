@@ -6,6 +6,7 @@ import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.identity.Session;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.Change;
+import io.rollcall.server.registry.ExpiredMember;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
@@ -17,6 +18,7 @@ import io.rollcall.v1.GetNodesRequest;
 import io.rollcall.v1.LeaderConflict;
 import io.rollcall.v1.LeaderState;
 import io.rollcall.v1.NodeInfo;
+import io.rollcall.v1.ProbeTarget;
 import io.rollcall.v1.RemoveNodeRequest;
 import io.rollcall.v1.RequestEpochResponse;
 import io.rollcall.v1.WatchChange;
@@ -115,16 +117,20 @@ public final class RegistryMessages {
                         .minus(Duration.between(leases.lastSeen(namespace, holder, now), now));
             } else if (left.isZero()) {
                 response.setProbeId(wait.probeId());
-                wait.toProbe().forEach(member -> response.addToProbeBuilder()
-                        .setNodeId(member.session().node().value())
-                        .setHost(member.host())
-                        .setPort(member.port()));
+                wait.toProbe().forEach(member -> response.addToProbe(probeTarget(member)));
             }
             response.setWaitingFor(wait.waitingFor())
                     .setRemedy(wait.remedy())
                     .setTimeLeftMs(Math.max(0, left.toMillis()));
         });
         return response;
+    }
+
+    static ProbeTarget.Builder probeTarget(ExpiredMember member) {
+        return ProbeTarget.newBuilder()
+                .setNodeId(member.session().node().value())
+                .setHost(member.host())
+                .setPort(member.port());
     }
 
     private static OptionalInt idOf(@Nullable Session session) {
