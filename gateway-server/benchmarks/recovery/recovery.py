@@ -2,7 +2,7 @@
 
 scripts/bench starts this program with a Python that has torch and the client's dependencies. Each checkout must have
 been built, and is measured with its own gateway, command-line client and Python client. The scenarios mostly wait, so
-they run concurrently, in one namespace each. The output of all processes is kept in a new directory in DIR.
+four run at a time, in one namespace each. The output of all processes is kept in a new directory in DIR.
 """
 
 import contextlib
@@ -184,15 +184,17 @@ def lost_agent(backend, hosts_store, deployment):
     return recover
 
 
-SCENARIOS = {
+CLIENT_SCENARIOS = {
     "The bootstrap node, before it is ready": lost_bootstrap_node,
     "All members of an in-memory cluster, and one never returns": lost_cluster,
+    "A node that has just registered, until it is suspected": functools.partial(lost_new_node, "registered"),
+    "A node that has just updated its metadata, until it is suspected": functools.partial(lost_new_node, "updated"),
+}
+TORCH_SCENARIOS = {
     "A torchrun agent": functools.partial(lost_agent, "rollcall", False),
     "A torchrun agent, with c10d": functools.partial(lost_agent, "c10d", False),
     "The torchrun agent that hosts the store": functools.partial(lost_agent, "rollcall", True),
     "The torchrun agent that hosts the store, with c10d": functools.partial(lost_agent, "c10d", True),
-    "A node that has just registered, until it is suspected": functools.partial(lost_new_node, "registered"),
-    "A node that has just updated its metadata, until it is suspected": functools.partial(lost_new_node, "updated"),
 }
 
 
@@ -208,14 +210,20 @@ def outcome(scenario, recover):
 def measure(checkout, parent):
     directory = Path(tempfile.mkdtemp(prefix="recovery-", dir=parent))
     print(f"Measuring {checkout} (logs: {directory})", flush=True)
-    with Deployment(checkout, directory) as deployment, ThreadPoolExecutor(len(SCENARIOS)) as pool:
+    with Deployment(checkout, directory) as deployment:
         deployment.start_gateway()
-        # Start all processes first, so that their startup does not compete with a measurement for the CPU.
-        recoveries = [prepare(deployment) for prepare in SCENARIOS.values()]
-        load = os.getloadavg()[0]
-        seconds = list(pool.map(outcome, SCENARIOS, recoveries))
-        print(f"Load average: {load:.1f} at the kill, {os.getloadavg()[0]:.1f} at the end", flush=True)
-        return seconds
+        # Restarting workers use all cores, which would delay the other scenarios.
+        return run_together(CLIENT_SCENARIOS, deployment) + run_together(TORCH_SCENARIOS, deployment)
+
+
+def run_together(scenarios, deployment):
+    # Start all processes first, so that their startup does not compete with a measurement for the CPU.
+    recoveries = [prepare(deployment) for prepare in scenarios.values()]
+    load = os.getloadavg()[0]
+    with ThreadPoolExecutor(len(scenarios)) as pool:
+        seconds = list(pool.map(outcome, scenarios, recoveries))
+    print(f"Load average: {load:.1f} at the kill, {os.getloadavg()[0]:.1f} at the end", flush=True)
+    return seconds
 
 
 def print_table(current, baseline=None):
@@ -224,7 +232,7 @@ def print_table(current, baseline=None):
 
     print("\n| After kill -9 of | Wait, s |" + (" Baseline, s | Ratio |" if baseline else ""))
     print("|---|--:|" + ("--:|--:|" if baseline else ""))
-    for row, scenario in enumerate(SCENARIOS):
+    for row, scenario in enumerate([*CLIENT_SCENARIOS, *TORCH_SCENARIOS]):
         cells = [scenario, cell(current[row])]
         if baseline:
             ratio = f"{current[row] / baseline[row]:.2f}" if current[row] and baseline[row] else ""
