@@ -1,6 +1,7 @@
 """Tests the protocol of the torchrun backend without torch. test_torchrun.py runs real agents."""
 
 import contextlib
+import errno
 import itertools
 import logging
 import math
@@ -246,6 +247,14 @@ class PresenceTest(unittest.TestCase):
                     prober.remaining([peer])
                     eventually(lambda: peer.answers.call_count > 2, "a complete probe")
                     self.assertEqual(expected, prober.remaining([peer]))
+
+    def test_lack_of_sockets_proves_nothing_and_probes_continue(self):
+        with mock.patch("rollcall._presence._PROBE_INTERVAL", 0.01), contextlib.closing(Prober(lambda: True)) as prober:
+            with mock.patch("socket.create_connection", side_effect=OSError(errno.EMFILE, "no sockets")) as connect:
+                prober.remaining([self.peer])
+                eventually(lambda: connect.call_count > 2, "a complete probe")
+                self.assertEqual([1], prober.remaining([self.peer]))
+            eventually(lambda: not prober.remaining([self.peer]), "the peer is known to have left")
 
 
 class RoundsTest(unittest.TestCase):

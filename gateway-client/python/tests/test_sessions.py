@@ -69,7 +69,9 @@ class SessionTest(GatewayCase):
             with mock.patch("rollcall._model.Registration.of", side_effect=failure):
                 self.assertRaises(type(failure), client.register, "10.0.0.1", 5000, timeout=0)
             self.assertEqual([], client.nodes())
-        self.assertTrue(self.client(2, self.shared().target)._register_eligible("10.0.0.2", 5000).registration.is_bootstrap)
+        self.assertTrue(
+            self.client(2, self.shared().target)._register_eligible("10.0.0.2", 5000).registration.is_bootstrap
+        )
 
     def test_nothing_remains_if_the_thread_of_a_session_cannot_start(self):
         def start(thread, real=threading.Thread.start):

@@ -21,7 +21,7 @@ _MIN_PAUSE = 2.0
 _PAUSE_PER_NODE = 0.05  # Limits the repeated requests of a whole namespace to a tenth of its default write rate.
 _PROBE_TIMEOUT = 2.0  # Allows for one lost SYN, which is sent again after a second (RFC 6298 §2.1).
 _MAX_CONCURRENT_PROBES = 64
-_LOCAL_ERRORS = (errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM)
+LOCAL_ERRORS = (errno.EMFILE, errno.ENFILE, errno.ENOBUFS, errno.ENOMEM)
 
 
 class _Wait(NamedTuple):
@@ -133,6 +133,6 @@ def _is_running(member: pb.ProbeTarget) -> bool:
         with socket.create_connection((member.host, member.port), _PROBE_TIMEOUT):
             return True
     except OSError as e:
-        if e.errno in _LOCAL_ERRORS:
+        if e.errno in LOCAL_ERRORS:
             raise
         return False

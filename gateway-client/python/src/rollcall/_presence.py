@@ -12,6 +12,8 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from typing import Callable, FrozenSet, Iterable, List, NamedTuple
 
+from ._epoch_requester import LOCAL_ERRORS
+
 _log = logging.getLogger("rollcall")
 _PROBE_TIMEOUT = 3.0
 _PROBE_INTERVAL = 2.0
@@ -27,11 +29,14 @@ class Peer(NamedTuple):
     round: int
 
     def answers(self) -> bool:
+        """Raises OSError if no socket can be created, which proves nothing about the peer."""
         expected = answer_of(self.node_id, self.round)
         try:
             with socket.create_connection((self.host, self.port), _PROBE_TIMEOUT) as connection:
                 return connection.recv(len(expected)) == expected
         except (OSError, UnicodeError) as e:  # The latter is raised for a host name that IDNA cannot encode.
+            if isinstance(e, OSError) and e.errno in LOCAL_ERRORS:
+                raise
             _log.debug("Node %s does not answer: %s", self.node_id, e)
             return False
 
@@ -97,9 +102,13 @@ class Prober:
 
     def _run(self) -> None:
         while not self._is_closed:
-            silent = self._silent(self._peers)
-            # This agent may have lost its own network. Silence counts only if it continues after the gateway responded.
-            self._gone = self._silent(silent) if silent and self._reaches_gateway() else frozenset()
+            try:
+                silent = self._silent(self._peers)
+                # This agent may have lost its own network, so silence must continue after the gateway has responded.
+                self._gone = self._silent(silent) if silent and self._reaches_gateway() else frozenset()
+            except (OSError, RuntimeError) as e:  # The process lacks sockets or threads.
+                self._gone = frozenset()
+                _log.warning("Could not probe the other agents; retrying: %s", e)
             self._wake.wait(_PROBE_INTERVAL)
             self._wake.clear()
 
