@@ -130,6 +130,7 @@ class BootstrapSimulationTest {
             int kind = random.nextInt(56);
             if (kind < 16) {
                 restart(member, kind < 2);
+                members.get(member.id.value()).session.isCutOff = random.nextInt(4) == 0;
             } else if (kind == 16 && gateway.processes.get(member.id) == member.session) {
                 outlastPredecessors(member);
                 gateway.commit(new RemoveNode(member.id, 0, true, true, Instant.EPOCH)); // A revocation
@@ -202,7 +203,7 @@ class BootstrapSimulationTest {
 
         /** There are few ports, so that nodes often take over each other's addresses. */
         private int freePort() {
-            int port = 5000 + random.nextInt(6);
+            int port = 5000 + random.nextInt(members.size() + 1);
             return members.stream().anyMatch(member -> member.session.port == port) ? freePort() : port;
         }
 
