@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class LargeFleetIT {
     private static final int NODES = 2_000;
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     @TempDir
     private Path dir;
@@ -145,7 +145,7 @@ class LargeFleetIT {
     /** A handover restarts all leases, and would thereby hide a node that is about to expire. */
     private static void awaitRebalancing(List<GatewayProcess> gateways) {
         AtomicReference<List<Integer>> previous = new AtomicReference<>();
-        await().atMost(PATIENCE).during(Duration.ofSeconds(10)).until(() -> {
+        await().atMost(TIMEOUT).during(Duration.ofSeconds(10)).until(() -> {
             List<Integer> slots =
                     gateways.stream().map(RunningGateway::ownedSlots).toList();
             return slots.equals(previous.getAndSet(slots)) && !slots.contains(0);
@@ -188,7 +188,7 @@ class LargeFleetIT {
 
     private void assertAllSurvive(String fault) {
         long since = System.nanoTime() + TimeUnit.SECONDS.toNanos(1); // Replies may still be on their way.
-        await(fault).atMost(PATIENCE).until(() -> nodes.stream().allMatch(node -> node.hasAckAfter(since)));
+        await(fault).atMost(TIMEOUT).until(() -> nodes.stream().allMatch(node -> node.hasAckAfter(since)));
         Duration gap = Collections.max(
                 nodes.stream().map(ReplyRecorder::getAndResetMaxGap).toList());
         System.out.printf("LargeFleetIT: %s: the longest gap between heartbeats was %d ms%n", fault, gap.toMillis());
