@@ -22,7 +22,7 @@ function onStart(start) {
 
 async function follow() {
   for await (const {nodes, leaderId} of client.watch(stop.signal)) {
-    console.log(`members: ${[...nodes.keys()]}; leader: ${leaderId ?? 'none'}`);
+    console.log(`members: ${[...nodes.keys()].sort((a, b) => a - b)}; leader: ${leaderId ?? 'none'}`);
   }
 }
 
