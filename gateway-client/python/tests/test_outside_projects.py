@@ -139,8 +139,9 @@ class OutsideProjectTest(GatewayCase):
         for language in ("Node.js", "Go"):
             build, run = code_blocks(CLIENT_GUIDE, language)[-2:]
             self.run_in_project(build)
-            node, lines = self.start_example(run, gateway.target)
-            eventually(lambda: any(line.startswith("node 1 ") for line in lines), "node 1 has registered")
+            operator.reset_bootstrap("test", force=True)  # The previous example has confirmed its bootstrap.
+            node, _ = self.start_example(run, gateway.target)
+            eventually(lambda: any(n.id == 1 and not n.joining for n in operator.nodes()), "node 1 is ready")
             node.send_signal(signal.SIGSTOP)
             eventually(lambda: operator.stats().active_nodes + operator.stats().suspected_nodes == 0, "leases expire")
             operator.reset_bootstrap("test", force=True)
