@@ -48,7 +48,7 @@ class NodeSessionTest {
     /** Registers as {@link GatewayDiscovery} does. */
     private DiscoverySession joinCluster(NodeDescription description) {
         return client.register(
-                description, listener, Duration.ofSeconds(30), scheduler, new Random(1), DiscoverySession::new);
+                description, listener, Duration.ofSeconds(30), scheduler, new Random(2), DiscoverySession::new);
     }
 
     @Test
