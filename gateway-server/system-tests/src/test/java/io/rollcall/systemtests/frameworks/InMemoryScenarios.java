@@ -131,7 +131,9 @@ abstract class InMemoryScenarios extends FrameworkScenarios {
             members.remove(restartedId - 1).close();
             Future<Framework.Member> restarted = start(restartedId);
             ofRestarted.redirect(gateway.port());
-            await().untilAsserted(() -> assertThat(liveNodes()).containsExactly(restartedId));
+            await().untilAsserted(() -> assertThat(liveNodes())
+                    .as("the nodes after the restart %s", restarted)
+                    .containsExactly(restartedId));
             assertEpochLasts(headStart);
             assertOneCluster(members); // The probes have not disturbed the members.
 

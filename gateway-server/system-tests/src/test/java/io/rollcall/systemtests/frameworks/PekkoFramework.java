@@ -28,6 +28,7 @@ final class PekkoFramework implements Framework {
               actor.provider = cluster
               log-dead-letters = off
               remote.artery.canonical { hostname = "127.0.0.1", port = 0 }
+              remote.artery.bind.bind-timeout = 1m
               remote.artery.advanced.shutdown-flush-timeout = 100ms
               cluster {
                 jmx.enabled = off
