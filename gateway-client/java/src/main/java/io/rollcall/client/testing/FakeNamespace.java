@@ -326,7 +326,7 @@ final class FakeNamespace {
         }
         put(NodeInfo.newBuilder()
                 .setJoining(isJoining)
-                .setUnready(earlier != null && isRetry ? earlier.getUnready() : request.getUnready())
+                .setUnready((earlier != null && isRetry) ? earlier.getUnready() : request.getUnready())
                 .setLeaderIneligible(request.getLeaderIneligible())
                 .setEpoch(bootstrap.epoch())
                 .setNodeId(request.getNodeId())
