@@ -60,9 +60,9 @@ class EventStreamsTest {
     @Test
     void change_isReadOncePerStreamGroup() throws Exception {
         try (GatewayFixture fixture = console(GatewayFixture.changesOnlyTimings(200))) {
-            addNode(fixture, "beta", 1);
             addNode(fixture, "alpha", 1);
             Browser browser = fixture.signedIn();
+            fixture.awaitAnnounced(browser, "beta");
             try (Browser.Stream all = browser.events("/api/v1/events");
                     Browser.Stream secondAll = browser.events("/api/v1/events");
                     Browser.Stream alpha = browser.events("/api/v1/namespaces/alpha/events");

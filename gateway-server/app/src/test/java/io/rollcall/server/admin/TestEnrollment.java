@@ -43,7 +43,10 @@ public record TestEnrollment(GatewayFixture fixture) {
     }
 
     public void create(String name) throws IOException {
-        fixture.submit("/create-namespace", Map.of("name", name, "lifetime", "1h", "bootstrap_policy", "once"));
+        // The fixture's nodes have the gateway-wide timeouts. With others, a sweep would change each node.
+        fixture.submit(
+                "/create-namespace",
+                Map.of("name", name, "lifetime", "1h", "heartbeat_interval", "default", "node_timeout", "default"));
     }
 
     public void configure(String name, IssuanceRules settings) {
