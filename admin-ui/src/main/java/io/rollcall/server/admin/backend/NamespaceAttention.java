@@ -88,7 +88,7 @@ public final class NamespaceAttention {
                 state.failed() + state.suspected() > 0 || current.massFailure().isPresent();
         Instant now = clock.instant();
         if (cached == null || !cached.inputs().equals(current) || now.isAfter(cached.expiresAt())) {
-            Optional<Issue> stalledJoin = views.readiness(name, state).stalledJoin();
+            Optional<Issue> stalledJoin = views.readiness(name, state, now).stalledJoin();
             List<Issue> issues = new ArrayList<>(AttentionRules.of(
                     state,
                     stalledJoin,

@@ -40,12 +40,11 @@ public record NodeViews(
 
     /** Returns a function that describes the nodes of one snapshot, and scans that snapshot at most once. */
     public Function<Node, NodeView> in(NamespaceName namespace, NamespaceState state) {
-        ReadinessRules rules = readiness(namespace, state);
+        ReadinessRules rules = readiness(namespace, state, clock.instant());
         return node -> of(namespace, state, node, rules.of(node));
     }
 
-    ReadinessRules readiness(NamespaceName namespace, NamespaceState state) {
-        Instant now = clock.instant();
+    ReadinessRules readiness(NamespaceName namespace, NamespaceState state, Instant now) {
         return new ReadinessRules(state, policies.apply(namespace), node -> leases.lastSeen(namespace, node, now), now);
     }
 
