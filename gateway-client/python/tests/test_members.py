@@ -459,6 +459,14 @@ class MemberTest(GatewayCase):
         members[0].clear_leader_report()
         eventually(lambda: not leader().conflict and leader().leader.id == 2, "only node 2 leads")
 
+    @mock.patch("rollcall._member._FIRST_LOG_DELAY", 0.0)
+    def test_wait_is_logged_at_a_level_that_python_prints_by_default(self):
+        self.join(1).wait_for_start()
+        wait = self.join(2)._wait_for_start(None)
+        with self.assertLogs("rollcall", "WARNING") as logs:
+            next(wait)
+        self.assertIn("Node 2 is waiting for", "".join(logs.output))
+
     @long_form
     def test_b3_another_node_takes_over_from_a_killed_bootstrap_node(self):
         self.gateway = self.shared(SHORT_LEASES)

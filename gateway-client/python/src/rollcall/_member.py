@@ -328,7 +328,8 @@ class ClusterMember:
             if waited >= limit:
                 raise TimeoutError(f"node {self.node_id} is still waiting for {missing()}")
             if waited >= next_log:
-                _log.info("Node %s is waiting for %s", self.node_id, missing())
+                # Python prints no lower level unless the program configures logging.
+                _log.warning("Node %s is waiting for %s", self.node_id, missing())
                 next_log = 2 * waited
             yield min(limit, next_log) - waited
 
