@@ -55,6 +55,11 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
         if (command.equals("rollcall node list") && unmatched.getUnmatched().contains("--credentials")) {
             return "; to list the running nodes with a node's credentials, run 'rollcall nodes'";
         }
+        if (line.getCommand() instanceof GatewayCommand
+                && unmatched.getUnmatched().contains("--admin")) {
+            return "; this command needs --credentials. For an operator's credentials, run"
+                    + " 'rollcall token create NAMESPACE --operator NAME' and then 'rollcall enroll'";
+        }
         return "";
     }
 

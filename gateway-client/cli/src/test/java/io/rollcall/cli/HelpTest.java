@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -40,6 +41,22 @@ class HelpTest {
         assertThat(usageError("node", "list", "--credentials", "node")).contains("run 'rollcall nodes'");
         assertThat(usageError("token")).contains("the commands are create, list, revoke");
         assertThat(usageError("nodes", "--jsno")).doesNotContain("node list");
+    }
+
+    @Test
+    void theCommandThatEndsAWait_hasAllRequiredOptions() {
+        for (String policy : List.of("once", "when-empty")) {
+            String command = NodeWait.remedy(policy).replaceFirst(".*'rollcall ([^']*)'.*", "$1");
+
+            assertThat(Main.commandLine().parseArgs(command.split(" ")).hasSubcommand())
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void anAdministratorWhoRunsAnOperatorsCommand_learnsHowToGetTheCredentials() {
+        assertThat(usageError("remove", "1", "--admin", "admin.json")).contains("--operator NAME");
+        assertThat(usageError("remove", "1", "--jsno")).doesNotContain("--operator");
     }
 
     private static String usageError(String... arguments) {

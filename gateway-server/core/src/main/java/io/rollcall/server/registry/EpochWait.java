@@ -98,9 +98,10 @@ public record EpochWait(
 
     /** Returns how an operator can end the wait. */
     public String remedy() {
-        return leaseHolder == null
+        String advice = leaseHolder == null
                 ? "if the cluster is gone, run 'rollcall reset-bootstrap --force --reason TEXT'"
                 : "if that node is gone, run 'rollcall remove " + leaseHolder.id() + "'";
+        return advice + " with operator credentials, or use the console";
     }
 
     /** Identifies the sessions to probe. A member that returns and expires again has another session. */

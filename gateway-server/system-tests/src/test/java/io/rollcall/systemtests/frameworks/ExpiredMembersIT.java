@@ -82,7 +82,8 @@ class ExpiredMembersIT {
             ClusterMember waiting = client.join(NodeDescription.of("10.0.0.2", 5000), new SessionListener() {});
 
             assertWaitsFor(
-                    waiting, "node 1 to bootstrap the cluster \\([1-8]\\d\\d s left\\); .* run 'rollcall remove 1'");
+                    waiting,
+                    "node 1 to bootstrap the cluster \\([1-8]\\d\\d s left\\); .* run 'rollcall remove 1' with operator credentials.*");
         }
     }
 
