@@ -486,6 +486,7 @@ class MemberTest(GatewayCase):
             self.assertEqual([(2, False), (2, True)], sorted(executor.map(start, waiting)))
 
     @long_form
+    @mock.patch("rollcall._epoch_requester._MIN_PAUSE", 0.1)
     def test_b4_when_empty_bootstraps_again_only_after_an_expired_member_has_become_unreachable(self):
         self.gateway = self.start(*SHORT_LEASES, "--bootstrap-policy", "when-empty")
         relay, listener = self.relay(self.gateway), RecordingListener()
@@ -498,6 +499,7 @@ class MemberTest(GatewayCase):
             member = self.join(2)
             self.assert_waits_for(member, " s left); if the cluster is gone, run 'rollcall reset-bootstrap --force")
             self.assert_waits_for(member, "node 1 to reconnect to the gateway, for as long as 127.0.0.1 accepts")
+        self.assert_waits_for(member, " s left)")  # One failed probe may be due to a brief network fault.
         eventually(lambda: member.wait_for_start().is_bootstrap, "the next epoch")
         relay.restore()
         eventually(lambda: listener.events[-1] == "epoch ended", "the lost member is refused")

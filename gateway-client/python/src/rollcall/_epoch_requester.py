@@ -38,6 +38,7 @@ class EpochRequester:
         self._calls = calls
         self._loop = loop
         self._view = view
+        self._presumed_running_until = time.monotonic()  # A node timeout after the last successful probe.
         self._changed = threading.Condition()  # Guards the fields below, and is never held during a call.
         self._wait: Optional[_Wait] = None
         self._pause = _MIN_PAUSE
@@ -103,18 +104,23 @@ class EpochRequester:
 
     def _request(self, wait: _Wait) -> pb.RequestEpochResponse:
         response = self._send(wait, 0)
+        if not response.to_probe:
+            return response
         for first in range(0, len(response.to_probe), _MAX_CONCURRENT_PROBES):
             batch = response.to_probe[first : first + _MAX_CONCURRENT_PROBES]
             with ThreadPoolExecutor(len(batch), "rollcall-probe") as executor:
                 running = [member for member, accepts in zip(batch, executor.map(_is_running, batch)) if accepts]
             if running:
+                self._presumed_running_until = time.monotonic() + self._loop.registration.node_timeout
                 response.waiting_for = (
                     f"node {running[0].node_id} to reconnect to the gateway, for as long as {running[0].host} accepts"
                     f" connections on port {running[0].port}"
                 )
             if running or wait != self._wait:
                 return response
-        return self._send(wait, response.probe_id) if response.to_probe else response
+        # A long outage involves thousands of probes, so one brief network fault must not end the epoch.
+        response.time_left_ms = int((self._presumed_running_until - time.monotonic()) * 1000)
+        return response if response.time_left_ms > 0 else self._send(wait, response.probe_id)
 
     def _send(self, wait: _Wait, probe_id: int) -> pb.RequestEpochResponse:
         request = pb.RequestEpochRequest(

@@ -1,6 +1,7 @@
 package io.rollcall.client;
 
 import io.rollcall.v1.GatewayServiceGrpc;
+import io.rollcall.v1.ProbeTarget;
 import io.rollcall.v1.RequestEpochRequest;
 import io.rollcall.v1.RequestEpochResponse;
 import java.time.Duration;
@@ -35,6 +36,9 @@ final class EpochRequester {
     private @Nullable RequestEpochResponse response;
     private long respondedAt;
 
+    /** A node timeout after the last successful probe, in the scheduler's nanoseconds. Only its tasks use this field. */
+    private long presumedRunningUntil;
+
     /** The facts whose change makes a request due immediately. */
     private record Wait(int nodeId, long incarnation, boolean hasLiveMember) {}
 
@@ -42,6 +46,7 @@ final class EpochRequester {
         this.calls = calls;
         this.loop = loop;
         this.scheduler = scheduler;
+        this.presumedRunningUntil = scheduler.nanoTime();
     }
 
     synchronized void onView(ClusterView latest) {
@@ -110,12 +115,19 @@ final class EpochRequester {
         if (reply.getToProbeCount() == 0) {
             return reply;
         }
-        return MemberProbe.findRunning(reply.getToProbeList())
-                .map(running -> reply.toBuilder()
-                        .setWaitingFor("node " + running.getNodeId() + " to reconnect to the gateway, for as long as "
-                                + running.getHost() + " accepts connections on port " + running.getPort())
-                        .build())
-                .orElseGet(() -> send(current, reply.getProbeId()));
+        ProbeTarget running = MemberProbe.findRunning(reply.getToProbeList()).orElse(null);
+        if (running != null) {
+            presumedRunningUntil =
+                    scheduler.nanoTime() + loop.current().nodeTimeout().toNanos();
+            return reply.toBuilder()
+                    .setWaitingFor("node " + running.getNodeId() + " to reconnect to the gateway, for as long as "
+                            + running.getHost() + " accepts connections on port " + running.getPort())
+                    .build();
+        }
+        // A long outage involves thousands of probes, so one brief network fault must not end the epoch.
+        long leftMillis =
+                Duration.ofNanos(presumedRunningUntil - scheduler.nanoTime()).toMillis();
+        return leftMillis > 0 ? reply.toBuilder().setTimeLeftMs(leftMillis).build() : send(current, reply.getProbeId());
     }
 
     private RequestEpochResponse send(Wait current, long probeId) {

@@ -66,6 +66,8 @@ class ExpiredMembersIT {
                 assertWaitsFor(waiting, "node 1 .* for as long as 127.0.0.1 accepts connections on port .*");
 
                 running.close();
+                // One failed probe may be due to a brief network fault.
+                assertWaitsFor(waiting, "node 1 to reconnect to the gateway \\(\\d s left\\); .*");
 
                 assertThat(waiting.awaitStart(JvmSetup.TIMEOUT)).isEqualTo(new ClusterStart(2, true, false, List.of()));
             }
