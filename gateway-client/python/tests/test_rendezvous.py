@@ -243,13 +243,29 @@ class PresenceTest(unittest.TestCase):
         for name, (answers, reaches_gateway, expected) in cases.items():
             peer = mock.Mock(node_id=1, answers=mock.Mock(side_effect=itertools.cycle(answers)))
             with self.subTest(name), mock.patch("rollcall._presence._PROBE_INTERVAL", 0.001):
-                with contextlib.closing(Prober(lambda: reaches_gateway)) as prober:
+                with contextlib.closing(Prober(lambda: reaches_gateway, lambda: 0)) as prober:
                     prober.remaining([peer])
                     eventually(lambda: peer.answers.call_count > 2, "a complete probe")
                     self.assertEqual(expected, prober.remaining([peer]))
 
+    @contextlib.contextmanager
+    def fast_prober(self, timeout):
+        with mock.patch("rollcall._presence._PROBE_INTERVAL", 0.01):
+            with contextlib.closing(Prober(lambda: True, timeout)) as prober:
+                yield prober
+
+    def test_peer_that_has_answered_must_be_silent_for_a_whole_timeout(self):
+        timeout = mock.Mock(return_value=3600)
+        answers = itertools.chain([True], itertools.repeat(False))
+        with mock.patch.object(Peer, "answers", side_effect=answers) as probe, self.fast_prober(timeout) as prober:
+            prober.remaining([self.peer])
+            eventually(lambda: probe.call_count > 5, "several probes have failed")
+            self.assertEqual([1], prober.remaining([self.peer]))
+            timeout.return_value = 0
+            eventually(lambda: not prober.remaining([self.peer]), "the peer is known to have left")
+
     def test_lack_of_sockets_proves_nothing_and_probes_continue(self):
-        with mock.patch("rollcall._presence._PROBE_INTERVAL", 0.01), contextlib.closing(Prober(lambda: True)) as prober:
+        with self.fast_prober(lambda: 0) as prober:
             with mock.patch("socket.create_connection", side_effect=OSError(errno.EMFILE, "no sockets")) as connect:
                 prober.remaining([self.peer])
                 eventually(lambda: connect.call_count > 2, "a complete probe")

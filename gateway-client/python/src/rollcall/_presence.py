@@ -9,8 +9,9 @@ import logging
 import selectors
 import socket
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
-from typing import Callable, FrozenSet, Iterable, List, NamedTuple
+from typing import Callable, Dict, FrozenSet, Iterable, List, NamedTuple
 
 from ._epoch_requester import LOCAL_ERRORS
 
@@ -77,9 +78,14 @@ class Responder:
 
 
 class Prober:
-    """Probes peers repeatedly on a background thread, which also calls ``reaches_gateway``."""
+    """Probes peers repeatedly on a background thread, which also calls both arguments.
 
-    def __init__(self, reaches_gateway: Callable[[], bool]) -> None:
+    A peer that has answered counts as present for ``timeout()`` more seconds, so a short fault ends no round.
+    """
+
+    def __init__(self, reaches_gateway: Callable[[], bool], timeout: Callable[[], float]) -> None:
+        self._timeout = timeout
+        self._answered_at: Dict[Peer, float] = {}
         self._reaches_gateway = reaches_gateway
         self._peers: FrozenSet[Peer] = frozenset()
         self._gone: FrozenSet[Peer] = frozenset()
@@ -113,6 +119,9 @@ class Prober:
             self._wake.clear()
 
     def _silent(self, peers: FrozenSet[Peer]) -> FrozenSet[Peer]:
+        oldest = time.monotonic() - self._timeout()
         with ThreadPoolExecutor(_MAX_CONCURRENT_PROBES, "rollcall-probe") as pool:
             answers = pool.map(lambda peer: self._is_closed or peer.answers(), peers)
-            return frozenset(peer for peer, has_answered in zip(peers, answers) if not has_answered)
+            self._answered_at.update({peer: time.monotonic() for peer, answer in zip(peers, answers) if answer})
+        self._answered_at = {peer: at for peer, at in self._answered_at.items() if at >= oldest}
+        return peers.difference(self._answered_at)

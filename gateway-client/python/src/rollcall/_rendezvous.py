@@ -105,7 +105,7 @@ class Rendezvous:
         self.node_id = self._session.node_id
         self._round: Optional[Round] = None
         self._peers: Dict[int, Peer] = {}  # The members of the round. The view drops them during a long outage.
-        self._prober = Prober(self._reaches_gateway)
+        self._prober = Prober(self._reaches_gateway, lambda: self._session.registration.node_timeout)
         self._last_leader: Optional[pb.GetLeaderResponse] = None
         self._since = 0.0
         self._deadline = math.inf
