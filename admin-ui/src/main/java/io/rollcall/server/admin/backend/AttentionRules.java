@@ -24,6 +24,11 @@ import java.util.stream.Collectors;
 
 /** Finds the conditions in a namespace that need an administrator's attention, most severe first. */
 public final class AttentionRules {
+    /** Restarting members that have only lost the gateway would destroy the data of an in-memory cluster. */
+    private static final String IF_STOPPED =
+            " only if they have stopped, because a running node registers again once it"
+                    + " reaches the gateway; remove those that are permanently gone";
+
     private AttentionRules() {}
 
     /**
@@ -173,11 +178,10 @@ public final class AttentionRules {
 
     private static String failedNodesRemedy(NamespaceState state, List<Refused> refusals) {
         if (refusals.isEmpty()) {
-            return "restart the failed nodes, or remove them if they are permanently gone";
+            return "restart the failed nodes" + IF_STOPPED;
         }
         return refusals.size() < state.failed()
-                ? lockoutRemedy(refusals)
-                        + "; restart the other failed nodes, or remove them if they are permanently gone"
+                ? lockoutRemedy(refusals) + "; restart the other failed nodes" + IF_STOPPED
                 : lockoutRemedy(refusals);
     }
 

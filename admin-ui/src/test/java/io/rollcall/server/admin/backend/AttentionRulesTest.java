@@ -81,7 +81,7 @@ class AttentionRulesTest {
         alpha.report(1, 1, 1, 1);
         alpha.expire(2);
         alpha.expire(3);
-        assertThat(remedy(alpha, Optional.empty(), 1)).startsWith("restart the failed nodes");
+        assertThat(remedy(alpha, Optional.empty(), 1)).startsWith("restart the failed nodes only if they have stopped");
         assertThat(remedy(alpha, Optional.empty(), 2)).contains("node 2 (TOKEN_EXPIRED)", "restart the other");
         assertThat(remedy(alpha, Optional.empty(), 2, 3))
                 .contains("credentials of 2 nodes")
