@@ -124,7 +124,10 @@ public final class ApiPart {
         eventLoops.add(nodePort.eventLoops());
         lifecycle
                 .register(nodes.sweeper())
-                .start(() -> EventLoops.whenAllCaughtUp(eventLoops), nodePort.eventLoops()::hasHandshakeBacklog);
+                .start(
+                        () -> EventLoops.whenAllCaughtUp(eventLoops),
+                        nodePort.eventLoops()::hasHandshakeBacklog,
+                        cluster::servingGateways);
         eventLoops.forEach(loops -> loops.registerWith(base.watchdog()));
 
         base.threads().repeat(readiness::updateGrpcHealth, STATUS_INTERVAL);

@@ -134,6 +134,9 @@ public interface Cluster extends Reloadable, AutoCloseable {
      */
     boolean isIsolated();
 
+    /** Returns the ids of the gateways that run and are not leaving, or none for a single gateway. Never blocks. */
+    List<String> servingGateways();
+
     /** Returns whether the other gateways have switched to a storage format that this version cannot read. */
     boolean isOutdated();
 

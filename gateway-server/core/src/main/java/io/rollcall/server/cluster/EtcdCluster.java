@@ -260,6 +260,11 @@ final class EtcdCluster implements Cluster {
     }
 
     @Override
+    public List<String> servingGateways() {
+        return membership.candidates(Duration.ZERO);
+    }
+
+    @Override
     public boolean isIsolated() {
         return loop.isIsolated();
     }

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -93,6 +94,11 @@ final class StandaloneCluster implements Cluster {
 
     @Override
     public void acknowledgeDeletions(Set<String> ids) {}
+
+    @Override
+    public List<String> servingGateways() {
+        return List.of();
+    }
 
     @Override
     public boolean isIsolated() {

@@ -176,12 +176,12 @@ final class Lease implements RenewableSession {
         return (suspectedRenewal & SUSPECTED) != 0;
     }
 
-    /** Marks a lease that this gateway has restored from the store, before any heartbeat can renew it. */
-    void markRestored() {
+    /** Marks a lease whose node may have lost its connection in a restart, a takeover or the loss of a gateway. */
+    void markReconnecting() {
         awaitsFirstHeartbeat = true;
     }
 
-    /** Returns whether the lease was restored after a restart or takeover, and has not been renewed since. */
+    /** Returns whether the lease has not been renewed since {@link #markReconnecting}. */
     boolean awaitsFirstHeartbeat() {
         return awaitsFirstHeartbeat;
     }

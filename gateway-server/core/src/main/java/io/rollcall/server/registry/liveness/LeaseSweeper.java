@@ -11,6 +11,7 @@ import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.Registry;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +50,8 @@ public final class LeaseSweeper implements AutoCloseable {
     private final Clock clock;
     private CompletableFuture<?> nextSweep = CompletableFuture.completedFuture(null);
     private volatile BooleanSupplier hasHandshakeBacklog = () -> false;
+    private volatile Supplier<List<String>> gateways = List::of;
+    private List<String> previousGateways = List.of();
     private volatile boolean isClosed;
     private final SharedTimer executor = new SharedTimer("lease-sweeper");
 
@@ -78,8 +81,13 @@ public final class LeaseSweeper implements AutoCloseable {
      *
      * @param eventLoopsCaughtUp returns a future that completes once the event loops have handled their pending input
      * @param hasHandshakeBacklog returns whether new connections of nodes have to wait for their TLS handshakes
+     * @param gateways returns the ids of the gateways to which nodes can connect
      */
-    public void start(Supplier<CompletableFuture<?>> eventLoopsCaughtUp, BooleanSupplier hasHandshakeBacklog) {
+    public void start(
+            Supplier<CompletableFuture<?>> eventLoopsCaughtUp,
+            BooleanSupplier hasHandshakeBacklog,
+            Supplier<List<String>> gateways) {
+        this.gateways = gateways;
         this.hasHandshakeBacklog = hasHandshakeBacklog;
         long period = period(settings.defaults().nodeTimeout()).toNanos();
         executor.scheduleWithFixedDelay(() -> sweepAfter(eventLoopsCaughtUp), period, period, TimeUnit.NANOSECONDS);
@@ -124,10 +132,16 @@ public final class LeaseSweeper implements AutoCloseable {
         }
         pauses.tick();
         boolean hasBacklog = hasHandshakeBacklog.getAsBoolean();
+        List<String> currentGateways = gateways.get();
+        boolean isGatewayLost = !currentGateways.containsAll(previousGateways);
+        previousGateways = currentGateways;
         for (NamespaceRegistry namespace : registry.all()) {
             NamespaceSweep sweep = sweepOf(namespace);
             if (hasBacklog) {
                 sweep.recordHandshakeBacklog();
+            }
+            if (isGatewayLost) {
+                sweep.recordGatewayLoss();
             }
             sweep.sweep();
         }

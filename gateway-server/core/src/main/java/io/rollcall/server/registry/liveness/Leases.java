@@ -66,7 +66,7 @@ public final class Leases implements RegistryListener {
         Map<NodeId, Lease> leases = new ConcurrentHashMap<>(state.nodes().size());
         long extendedStart = now + ownership.credit().toNanos();
         state.nodes().values().forEach(node -> update(leases, node, extendedStart, now));
-        leases.values().forEach(Lease::markRestored);
+        leases.values().forEach(Lease::markReconnecting);
         namespaces.put(namespace, new NamespaceLeases(leases, ownership, now));
     }
 

@@ -1,5 +1,6 @@
 package io.rollcall.server.registry.liveness;
 
+import com.google.common.collect.Streams;
 import io.rollcall.server.base.config.LeaseSettings;
 import io.rollcall.server.base.config.LeaseTiming;
 import io.rollcall.server.base.identity.Session;
@@ -61,6 +62,9 @@ final class NamespaceSweep {
     private final BooleanSupplier isClosed;
     private volatile @Nullable MassFailure massFailure;
     private volatile @Nullable Long backlogAt;
+
+    /** The number of leases without a heartbeat since a gateway was lost, or 0 once their nodes have stopped returning. */
+    private long reconnecting;
 
     /** The timing with the longest timeout among the namespace and its live sessions, as of the last sweep. */
     private volatile LeaseTiming longestTiming;
@@ -132,6 +136,40 @@ final class NamespaceSweep {
         }
     }
 
+    /** Restarts the timeouts, because any node may have sent its heartbeats through the gateway that was lost (T4). */
+    void recordGatewayLoss() {
+        leases.all(namespace.name()).forEach(Lease::markReconnecting);
+        backlogAt = leases.now();
+        reconnecting = countReconnecting();
+    }
+
+    /** The owner cannot see the handshakes at other gateways, so it assumes a backlog while nodes keep returning. */
+    private void followReconnections() {
+        if (reconnecting == 0 || recentBacklog() == null) {
+            reconnecting = 0;
+            return;
+        }
+        long remaining = countReconnecting();
+        if (remaining < reconnecting) {
+            backlogAt = leases.now();
+        }
+        reconnecting = remaining;
+    }
+
+    private long countReconnecting() {
+        return Streams.stream(leases.all(namespace.name()))
+                .filter(Lease::awaitsFirstHeartbeat)
+                .count();
+    }
+
+    /** The bound keeps a gateway that crashes repeatedly from postponing an expiry forever. */
+    private boolean mayBeInBacklog(Lease lease, long lastBacklog) {
+        return lease.awaitsFirstHeartbeat()
+                && rules.isWithinTimeout(lastBacklog, lease.timing())
+                && rules.heartbeatAge(lease)
+                        <= MAX_RECONNECT_TIME.plus(lease.timing().nodeTimeout()).toNanos();
+    }
+
     boolean mayNodesBeReconnecting(long promotedAt) {
         return rules.isWithinTimeout(promotedAt, longestTiming) || recentBacklog() != null;
     }
@@ -149,6 +187,7 @@ final class NamespaceSweep {
         }
         // A commit that has just failed may still take effect, so the stored timings are unknown until the next sweep.
         Map<Session, LeaseTiming> timings = pendingCommit.isCompletedExceptionally() ? Map.of() : adjustTimings();
+        followReconnections();
         List<Finding> findings = scan(namespace.state());
         List<CompletableFuture<?>> commits = new ArrayList<>();
         if (!findings.isEmpty()) {
@@ -245,10 +284,7 @@ final class NamespaceSweep {
                 continue;
             }
             unresponsive += node.isLive() && rules.isNearlyOverdue(lease) ? 1 : 0;
-            if (node.isLive()
-                    && recentBacklog != null
-                    && lease.awaitsFirstHeartbeat()
-                    && rules.isWithinTimeout(recentBacklog, lease.timing())) {
+            if (node.isLive() && recentBacklog != null && mayBeInBacklog(lease, recentBacklog)) {
                 rules.evaluateAfterBacklog(node, lease, recentBacklog)
                         .ifPresent(verdict -> findings.add(new Finding(verdict, lease)));
             } else if (node.isLive() && rules.isOverdue(lease)) {

@@ -52,6 +52,7 @@ class LeaseSweeperTest {
     private final Leases leases = new Leases(ticker);
     private final AtomicBoolean hasHandshakeBacklog = new AtomicBoolean();
     private final Map<NamespaceName, LeaseTiming> timings = new HashMap<>();
+    private List<String> gateways = List.of("owner");
     private Registry registry;
     private LeaseSweeper sweeper;
 
@@ -68,7 +69,7 @@ class LeaseSweeperTest {
                 ticker,
                 Clock.systemUTC());
         // The event loops never catch up, so only the test starts sweeps.
-        sweeper.start(CompletableFuture::new, hasHandshakeBacklog::get);
+        sweeper.start(CompletableFuture::new, hasHandshakeBacklog::get, () -> gateways);
         Registrations.register(registry.of(ALPHA), 1, 11);
     }
 
@@ -301,6 +302,40 @@ class LeaseSweeperTest {
         sweepAfter(Duration.ofSeconds(61));
         sweepDuringBacklog(Duration.ofSeconds(10));
         assertThat(sweeper.hasCompleteNodeList(ALPHA)).isTrue();
+    }
+
+    @Test
+    void t4_afterTheLossOfAGateway_aTimeoutStartsOnlyWhenOtherNodesHaveStoppedReturning() {
+        Registrations.register(registry.of(ALPHA), 2, 22);
+        sweepAfter(Duration.ofSeconds(50));
+        loseGateway();
+
+        sweepAfter(Duration.ofSeconds(50));
+        assertThat(TestLease.renew(leases, ALPHA, NodeId.of(2), 22).join()).isTrue();
+        assertExpiresAfter(60);
+    }
+
+    @Test
+    void t4_aGatewayThatKeepsCrashing_postponesAnExpiryByAtMostFiveMinutes() {
+        for (int crash = 0; crash < 12; crash++) {
+            sweepAfter(Duration.ofSeconds(30));
+            loseGateway();
+        }
+        assertExpiresAfter(0);
+    }
+
+    @Test
+    void t2_aNewGateway_postponesNoExpiry() {
+        sweepAfter(Duration.ofSeconds(50));
+        gateways = List.of("owner", "standby");
+        assertExpiresAfter(10);
+    }
+
+    private void loseGateway() {
+        gateways = List.of("owner", "standby");
+        sweep();
+        gateways = List.of("owner");
+        sweep();
     }
 
     private void restart() {
