@@ -87,7 +87,8 @@ class ClusterMemberTest {
     void aMemberThatHasBeenReady_repeatsARefusedReport_whileItsSessionLasts() throws Exception {
         Files.writeString(epochFile(), "epoch=3 state=ready\n");
         ClusterMember member = onDisk(1);
-        until(() -> member.state() == SessionState.REGISTERED
+        // The fake would refuse the first heartbeat too, which would end the session.
+        until(() -> gateway.heartbeatCount(1) > 0
                 && member.view().flatMap(view -> view.find(1)).isPresent());
         gateway.refuse(Status.Code.FAILED_PRECONDITION, "EPOCH_ENDED");
 
