@@ -274,6 +274,7 @@ class KubernetesGuideIT {
         }
         assertThat(first.register(pods.get(0))).isEqualTo("registered");
         assertThat(second.register(pods.get(1))).isEqualTo("registered");
+        first.register(pods.get(0)); // The first gateway may have handed the namespace over between the two writes.
         assertThat(scrape(pods.get(0)) + scrape(pods.get(1)))
                 .containsPattern("rollcall_cluster_forwarded_calls_total\\{type=\"write\"} [1-9]");
     }
