@@ -4,6 +4,7 @@ Prints one line per event, which begins with the time of the system-wide monoton
 the client of a baseline, so it uses only the public API.
 """
 
+import contextlib
 import socket
 import sys
 import time
@@ -19,7 +20,17 @@ def report(event):
 
 def serve(listener):
     while True:
-        listener.accept()[0].close()
+        with listener.accept()[0] as peer, contextlib.suppress(ConnectionError):  # A probe does not read.
+            peer.sendall(b"+")
+
+
+def admits(member):
+    """A member that has just been killed is still listed, and its successor listens before it is ready."""
+    try:
+        with socket.create_connection((HOST, member.port), 1) as connection:
+            return connection.recv(1) == b"+"
+    except OSError:
+        return False
 
 
 def bootstrap_forever(client):
@@ -35,8 +46,11 @@ def join(client, port):
     report("joining")
     while True:
         try:
-            member.report_ready(member.wait_for_start())
-            break
+            start = member.wait_for_start()
+            if start.is_bootstrap or any(map(admits, start.members)):
+                member.report_ready(start)
+                break
+            time.sleep(0.1)
         except rollcall.EpochEndedError:
             report("retrying")
     report("ready")
