@@ -410,7 +410,8 @@ class _ViewBuilder:
 
     def _apply_progress(self, revision: Revision, confirmed_at: datetime) -> None:
         current = self._require_view().revision
-        is_same_branch = revision.branch == current.branch or 0 in (revision.branch, current.branch)
+        # Revision 0, the empty namespace, is on every branch, and each gateway reports its own branch for it.
+        is_same_branch = revision.branch == current.branch or 0 in (revision.number, revision.branch, current.branch)
         if revision.number != current.number or revision.registry_id != current.registry_id or not is_same_branch:
             raise _GapError(
                 f"the gateway reports that the watch has reached revision {revision},"

@@ -157,8 +157,11 @@ final class ViewAssembler {
 
     private void checkProgress(Revision revision) {
         Revision expected = requireView().revision();
-        boolean isSameBranch =
-                revision.branch() == expected.branch() || revision.branch() == 0 || expected.branch() == 0;
+        // Revision 0, the empty namespace, is on every branch, and each gateway reports its own branch for it.
+        boolean isSameBranch = revision.number() == 0
+                || revision.branch() == expected.branch()
+                || revision.branch() == 0
+                || expected.branch() == 0;
         if (revision.number() != expected.number()
                 || !revision.registryId().equals(expected.registryId())
                 || !isSameBranch) {
