@@ -6,8 +6,11 @@ import static org.awaitility.Awaitility.await;
 import io.rollcall.devcerts.DevCredentials;
 import io.rollcall.devcerts.DevNamespace;
 import io.rollcall.devcerts.TokenSpec;
+import io.rollcall.issuer.CertificateAuthority;
+import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.issuer.Credential;
 import io.rollcall.server.access.cert.CertificateInfo;
+import io.rollcall.server.testing.FakeJwksServer;
 import io.rollcall.systemtests.harness.AuditLines;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -97,25 +100,36 @@ class ExpiryIT {
     @Tag("long")
     void theOptionalFiles_haveTheirOwnSeries(@TempDir Path dir) throws Exception {
         TenantFiles files = new TenantFiles(dir);
-        TenantFiles.write(
-                files.yaml,
-                files.original(files.yaml)
-                        .replace("jwks: alpha/jwks.json", "jwks: https://localhost:1\n    jwks-ca: gateway/ca.pem"));
         Path peerCrl = Files.writeString(
                 dir.resolve("peer-crl.pem"), files.certs.serverIssuer().revocationList());
-        try (InProcessGateway gateway = files.gateway(dir)
-                .onEtcd()
-                .options(
-                        "--peer-port=0",
-                        "--peer-crl=" + peerCrl,
-                        "--oidc-issuer=https://localhost:1",
-                        "--oidc-ca=" + files.bundle)
-                .start()) {
+        try (FakeJwksServer keyServer = serveKeysOfAlpha(files, dir);
+                InProcessGateway gateway = files.gateway(dir)
+                        .onEtcd()
+                        .options(
+                                "--peer-port=0",
+                                "--peer-crl=" + peerCrl,
+                                "--oidc-issuer=https://localhost:1",
+                                "--oidc-ca=" + files.bundle)
+                        .start()) {
+            assertThat(keyServer.requests()).isNotEmpty();
             await().untilAsserted(() -> assertThat(ConsoleHttp.scrape(gateway))
                     .containsPattern("rollcall_ca_expiry_seconds.*\"alpha\",setting=\"jwks-ca\"} [1-9]")
                     .containsPattern("rollcall_ca_expiry_seconds.*\"gateway\",setting=\"oidc-ca\"} [1-9]")
                     .containsPattern("rollcall_crl_expiry_seconds.*\"gateway\",setting=\"peer-crl\"} [1-9]"));
         }
+    }
+
+    private static FakeJwksServer serveKeysOfAlpha(TenantFiles files, Path dir) throws Exception {
+        CertificateAuthority authority = TenantFiles.newAuthority("keys");
+        Path ca = Files.writeString(
+                dir.resolve("keys-ca.pem"), authority.credential().certificatePem());
+        FakeJwksServer server = new FakeJwksServer(authority.certificate(CertificateSpec.server("CN=keys")));
+        server.serve(files.original(files.jwks));
+        TenantFiles.write(
+                files.yaml,
+                files.original(files.yaml)
+                        .replace("jwks: alpha/jwks.json", "jwks: " + server.url() + "\n    jwks-ca: " + ca));
+        return server;
     }
 
     private static LongLivedClient client(
