@@ -322,6 +322,19 @@ class SharedCasesTest(unittest.TestCase):
             self.assertEqual(kind_and_revision, (change.kind, change.view.revision.number))
             self.assertEqual((None, None), (change.view.leader_id, change.view.bootstrap_node_id))
 
+    @cases("other-branches")
+    def test_progress_on_another_branch_is_a_gap_unless_the_namespace_is_empty(self, revision, needs_snapshot):
+        gateway = self.gateway()
+        at = int(revision)
+        changes = pb.WatchChanges(changes=[pb.WatchChange(revision=at + 1, node=_node("1=active"))])
+        put = gateway.watch_messages.put
+        put(pb.WatchNodesResponse(revision=at, branch=1, snapshot=pb.WatchSnapshot(complete=True)))
+        put(pb.WatchNodesResponse(revision=at, branch=2, progress=pb.WatchProgress()))
+        put(pb.WatchNodesResponse(revision=at + 1, branch=2, changes=changes))
+        watch = iter(self.client(gateway.target).watch())
+        self.assertEqual("snapshot", next(watch).kind)
+        self.assertEqual("snapshot" if needs_snapshot == "true" else "node", next(watch).kind)
+
     @cases("leader-ids")
     def test_leader_id_distinguishes_node_zero_from_no_leader(self, legacy_id, explicit_id, leader):
         gateway = self.gateway()

@@ -23,6 +23,7 @@ import io.rollcall.v1.UpdateLeaderResponse;
 import io.rollcall.v1.WatchChange;
 import io.rollcall.v1.WatchChanges;
 import io.rollcall.v1.WatchNodesResponse;
+import io.rollcall.v1.WatchProgress;
 import io.rollcall.v1.WatchSnapshot;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -575,6 +576,26 @@ class SharedCasesTest {
 
         assertThat(revisions).hasToString("[" + delivered + "]");
         assertThat(calls).noneMatch(List::isEmpty);
+    }
+
+    @ParameterizedTest
+    @SharedCases("other-branches")
+    void progressOnAnotherBranch_isAGap_unlessTheNamespaceIsEmpty(long revision, boolean needsSnapshot) {
+        WatchListener listener = new WatchListener() {};
+        WatchNodesResponse.Builder message = WatchNodesResponse.newBuilder().setRevision(revision);
+        ViewAssembler assembler = new ViewAssembler();
+        assembler.begin(false);
+        message.setBranch(1).getSnapshotBuilder().setComplete(true);
+        assembler.apply(message.build(), listener);
+        message.setBranch(2).setProgress(WatchProgress.getDefaultInstance());
+
+        if (needsSnapshot) {
+            assertThatThrownBy(() -> assembler.apply(message.build(), listener))
+                    .hasMessageContaining("the watch has reached revision");
+        } else {
+            assembler.apply(message.build(), listener);
+            assertThat(assembler.view().revision().number()).isZero();
+        }
     }
 
     @ParameterizedTest
