@@ -113,7 +113,9 @@ public final class EmbeddedGateway {
 
     /** Applies the namespaces of a single gateway's configuration file, without an audit record. */
     public void apply(Path file) {
-        GatewayConfig source = new ConfigSource(file, Map.of()).read();
+        // Reading the file gives each namespace an explicit policy, which must not override this gateway's option.
+        String policy = enrollment().defaults().get(Setting.BOOTSTRAP_POLICY);
+        GatewayConfig source = new ConfigSource(file, Map.of(Setting.BOOTSTRAP_POLICY.name(), policy)).read();
         try {
             for (NamespaceConfig namespace : source.namespaces()) {
                 NamespaceDefinition definition = new NamespaceDefinition(
