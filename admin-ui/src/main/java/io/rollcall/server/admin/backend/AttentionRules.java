@@ -26,8 +26,7 @@ import java.util.stream.Collectors;
 public final class AttentionRules {
     /** Restarting members that have only lost the gateway would destroy the data of an in-memory cluster. */
     private static final String IF_STOPPED =
-            " only if they have stopped, because a running node registers again once it"
-                    + " reaches the gateway; remove those that are permanently gone";
+            " only if they have stopped, because running nodes reconnect; remove those that are permanently gone";
 
     private AttentionRules() {}
 
@@ -62,7 +61,7 @@ public final class AttentionRules {
                     (state.failed() == 1 ? "1 node failed" : state.failed() + " nodes failed")
                             + likelyCause(refusals, state.failed()),
                     earliest(state, NodeStatus.FAILED),
-                    "failed nodes are omitted from the node list that other nodes receive, and are eventually removed",
+                    "failed nodes are hidden from other nodes, and are eventually removed",
                     failedNodesRemedy(state, refusals)));
         }
         found.sort(Comparator.comparing(Issue::severity));
