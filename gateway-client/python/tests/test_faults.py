@@ -137,10 +137,12 @@ class FaultTest(GatewayCase):
         relay = self.relay(self.shared())
         listener = RecordingListener()
         session = self.client_of(self.directory, relay.target).register("10.0.0.1", 5000, listener=listener)
-        session.heartbeat_interval = 0.1
+        # Replace the file between two heartbeats, because a change during a failing call is a reason to retry it.
+        eventually(lambda: not session._loop._awaits_first_heartbeat, "the first heartbeat")
         ca_file = self.directory / "ca.pem"
         good = ca_file.read_bytes()
         shutil.copy(self.untrusted.certs / "gateway" / "ca.pem", ca_file)
+        session.heartbeat_interval = 0.1
         eventually(lambda: len(listener.events) == 2, "the listener is notified of the failure")
         self.assertIn(f"{ca_file} does not contain that CA", listener.events[1])
         attempts = relay.accepted
