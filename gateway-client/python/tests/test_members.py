@@ -457,7 +457,12 @@ class MemberTest(GatewayCase):
         leader = self.operator(self.gateway).leader
         eventually(lambda: leader().conflict, "the conflict")
         members[0].clear_leader_report()
-        eventually(lambda: not leader().conflict and leader().leader.id == 2, "only node 2 leads")
+
+        def only_node_2_leads():
+            current = leader()  # If node 1 was the recorded leader, there is none until node 2 reports again (L3).
+            return not current.conflict and current.leader is not None and current.leader.id == 2
+
+        eventually(only_node_2_leads, "only node 2 leads")
 
     @mock.patch("rollcall._member._FIRST_LOG_DELAY", 0.0)
     def test_wait_is_logged_at_a_level_that_python_prints_by_default(self):
