@@ -56,6 +56,8 @@ public-addresses: reload
 enroll-addresses: reload
 tls-ca: restart
 tls-ca-key: restart
+console-certificate: reload
+console-key: reload
 console-url: restart
 console-admin-password: restart
 admin-token-sha256: restart

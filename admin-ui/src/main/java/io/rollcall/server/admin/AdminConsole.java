@@ -153,10 +153,11 @@ public final class AdminConsole implements AutoCloseable {
     /**
      * Creates the console, and the first administrator account if there are no accounts.
      *
-     * @throws IOException if the certificate, the key, the store or the files in the data directory cannot be used
+     * @throws IOException if the store or the files in the data directory cannot be used
      */
     AdminConsole(
             GatewayConfig settings,
+            SslContextFactory.Server tls,
             RecordStore store,
             boolean isClustered,
             Freshness freshness,
@@ -170,8 +171,7 @@ public final class AdminConsole implements AutoCloseable {
         Clock clock = timing.clock();
         Optional<OidcSettings> provider = OidcConfigReader.of(settings);
         SecureRandom random = new SecureRandom();
-        tls = HttpsConnector.tls(
-                PemIdentity.read(settings.get(Setting.TLS_CERTIFICATE), settings.get(Setting.TLS_KEY)));
+        this.tls = tls;
         Assets assets = new Assets();
         OpenApiDocument openApi = new OpenApiDocument();
         accounts = Accounts.open(

@@ -2,6 +2,7 @@ package io.rollcall.server.admin;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.rollcall.server.access.AccessPart;
+import io.rollcall.server.access.https.ConsoleTls;
 import io.rollcall.server.admin.accounts.InitialPassword;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.backend.ConsoleChanges;
@@ -45,6 +46,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Creates the console and the administration API, and serves them with the probes and metrics on the console port. */
 public final class AdminPart implements Reloadable, AutoCloseable {
@@ -52,6 +54,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
     private final Optional<ConfiguredScrapeToken> metricsToken;
     private final RegistryActions actions;
     private final AdminFacade.Factory facades;
+    private final ConsoleTls tls;
     private final AdminConsole console;
 
     /** The listeners that must exist before the registry opens, and therefore before the rest of this part. */
@@ -164,8 +167,10 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 clock.instant(),
                 clock));
 
+        tls = new ConsoleTls(config, gateways.reports(), clock);
         console = new AdminConsole(
                 config,
+                tls.factory(),
                 gateways.records(),
                 gateways.cluster().status().isPresent(),
                 registry.freshness(),
@@ -209,13 +214,15 @@ public final class AdminPart implements Reloadable, AutoCloseable {
         return actions.forwarded(console::mayOperate);
     }
 
-    /** Does nothing, because the console's settings need a restart. */
     @Override
-    public void configure(GatewayConfig changed) {}
+    public void configure(GatewayConfig changed) {
+        tls.configure(changed);
+    }
 
     @Override
     public List<WatchedFiles> files() {
-        return metricsToken.stream().map(ConfiguredScrapeToken::files).toList();
+        return Stream.concat(tls.files().stream(), metricsToken.stream().map(ConfiguredScrapeToken::files))
+                .toList();
     }
 
     @Override

@@ -76,6 +76,9 @@ final class AdminClient {
             if (file.authorities().isEmpty()) {
                 return SSLContext.getDefault();
             }
+            // If the handshake lists the gateway's CA (RFC 8446 §4.2.4), the console presents a certificate from that
+            // CA instead of console-certificate. The JDK reads this property only once, before its first handshake.
+            System.getProperties().putIfAbsent("jdk.tls.client.enableCAExtension", "true");
             SSLContext tls = SSLContext.getInstance("TLS");
             tls.init(null, new TrustManager[] {ServerTrust.trustManager(file.authorities())}, null);
             return tls;

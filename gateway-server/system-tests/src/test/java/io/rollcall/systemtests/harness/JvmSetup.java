@@ -21,6 +21,9 @@ public final class JvmSetup implements LauncherSessionListener {
     @Override
     public void launcherSessionOpened(LauncherSession session) {
         EmbeddedGateway.configureJvm();
+        // The CLI would otherwise enable this for all clients in the JVM, depending on the order of the tests. A test
+        // must therefore run the CLI as a process, unless its URL has a DNS name that console-certificate lacks.
+        System.setProperty("jdk.tls.client.enableCAExtension", "false");
         // Log uncaught exceptions as a standalone gateway does, because tests check the log for stack traces.
         Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> LoggerFactory.getLogger(JvmSetup.class)
                 .error("thread {} died from an exception", thread.getName(), thrown));

@@ -2,9 +2,10 @@ package io.rollcall.server.app.check;
 
 import com.github.benmanes.caffeine.cache.Ticker;
 import io.rollcall.server.access.cert.CertificateInfo;
+import io.rollcall.server.access.cert.ServerCertificate;
 import io.rollcall.server.access.expiry.ExpiringFile;
 import io.rollcall.server.access.expiry.FileExpiry;
-import io.rollcall.server.access.transport.ServerCertificate;
+import io.rollcall.server.access.https.ConsoleTls;
 import io.rollcall.server.access.transport.ServerTls;
 import io.rollcall.server.access.transport.TlsLibrary;
 import io.rollcall.server.access.transport.TransportSettings;
@@ -81,6 +82,7 @@ public final class ConfigCheck {
             checkProcess();
             TrustPolicies policies = new TrustPolicies((namespace, certificate) -> false);
             checkServerCertificate(policies);
+            problems.check(() -> ConsoleTls.load(config, clock.instant()));
             Enrollment.checkCredentials(config, problems);
             AdminPart.checkCredentials(config, problems);
             checkCluster();

@@ -43,6 +43,7 @@ public final class FileExpiry implements Reloadable {
     private final Clock clock;
     private final Map<Setting<?>, List<CertificateInfo>> lastRead = new HashMap<>();
     private final List<CertificateInfo> oidcAuthorities;
+    private Optional<Path> consoleCertificate;
     private Set<Optional<NamespaceName>> warned = Set.of();
     private volatile List<ExpiringFile> current = List.of();
 
@@ -60,6 +61,7 @@ public final class FileExpiry implements Reloadable {
         this.peerFiles = peerFiles;
         this.alarms = alarms;
         this.clock = clock;
+        this.consoleCertificate = config.get(Setting.CONSOLE_CERTIFICATE);
         this.oidcAuthorities = read(Setting.OIDC_CA); // The console reads this file only at startup.
         checkExpiry();
     }
@@ -69,15 +71,19 @@ public final class FileExpiry implements Reloadable {
         return current;
     }
 
-    /** Does nothing, because changes to the paths that this class reads require a restart. */
+    /** Changes to the other paths that this class reads require a restart. */
     @Override
-    public void configure(GatewayConfig changed) {}
+    public void configure(GatewayConfig changed) {
+        consoleCertificate = changed.get(Setting.CONSOLE_CERTIFICATE);
+    }
 
     @Override
     public void checkExpiry() {
         current = Stream.of(
                         ExpiringFile.ofChain(Setting.TLS_CERTIFICATE, serverChain.get()),
                         ExpiringFile.ofBundle(Optional.empty(), Setting.TLS_CA.name(), read(Setting.TLS_CA)),
+                        ExpiringFile.ofChain(
+                                Setting.CONSOLE_CERTIFICATE, read(Setting.CONSOLE_CERTIFICATE, consoleCertificate)),
                         peerFiles.get().stream(),
                         // Each new connection to etcd reads its files again, so the files on disk are the active ones.
                         ExpiringFile.ofChain(Setting.ETCD_CERTIFICATE, read(Setting.ETCD_CERTIFICATE)),
@@ -103,16 +109,20 @@ public final class FileExpiry implements Reloadable {
                 ExpiringFile.ofBundle(namespace, "jwks-ca", jwksCas));
     }
 
-    /** Returns the previous content if the file is unusable, which the feature that needs the file reports. */
     private List<CertificateInfo> read(Setting<Optional<Path>> setting) {
+        return read(setting, config.get(setting));
+    }
+
+    /** Returns the previous content if the file is unusable, which the feature that needs the file reports. */
+    private List<CertificateInfo> read(Setting<?> setting, Optional<Path> path) {
         try {
-            config.get(setting)
-                    .ifPresent(file -> lastRead.put(
-                            setting,
-                            PemFile.certificates(setting.name(), file).stream()
-                                    .distinct()
-                                    .map(CertificateInfo::of)
-                                    .toList()));
+            lastRead.put(
+                    setting,
+                    path.stream()
+                            .flatMap(file -> PemFile.certificates(setting.name(), file).stream())
+                            .distinct()
+                            .map(CertificateInfo::of)
+                            .toList());
         } catch (IllegalArgumentException e) {
             log.debug("cannot check when {} expires: {}", setting.name(), e.getMessage());
         }

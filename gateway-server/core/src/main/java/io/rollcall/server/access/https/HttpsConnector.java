@@ -1,11 +1,15 @@
 package io.rollcall.server.access.https;
 
 import io.rollcall.net.Network;
+import io.rollcall.server.access.cert.ServerCertificate;
 import java.io.IOException;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.X509ExtendedKeyManager;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.http2.server.HTTP2ServerConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -14,6 +18,7 @@ import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds Jetty connectors that use TLS 1.2/1.3 and negotiate HTTP/2 or HTTP/1.1 with ALPN. There is no plaintext port.
@@ -59,7 +64,18 @@ public final class HttpsConnector {
 
     /** Returns a TLS configuration whose certificate and key can be replaced with {@link #reload}. */
     public static SslContextFactory.Server tls(KeyStore identity) {
-        SslContextFactory.Server tls = new HardenedSslContextFactory();
+        return tls(identity, () -> null);
+    }
+
+    /** @param forBrowsers supplies a second certificate for {@link ConsoleKeyManager}, at the start and after each reload */
+    static SslContextFactory.Server tls(KeyStore identity, Supplier<@Nullable ServerCertificate> forBrowsers) {
+        SslContextFactory.Server tls = new HardenedSslContextFactory() {
+            @Override
+            protected KeyManager[] getKeyManagers(KeyStore store) throws Exception {
+                X509ExtendedKeyManager keys = (X509ExtendedKeyManager) super.getKeyManagers(store)[0];
+                return new KeyManager[] {new ConsoleKeyManager(keys, this, forBrowsers.get())};
+            }
+        };
         tls.setKeyStore(identity);
         tls.setKeyStorePassword(PemIdentity.KEY_STORE_PASSWORD);
         tls.setIncludeProtocols("TLSv1.3", "TLSv1.2");
@@ -68,7 +84,7 @@ public final class HttpsConnector {
     }
 
     /** A TLS configuration that rejects SHA-1 and MD5 signatures. */
-    private static final class HardenedSslContextFactory extends SslContextFactory.Server {
+    private static class HardenedSslContextFactory extends SslContextFactory.Server {
         @Override
         public SSLParameters customize(SSLParameters parameters) {
             SSLParameters customized = super.customize(parameters);

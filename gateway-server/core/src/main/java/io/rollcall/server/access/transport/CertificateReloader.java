@@ -1,5 +1,6 @@
 package io.rollcall.server.access.transport;
 
+import io.rollcall.server.access.cert.ServerCertificate;
 import io.rollcall.server.base.alarm.Alarm.AlarmType;
 import io.rollcall.server.base.alarm.Alarm.Subject;
 import io.rollcall.server.base.config.GatewayConfig;

@@ -8,6 +8,7 @@ import io.grpc.ServerTransportFilter;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.SslContext;
 import io.rollcall.server.access.cert.CertificateInfo;
+import io.rollcall.server.access.cert.ServerCertificate;
 import io.rollcall.server.access.trust.ClientTrustManager;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.rollcall.server.access.cert.ChainTrustManager;
+import io.rollcall.server.access.cert.ServerCertificate;
 import java.util.List;
 import javax.net.ssl.SSLException;
 

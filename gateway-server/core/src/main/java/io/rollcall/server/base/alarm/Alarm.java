@@ -37,9 +37,11 @@ public record Alarm(Subject subject, String problem, String consequence, String 
         CONFIGURATION,
         /** The new server certificate or key is invalid or unreadable. The previous certificate remains active. */
         CERTIFICATE,
+        /** console-certificate or console-key is invalid or unreadable. Nodes are not affected. */
+        CONSOLE_CERTIFICATE,
         /** The gateway cannot renew its own certificates with tls-ca-key. They remain active until they expire. */
         CERTIFICATE_RENEWAL,
-        /** The active certificate in tls-certificate, peer-certificate or etcd-certificate has expired. Renew it. */
+        /** tls-certificate, console-certificate, peer-certificate or etcd-certificate has expired. Renew it. */
         CERTIFICATE_EXPIRED,
         /** The changed file of the metrics-token setting cannot be used. The previous token remains valid. */
         METRICS_TOKEN,

@@ -119,6 +119,7 @@ public final class ConfigReader {
                         + " and the gateway would delete it (use a file outside data-dir)");
             }
         });
+        checkPair(Setting.CONSOLE_CERTIFICATE, Setting.CONSOLE_KEY);
         checkPorts();
         checkEnrollment();
         checkEtcd();
@@ -130,6 +131,12 @@ public final class ConfigReader {
                         + " (expected: at most node-timeout, which is " + Durations.format(timeout) + ")");
             }
         });
+    }
+
+    private void checkPair(Setting<?> certificate, Setting<?> key) {
+        if (isSet(certificate) != isSet(key)) {
+            problems.add(certificate + ", " + key + ": only one is set (set both or neither)");
+        }
     }
 
     private void checkPorts() {
@@ -175,11 +182,7 @@ public final class ConfigReader {
                 problems.add("etcd-endpoints: missing (store is etcd, so list the etcd members as host:port)");
             }
         });
-        checkIfParsed(Setting.ETCD_CERTIFICATE, Setting.ETCD_KEY, (certificate, key) -> {
-            if (certificate.isPresent() != key.isPresent()) {
-                problems.add("etcd-certificate, etcd-key: only one is set (set both or neither)");
-            }
-        });
+        checkPair(Setting.ETCD_CERTIFICATE, Setting.ETCD_KEY);
         checkIfParsed(Setting.ETCD_CERTIFICATE, Setting.ETCD_CA, (certificate, ca) -> {
             if (certificate.isPresent() && ca.isEmpty() && isOnEtcd()) {
                 problems.add(

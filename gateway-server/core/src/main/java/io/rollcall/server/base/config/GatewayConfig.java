@@ -70,6 +70,7 @@ public record GatewayConfig(
         Stream<Path> optional = Stream.of(
                         Setting.MASTER_KEY,
                         Setting.TLS_CA_KEY,
+                        Setting.CONSOLE_KEY,
                         Setting.PEER_KEY,
                         Setting.ETCD_KEY,
                         Setting.ETCD_LOGIN,

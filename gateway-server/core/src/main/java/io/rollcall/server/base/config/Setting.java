@@ -438,6 +438,15 @@ public final class Setting<T> {
             "Path to the PEM file with the private key of the first certificate in tls-ca. With this key, the gateway"
                     + " issues and renews its own tls-certificate and peer-certificate, unless they are set.");
 
+    public static final Setting<Optional<Path>> CONSOLE_CERTIFICATE = optionalPath(
+            "console-certificate",
+            ReloadMode.LIVE,
+            "Path to the PEM file with a certificate chain for browsers, such as one from a public CA. Only the console"
+                    + " port presents it, so nodes are not affected.");
+
+    public static final Setting<Optional<Path>> CONSOLE_KEY = optionalPath(
+            "console-key", ReloadMode.LIVE, "Path to the PEM file with the private key for console-certificate.");
+
     /** The value is empty if browsers connect directly to the console port. */
     public static final Setting<Optional<URI>> CONSOLE_URL = new Setting<>(
             "console-url",
@@ -684,9 +693,13 @@ public final class Setting<T> {
 
     /** Declares a path setting whose value is empty if it is not set. */
     private static Setting<Optional<Path>> optionalPath(String name, String help) {
+        return optionalPath(name, ReloadMode.AT_START, help);
+    }
+
+    private static Setting<Optional<Path>> optionalPath(String name, ReloadMode reloadMode, String help) {
         return new Setting<>(
                 name,
-                ReloadMode.AT_START,
+                reloadMode,
                 "",
                 (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(path(text, directory)),
                 help,

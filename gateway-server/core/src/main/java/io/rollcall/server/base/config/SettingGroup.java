@@ -50,6 +50,8 @@ public enum SettingGroup {
             Setting.KEEPALIVE_MIN_TIME),
     CONSOLE(
             "Console",
+            Setting.CONSOLE_CERTIFICATE,
+            Setting.CONSOLE_KEY,
             Setting.CONSOLE_URL,
             Setting.CONSOLE_ADMIN_PASSWORD,
             Setting.ADMIN_TOKEN_SHA256,

@@ -3,7 +3,7 @@ package io.rollcall.server.cluster.pki;
 import io.rollcall.net.BadAddressException;
 import io.rollcall.net.Host;
 import io.rollcall.server.access.cert.GatewayCa;
-import io.rollcall.server.access.transport.ServerCertificate;
+import io.rollcall.server.access.cert.ServerCertificate;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.PublicAddress;
 import io.rollcall.server.base.config.Setting;

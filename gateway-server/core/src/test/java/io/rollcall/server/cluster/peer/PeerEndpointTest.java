@@ -19,7 +19,7 @@ import io.rollcall.devcerts.NodeRange;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.Credential;
 import io.rollcall.net.HostPort;
-import io.rollcall.server.access.transport.ServerCertificate;
+import io.rollcall.server.access.cert.ServerCertificate;
 import io.rollcall.server.access.transport.SocketTracker;
 import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.ConfigReader;

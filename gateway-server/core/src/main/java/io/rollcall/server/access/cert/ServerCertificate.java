@@ -1,9 +1,6 @@
-package io.rollcall.server.access.transport;
+package io.rollcall.server.access.cert;
 
 import io.rollcall.pem.CertificateChain;
-import io.rollcall.server.access.cert.CertificateInfo;
-import io.rollcall.server.access.cert.CertificateStrength;
-import io.rollcall.server.access.cert.PemFile;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.system.Problems;
@@ -98,10 +95,11 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
         if (CertificateChain.of(candidates, PemFile.privateKey(KEY, config.get(Setting.TLS_KEY)))
                 .filter(chain -> !chain.path().contains(ca))
                 .isPresent()) {
-            throw new IllegalArgumentException("tls-ca: the first certificate in " + caFile.get() + ", '"
-                    + ca.getSubjectX500Principal() + "', does not verify the server certificate " + file
-                    + ", so nodes could not enroll; put the server certificate's CA first in tls-ca, and any"
-                    + " intermediate CAs into tls-certificate");
+            throw new IllegalArgumentException(
+                    "tls-ca: the first certificate in " + caFile.get() + ", '"
+                            + ca.getSubjectX500Principal() + "', does not verify the server certificate " + file
+                            + ", so enrolled nodes could not connect. If the certificate is meant for browsers, set console-certificate"
+                            + " and console-key instead. Otherwise, add any intermediate CAs to tls-certificate, or rotate the gateway's CA");
         }
     }
 

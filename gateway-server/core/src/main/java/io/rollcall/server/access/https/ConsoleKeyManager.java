@@ -1,0 +1,69 @@
+package io.rollcall.server.access.https;
+
+import io.rollcall.server.access.cert.ServerCertificate;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.Locale;
+import java.util.stream.Stream;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedKeyManager;
+import org.eclipse.jetty.util.ssl.AliasedX509ExtendedKeyManager;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.eclipse.jetty.util.ssl.X509;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Presents {@code console-certificate} to a client that requests one of its names (RFC 6066 §3) or no name. A client
+ * that requests another name, or that lists the gateway's CA as trusted (RFC 8446 §4.2.4), receives the certificate of
+ * the other ports. The CLI sends that list, so {@code admin.json} does not depend on the console's CA.
+ */
+final class ConsoleKeyManager extends AliasedX509ExtendedKeyManager {
+    private static final String BROWSERS = "browsers";
+
+    private final @Nullable ServerCertificate forBrowsers;
+
+    ConsoleKeyManager(
+            X509ExtendedKeyManager gateway, SslContextFactory factory, @Nullable ServerCertificate forBrowsers) {
+        super(gateway, factory);
+        this.forBrowsers = forBrowsers;
+    }
+
+    @Override
+    public @Nullable String chooseEngineServerAlias(String keyType, Principal @Nullable [] issuers, SSLEngine engine) {
+        if (forBrowsers != null && !trustsGateway(issuers) && isRequested(forBrowsers, engine)) {
+            return keyType.equals(forBrowsers.key().getAlgorithm()) ? BROWSERS : null;
+        }
+        // A client that lists only other CAs also gets a certificate, so that it can report why the handshake fails.
+        return super.chooseEngineServerAlias(keyType, null, engine);
+    }
+
+    private boolean trustsGateway(Principal @Nullable [] issuers) {
+        return issuers != null && Stream.of("EC", "RSA").anyMatch(type -> getServerAliases(type, issuers) != null);
+    }
+
+    private static boolean isRequested(ServerCertificate certificate, SSLEngine engine) {
+        X509 names = new X509(BROWSERS, certificate.chain().get(0));
+        return ((ExtendedSSLSession) engine.getHandshakeSession())
+                .getRequestedServerNames().stream()
+                        .flatMap(name ->
+                                name instanceof SNIHostName host ? Stream.of(host.getAsciiName()) : Stream.empty())
+                        .map(host -> host.toLowerCase(Locale.ROOT))
+                        .allMatch(host -> names.getHosts().contains(host)
+                                || names.getWilds().contains(host.substring(host.indexOf('.') + 1)));
+    }
+
+    @Override
+    public X509Certificate[] getCertificateChain(String alias) {
+        return forBrowsers != null && alias.equals(BROWSERS)
+                ? forBrowsers.chain().toArray(X509Certificate[]::new)
+                : super.getCertificateChain(alias);
+    }
+
+    @Override
+    public PrivateKey getPrivateKey(String alias) {
+        return forBrowsers != null && alias.equals(BROWSERS) ? forBrowsers.key() : super.getPrivateKey(alias);
+    }
+}
