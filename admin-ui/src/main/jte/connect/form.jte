@@ -19,6 +19,8 @@
                     @template.part.field(name = "identity", label = "Identity", value = fields.identity(), form = "create-token", hint = "A node ID such as 3, a range such as 0-7, operator/NAME or reader/NAME. Leave it empty for the next free node ID. If you name an enrolled identity, its key is replaced.")
                     @template.part.field(name = "uses", label = "Uses", value = fields.uses(), form = "create-token", hint = "The number of nodes that can enroll with the token")
                     @template.part.field(name = "lifetime", label = "Lifetime", value = fields.lifetime(), form = "create-token", hint = "How long the token can be used, such as 10m or 7d")
+                    @template.part.field(name = "description", label = "Description", value = fields.description(), form = "create-token", hint = "The token's purpose, such as CI runners")
+                    <label class="confirm"><input type="checkbox" name="ephemeral" form="create-token" checked="${fields.ephemeral()}"> Ephemeral: forget each node once it is gone, and reuse its ID. Not for members with disks.</label>
                 </div>
             </details>
             <button class="button primary" id="create" type="submit" form="create-token">Create join token</button>

@@ -15,7 +15,7 @@
         <tr data-token="${token.id()}" data-state="${token.state(model.now()).label()}">
 <th scope="row" class="mono"><a id="token-${token.id()}" href="${EnrollmentLinks.progress(token)}">${token.id()}</a></th>
 <td data-label="State" class="wrap">@template.enrollment.state(label = token.state(model.now()).label(), isValid = model.isUsable(token), revocation = token.revocation())</td>
-<td data-label="Enrolls" class="wrap">${token.options().describe()}</td>
+<td data-label="Enrolls" class="wrap">${token.options().describe()}@if(!token.options().description().isEmpty())<div class="small">${token.options().description()}</div>@endif</td>
 <td data-label="Uses" class="num nowrap">${Formats.number(token.uses())} of ${Formats.number(token.options().maxUses())}</td>
 <td data-label="Expiry">@template.part.when(time = token.expiresAt(), now = model.now())</td>
 <td data-label="Created by" class="wrap">${token.createdBy()}</td>

@@ -70,6 +70,15 @@ final class TokenCommand {
                 description = "Enrolls a reader, who can only list and watch nodes.")
         private @Nullable String reader;
 
+        @Option(
+                names = "--ephemeral",
+                description = "Forgets each node once it is gone and its certificate has expired, and then reuses its"
+                        + " id. Not for members with disks.")
+        private boolean ephemeral;
+
+        @Option(names = "--description", paramLabel = "TEXT", description = "Purpose of the token, shown in lists.")
+        private @Nullable String description;
+
         @Override
         void run(AdminClient api) {
             if (Stream.of(nodeId, nodeIds, operator, reader)
@@ -83,6 +92,8 @@ final class TokenCommand {
             body.put("node_ids", nodeIds);
             body.put("max_uses", uses);
             body.put("lifetime", lifetime);
+            body.put("ephemeral", ephemeral);
+            body.put("description", description);
             body.values().removeIf(Objects::isNull);
             JsonNode token = api.send("POST", path("join-tokens"), body);
             output.print(Json.fields(token), text(token, "token"));
@@ -116,7 +127,7 @@ final class TokenCommand {
         void run(AdminClient api) {
             printList(
                     api.get(path("join-tokens")).path("join_tokens"),
-                    List.of("ID", "STATE", "ENROLLS", "USES", "LAST ENROLLED", "EXPIRES", "CREATED BY"),
+                    List.of("ID", "STATE", "ENROLLS", "USES", "LAST ENROLLED", "EXPIRES", "CREATED BY", "DESCRIPTION"),
                     token -> List.of(
                             text(token, "id"),
                             text(token, "state"),
@@ -124,7 +135,8 @@ final class TokenCommand {
                             text(token, "uses") + "/" + text(token, "max_uses"),
                             text(token, "last_enrolled"),
                             time(token, "expires_at"),
-                            text(token, "created_by")));
+                            text(token, "created_by"),
+                            text(token, "description")));
         }
     }
 
@@ -162,6 +174,7 @@ final class TokenCommand {
     }
 
     private static String nodeIds(JsonNode token) {
-        return AdminCommand.text(token, "node_ids").replace("-" + Integer.MAX_VALUE, " and up");
+        return AdminCommand.text(token, "node_ids").replace("-" + Integer.MAX_VALUE, " and up")
+                + (token.path("ephemeral").asBoolean() ? ", ephemeral" : "");
     }
 }

@@ -73,7 +73,8 @@ public final class EnrollmentOperations {
 
     public static Operation<CreatedToken> createJoinToken(String namespace, JoinTokenOptions options) {
         String details = options.describe() + " of " + namespace + ", "
-                + Formats.count(options.maxUses(), "use", "uses") + " within " + Durations.format(options.lifetime());
+                + Formats.count(options.maxUses(), "use", "uses") + " within " + Durations.format(options.lifetime())
+                + (options.description().isEmpty() ? "" : ": " + options.description());
         return new Operation<>(
                 new UserAction("create-join-token", namespace, node(options.identity()), details),
                 Role.ADMINISTRATOR,

@@ -24,7 +24,7 @@ public final class IdentityApi {
     private static final String PATH = "/api/v1/namespaces/{name}/identities";
 
     /** The approximate size of an identity in memory. */
-    private static final long IDENTITY_BYTES = 400;
+    private static final long IDENTITY_BYTES = 700;
 
     private final AuditedActions actions;
     private final Clock clock;
@@ -77,6 +77,8 @@ public final class IdentityApi {
 
     record Identity(
             String identity,
+            @Nullable String name,
+            boolean ephemeral,
             String state,
             String keyFingerprint,
             @Nullable String joinTokenId,
@@ -91,6 +93,8 @@ public final class IdentityApi {
             EnrolledIdentity.Pod pod = identity.pod();
             return new Identity(
                     identity.name().toString(),
+                    identity.machineName(),
+                    identity.ephemeral(),
                     identity.state(now).label(),
                     identity.key(),
                     identity.joinToken(),

@@ -27,7 +27,7 @@ public final class JoinTokenApi {
     private static final String PATH = "/api/v1/namespaces/{name}/join-tokens";
 
     /** The approximate size of a token in memory. */
-    private static final long TOKEN_BYTES = 600;
+    private static final long TOKEN_BYTES = 1_000;
 
     private final AuditedActions actions;
     private final Clock clock;
@@ -51,7 +51,8 @@ public final class JoinTokenApi {
     }
 
     private void create(Context ctx) throws ActionRefusedException {
-        JoinTokenOptions options = options(JsonBody.of(ctx, "identity", "node_ids", "max_uses", "lifetime"));
+        JoinTokenOptions options =
+                options(JsonBody.of(ctx, "identity", "node_ids", "max_uses", "lifetime", "ephemeral", "description"));
         String namespace = ManagedNamespaceApi.requested(ctx).name();
         CreatedToken created = actions.perform(ctx, EnrollmentOperations.createJoinToken(namespace, options), "");
         ctx.status(HttpStatus.CREATED)
@@ -68,7 +69,12 @@ public final class JoinTokenApi {
                 .orElse(defaults.maxUses());
         try {
             return new JoinTokenOptions(
-                    identity, nodeIds, uses, body.seconds("lifetime").orElse(defaults.lifetime()));
+                    identity,
+                    nodeIds,
+                    uses,
+                    body.seconds("lifetime").orElse(defaults.lifetime()),
+                    body.flag("ephemeral"),
+                    body.text("description").orElse(""));
         } catch (IllegalArgumentException e) {
             throw new BadRequestResponse(String.valueOf(e.getMessage())); // The message names the options.
         }
@@ -104,6 +110,8 @@ public final class JoinTokenApi {
             String state,
             @Nullable String identity,
             @Nullable String nodeIds,
+            boolean ephemeral,
+            String description,
             int uses,
             int maxUses,
             @Nullable String lastEnrolled,
@@ -118,6 +126,8 @@ public final class JoinTokenApi {
                     token.state(now).label(),
                     Objects.toString(token.options().identity(), null),
                     Objects.toString(token.options().nodeIds(), null),
+                    token.options().ephemeral(),
+                    token.options().description(),
                     token.uses(),
                     token.options().maxUses(),
                     Objects.toString(token.lastEnrolled(), null),

@@ -14,18 +14,21 @@ import java.time.Duration;
  * @param identity a node id, a range of node ids, a name such as {@code reader/prometheus}, or empty for the next
  *     free node id
  */
-public record TokenFields(String identity, String uses, String lifetime) {
+public record TokenFields(String identity, String uses, String lifetime, boolean ephemeral, String description) {
 
     static TokenFields defaults(String identity) {
         JoinTokenOptions options = JoinTokenOptions.DEFAULT;
-        return new TokenFields(identity, Integer.toString(options.maxUses()), Durations.format(options.lifetime()));
+        return new TokenFields(
+                identity, Integer.toString(options.maxUses()), Durations.format(options.lifetime()), false, "");
     }
 
     static TokenFields submitted(Context ctx) {
         return new TokenFields(
                 Parameters.formValue(ctx, "identity"),
                 Parameters.formValue(ctx, "uses"),
-                Parameters.formValue(ctx, "lifetime"));
+                Parameters.formValue(ctx, "lifetime"),
+                !Parameters.formValue(ctx, "ephemeral").isEmpty(),
+                Parameters.formValue(ctx, "description"));
     }
 
     public boolean isDefault() {
@@ -39,9 +42,9 @@ public record TokenFields(String identity, String uses, String lifetime) {
         Duration duration = Parameters.duration("token lifetime", lifetime);
         if (identity.isEmpty() || identity.matches("[0-9]+-[0-9]+")) {
             NodeIdRange range = identity.isEmpty() ? NodeIdRange.DEFAULT : NodeIdRange.parse(identity);
-            return new JoinTokenOptions(null, range, maxUses, duration);
+            return new JoinTokenOptions(null, range, maxUses, duration, ephemeral, description);
         }
         IdentityName name = IdentityName.parse(identity.matches("[0-9]+") ? "node/" + identity : identity);
-        return new JoinTokenOptions(name, null, maxUses, duration);
+        return new JoinTokenOptions(name, null, maxUses, duration, ephemeral, description);
     }
 }

@@ -783,6 +783,13 @@ components:
           description: The range from which each node gets the lowest free id.
         max_uses: {type: integer, minimum: 1, maximum: 10000, default: 1}
         lifetime: {type: integer, minimum: 1, maximum: 31622400, default: 3600}
+        ephemeral:
+          type: boolean
+          default: false
+          description: >-
+            Whether each identity is forgotten once its node is gone and its last certificate has expired. Cannot be
+            combined with identity.
+        description: {type: string, maxLength: 200, default: ""}
     BootstrapReset:
       type: object
       additionalProperties: false
@@ -1023,12 +1030,14 @@ components:
     JoinToken:
       type: object
       required: [id, state, identity, node_ids, uses, max_uses, last_enrolled, created_by, created_at, expires_at,
-        revocation]
+        revocation, ephemeral, description]
       properties:
         id: {type: string}
         state: {type: string, enum: [usable, used, expired, revoked]}
         identity: {type: [string, "null"]}
         node_ids: {type: [string, "null"]}
+        ephemeral: {type: boolean}
+        description: {type: string}
         uses: {type: integer}
         max_uses: {type: integer}
         last_enrolled: {type: [string, "null"], description: The identity that the token enrolled last.}
@@ -1050,8 +1059,10 @@ components:
     Identity:
       type: object
       required: [identity, state, key_fingerprint, join_token_id, pod, enrolled_at, renewed_at, ca_generation,
-        on_old_ca, revocation]
+        on_old_ca, revocation, name, ephemeral]
       properties:
+        name: {type: [string, "null"], description: The unverified name that the machine reported when it enrolled.}
+        ephemeral: {type: boolean}
         identity: {type: string, description: "A name such as node/3, operator/ana or reader/prometheus."}
         state:
           type: string

@@ -123,6 +123,8 @@ public record TestEnrollment(GatewayFixture fixture) {
                 token.id(),
                 token.createdBy(),
                 null,
+                null,
+                false,
                 time,
                 time,
                 1,

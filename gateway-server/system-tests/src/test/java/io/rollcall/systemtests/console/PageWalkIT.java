@@ -236,7 +236,18 @@ class PageWalkIT extends ChromiumIT {
         enrollment.put(enrollment.enroll(usable, "node/4", day).revoked(revocation));
         EnrolledIdentity.Pod pod = new EnrolledIdentity.Pod("raft-0", "uid", now);
         enrollment.put(new EnrolledIdentity(
-                usable.namespace(), IdentityName.node(10), "key", null, null, pod, now, now, 2, null));
+                usable.namespace(),
+                IdentityName.node(10),
+                "key",
+                null,
+                null,
+                pod,
+                pod.name(),
+                false,
+                now,
+                now,
+                2,
+                null));
     }
 
     private void addTypicalNamespaces() {

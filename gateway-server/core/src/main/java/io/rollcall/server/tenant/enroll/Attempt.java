@@ -31,6 +31,7 @@ final class Attempt {
     private @Nullable ManagedNamespace namespace;
     private @Nullable IdentityName identity;
     private @Nullable String joinTokenId;
+    private @Nullable String machineName;
 
     Attempt(String address) {
         this.address = address;
@@ -43,6 +44,15 @@ final class Attempt {
     /** Returns the fingerprint of the request's key. */
     String key() {
         return key;
+    }
+
+    void named(@Nullable String name) {
+        machineName = name;
+    }
+
+    @Nullable
+    String machineName() {
+        return machineName;
     }
 
     /** Records that the request has a genuine proof for the namespace, although the proof may no longer be usable. */
@@ -100,6 +110,9 @@ final class Attempt {
                 .with("caller", caller)
                 .with("from", address)
                 .with("key", key);
+        if (namespace != null && machineName != null) {
+            event.with("name", machineName);
+        }
         details.forEach(event::with);
         return event;
     }

@@ -9,6 +9,7 @@ import com.nimbusds.jose.crypto.ECDSAVerifier;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import io.rollcall.join.JoinToken;
+import io.rollcall.join.MachineName;
 import io.rollcall.server.access.cert.SignatureProviders;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
@@ -29,8 +30,13 @@ import org.jspecify.annotations.Nullable;
  * identity (E1): it only presents a proof.
  *
  * @param namespace a valid namespace name, which need not exist
+ * @param machineName a valid {@link MachineName}, or null if the request has none
  */
-public record EnrollmentRequest(PublicKey key, String namespace, Proof proof) {
+public record EnrollmentRequest(
+        PublicKey key,
+        String namespace,
+        Proof proof,
+        @Nullable String machineName) {
     private static final JOSEObjectType TYPE = new JOSEObjectType("rollcall-enroll+jwt");
     private static final String AUDIENCE = "rollcall-enrollment";
     private static final List<String> PROOFS = List.of("join_token", "kubernetes_token", "identity");
@@ -76,7 +82,14 @@ public record EnrollmentRequest(PublicKey key, String namespace, Proof proof) {
         }
         Proof proof = proof(claims);
         requireRecent(claims.get("iat"), now);
-        return new EnrollmentRequest(key, namespace, proof);
+        return new EnrollmentRequest(key, namespace, proof, machineName(claims.get("name")));
+    }
+
+    private static @Nullable String machineName(@Nullable Object claim) throws EnrollmentRefusedException {
+        if (claim == null || (claim instanceof String name && MachineName.isValid(name))) {
+            return (String) claim;
+        }
+        throw malformed("claim name is invalid (expected: " + MachineName.EXPECTED + ")");
     }
 
     private static JWSObject parseJws(String body) throws EnrollmentRefusedException {

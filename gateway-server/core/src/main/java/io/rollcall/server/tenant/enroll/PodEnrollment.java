@@ -112,8 +112,8 @@ final class PodEnrollment {
         limits.countPodKey(namespace.ref(), name);
         Instant now = clock.instant();
         int authority = namespace.signing(now).generation();
-        EnrolledIdentity identity =
-                new EnrolledIdentity(namespace.ref(), name, attempt.key(), null, null, pod, now, now, authority, null);
+        EnrolledIdentity identity = new EnrolledIdentity(
+                namespace.ref(), name, attempt.key(), null, null, pod, pod.name(), false, now, now, authority, null);
         audit.enroll(attempt, () -> identities.put(previous, identity));
         return identity;
     }

@@ -93,6 +93,8 @@ final class TokenEnrollment {
                 token.id(),
                 token.createdBy(),
                 null,
+                attempt.machineName(),
+                token.options().ephemeral(),
                 now,
                 now,
                 namespace.signing(now).generation(),

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param joinToken the id of the token that enrolled the key, or null for a pod
  * @param invitedBy the user who created that token, or null for a pod. The token's own record is deleted much earlier.
  * @param pod the pod that enrolled the key, or null if a join token did
+ * @param machineName the unverified name that the machine reported when it enrolled, or null if it reported none
+ * @param ephemeral whether the identity is forgotten once its node is gone and its last certificate has expired
  * @param renewedAt when credentials were last issued. The store is updated only once a day, or when the CA changes.
  * @param authority the {@linkplain Authority#generation generation} of the CA that issued the last certificate
  * @param revocation null unless the identity was revoked
@@ -25,6 +27,8 @@ public record EnrolledIdentity(
         @Nullable String joinToken,
         @Nullable String invitedBy,
         @Nullable Pod pod,
+        @Nullable String machineName,
+        boolean ephemeral,
         Instant enrolledAt,
         Instant renewedAt,
         int authority,
@@ -69,11 +73,33 @@ public record EnrolledIdentity(
 
     public EnrolledIdentity renewed(Instant time, int generation) {
         return new EnrolledIdentity(
-                namespace, name, key, joinToken, invitedBy, pod, enrolledAt, time, generation, revocation);
+                namespace,
+                name,
+                key,
+                joinToken,
+                invitedBy,
+                pod,
+                machineName,
+                ephemeral,
+                enrolledAt,
+                time,
+                generation,
+                revocation);
     }
 
     public EnrolledIdentity revoked(Revocation by) {
         return new EnrolledIdentity(
-                namespace, name, key, joinToken, invitedBy, pod, enrolledAt, renewedAt, authority, by);
+                namespace,
+                name,
+                key,
+                joinToken,
+                invitedBy,
+                pod,
+                machineName,
+                ephemeral,
+                enrolledAt,
+                renewedAt,
+                authority,
+                by);
     }
 }

@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.state;
 
+import io.rollcall.text.Printable;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -10,10 +11,19 @@ import org.jspecify.annotations.Nullable;
  * @param nodeIds the range from which each key gets the lowest free node id
  * @param maxUses the number of keys that may enroll, from 1 to 10,000; always 1 with an {@code identity}
  * @param lifetime how long the token can be used, from 1 s to 366 days
+ * @param ephemeral whether the token enrolls {@linkplain EnrolledIdentity#ephemeral ephemeral} identities, which
+ *     requires {@code nodeIds}
+ * @param description the token's purpose, in at most 200 printable characters; may be empty
  */
 public record JoinTokenOptions(
-        @Nullable IdentityName identity, @Nullable NodeIdRange nodeIds, int maxUses, Duration lifetime) {
+        @Nullable IdentityName identity,
+        @Nullable NodeIdRange nodeIds,
+        int maxUses,
+        Duration lifetime,
+        boolean ephemeral,
+        String description) {
     public static final int MAX_USES = 10_000;
+    private static final int MAX_DESCRIPTION_LENGTH = 200;
     private static final Duration MAX_LIFETIME = Duration.ofDays(366);
     public static final JoinTokenOptions DEFAULT =
             new JoinTokenOptions(null, NodeIdRange.DEFAULT, 1, Duration.ofHours(1));
@@ -33,6 +43,21 @@ public record JoinTokenOptions(
         if (lifetime.toSeconds() < 1 || lifetime.compareTo(MAX_LIFETIME) > 0) {
             throw new IllegalArgumentException("invalid token lifetime (expected: 1s to 366d)");
         }
+        if (ephemeral && identity != null) {
+            throw new IllegalArgumentException("an ephemeral join token enrolls only nodes with free ids; give a range"
+                    + " of node ids instead of " + identity);
+        }
+        if (description.length() > MAX_DESCRIPTION_LENGTH
+                || !Printable.line(description).equals(description)) {
+            throw new IllegalArgumentException(
+                    "invalid description (expected: at most " + MAX_DESCRIPTION_LENGTH + " printable characters)");
+        }
+    }
+
+    /** Creates the options of a token that is not ephemeral and has no description. */
+    public JoinTokenOptions(
+            @Nullable IdentityName identity, @Nullable NodeIdRange nodeIds, int maxUses, Duration lifetime) {
+        this(identity, nodeIds, maxUses, lifetime, false, "");
     }
 
     /** Returns whether the token could enroll this identity. */
@@ -45,6 +70,7 @@ public record JoinTokenOptions(
         if (nodeIds == null) {
             return String.valueOf(identity);
         }
-        return nodeIds.equals(NodeIdRange.DEFAULT) ? "the next free node id" : "nodes " + nodeIds;
+        String ids = nodeIds.equals(NodeIdRange.DEFAULT) ? "the next free node id" : "nodes " + nodeIds;
+        return ephemeral ? ids + " (ephemeral)" : ids;
     }
 }

@@ -68,7 +68,18 @@ class IdentityLimitTest {
             identities.put(
                     null,
                     new EnrolledIdentity(
-                            ALPHA.ref(), IdentityName.node(id), "key", null, null, null, NOW, NOW, 1, null));
+                            ALPHA.ref(),
+                            IdentityName.node(id),
+                            "key",
+                            null,
+                            null,
+                            null,
+                            null,
+                            false,
+                            NOW,
+                            NOW,
+                            1,
+                            null));
         }
 
         // A refused enrollment reaches neither the audit log nor the Kubernetes keys.

@@ -85,6 +85,8 @@ class EnrollmentStateTest {
                 token.id(),
                 token.createdBy(),
                 null,
+                null,
+                false,
                 clock.instant(),
                 clock.instant(),
                 1,
