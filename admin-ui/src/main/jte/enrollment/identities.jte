@@ -39,7 +39,7 @@
 <th scope="row" class="wrap">@if(identity.name().nodeId().isPresent())<a id="${id}" href="/namespaces/${model.name()}/nodes/${identity.name().name()}">${name}</a>@else${name}@endif</th>
 <td data-label="State" class="wrap">@template.enrollment.state(label = row.state().label(), isValid = row.state() == State.ENROLLED, revocation = identity.revocation())</td>
 <td data-label="Last renewal">@template.enrollment.renewal(row = row, now = model.now())</td>
-<td data-label="CA" class="num nowrap">${identity.authority()}@if(row.usesOldCa()) <span class="tag">old</span>@endif</td>
+<td data-label="CA" class="num nowrap">${identity.authority()}@if(row.isOutdated()) <span class="tag">outdated</span>@endif</td>
 <td data-label="Enrolled" class="wrap">@template.part.when(time = identity.enrolledAt(), now = model.now()) <span class="muted">with ${row.origin()}</span></td>
 <td class="row-actions">@if(model.mayAdminister())@if(row.state() != State.REVOKED)<a class="button copy" id="revoke-${id}" href="${EnrollmentLinks.revoke(identity)}">Revoke…<span class="sr"> ${name}</span></a> @endif<a class="button copy" id="forget-${id}" href="${EnrollmentLinks.forget(identity)}">Forget…<span class="sr"> ${name}</span></a>@endif</td>
         </tr>

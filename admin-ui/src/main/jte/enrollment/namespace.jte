@@ -26,9 +26,10 @@
             </dd>
             @endfor
         </dl>
-        @if(model.identities().onOldCa() > 0)<p><a id="old-ca" href="/namespaces/${name}/enrollment?show=old_ca">${Formats.count(model.identities().onOldCa(), "identity still uses", "identities still use")} an old CA</a></p>@endif
+        @if(model.identities().outdated() > 0)<p><a id="outdated" href="/namespaces/${name}/enrollment?show=outdated">${Formats.count(model.identities().outdated(), "identity lacks", "identities lack")} the current addresses or CAs</a></p>@endif
         @if(model.isRotating())
-            <p class="small">A rotation is in progress, and completes automatically.</p>
+            <p class="small">A rotation is in progress, and takes each step as soon as no running node is outdated.</p>
+            @template.part.action(href = "/namespaces/" + name + "/rotate-ca", name = "Force next step…", isAllowed = model.mayAdminister(), namespace = name, role = "administrator")
         @else
             @template.part.action(href = "/namespaces/" + name + "/rotate-ca", name = "Rotate CA…", isAllowed = model.mayAdminister(), namespace = name, role = "administrator")
         @endif

@@ -13,7 +13,7 @@
     <dl class="facts">
         <dt>State</dt><dd>@template.enrollment.state(label = row.state().label(), isValid = row.state() == State.ENROLLED, revocation = identity.revocation())</dd>
         <dt>Enrolled</dt><dd>@template.part.when(time = identity.enrolledAt(), now = model.now()) with ${row.origin()}</dd>
-        <dt>Last renewal</dt><dd>@template.enrollment.renewal(row = row, now = model.now())<span class="muted">from CA ${identity.authority()}</span>@if(row.usesOldCa()) <span class="tag">old</span>@endif</dd>
+        <dt>Last renewal</dt><dd>@template.enrollment.renewal(row = row, now = model.now())<span class="muted">from CA ${identity.authority()}</span>@if(row.isOutdated()) <span class="tag">outdated</span>@endif</dd>
         <dt>Key</dt><dd><code>${identity.key()}</code></dd>
     </dl>
     <div class="actions">

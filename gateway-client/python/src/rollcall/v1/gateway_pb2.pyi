@@ -161,14 +161,17 @@ class GetStatsResponse(_message.Message):
     def __init__(self, total_nodes: _Optional[int] = ..., active_nodes: _Optional[int] = ..., leader_id: _Optional[int] = ..., registry_version: _Optional[int] = ..., bootstrap_initiated: bool = ..., uptime: _Optional[float] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., term: _Optional[int] = ..., suspected_nodes: _Optional[int] = ..., failed_nodes: _Optional[int] = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ..., leader_node_id: _Optional[int] = ..., bootstrap_policy: _Optional[str] = ...) -> None: ...
 
 class HealthCheckRequest(_message.Message):
-    __slots__ = []
-    def __init__(self) -> None: ...
+    __slots__ = ["enrollment_version"]
+    ENROLLMENT_VERSION_FIELD_NUMBER: _ClassVar[int]
+    enrollment_version: str
+    def __init__(self, enrollment_version: _Optional[str] = ...) -> None: ...
 
 class HealthCheckResponse(_message.Message):
-    __slots__ = ["branch", "epoch", "registry_id", "revision", "state_age_ms", "status", "timestamp", "version"]
+    __slots__ = ["branch", "epoch", "registry_id", "renewal_addresses", "revision", "state_age_ms", "status", "timestamp", "version"]
     BRANCH_FIELD_NUMBER: _ClassVar[int]
     EPOCH_FIELD_NUMBER: _ClassVar[int]
     REGISTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    RENEWAL_ADDRESSES_FIELD_NUMBER: _ClassVar[int]
     REVISION_FIELD_NUMBER: _ClassVar[int]
     STATE_AGE_MS_FIELD_NUMBER: _ClassVar[int]
     STATUS_FIELD_NUMBER: _ClassVar[int]
@@ -177,12 +180,13 @@ class HealthCheckResponse(_message.Message):
     branch: int
     epoch: int
     registry_id: str
+    renewal_addresses: _containers.RepeatedScalarFieldContainer[str]
     revision: int
     state_age_ms: int
     status: str
     timestamp: float
     version: str
-    def __init__(self, status: _Optional[str] = ..., timestamp: _Optional[float] = ..., version: _Optional[str] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ...) -> None: ...
+    def __init__(self, status: _Optional[str] = ..., timestamp: _Optional[float] = ..., version: _Optional[str] = ..., revision: _Optional[int] = ..., epoch: _Optional[int] = ..., registry_id: _Optional[str] = ..., branch: _Optional[int] = ..., state_age_ms: _Optional[int] = ..., renewal_addresses: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class HeartbeatRequest(_message.Message):
     __slots__ = ["incarnation", "node_id"]

@@ -47,8 +47,7 @@ final class ManagedNamespaceFormat {
 
         rows.add(List.of(
                 "identities",
-                text(namespace, "identities") + " enrolled, " + text(namespace, "identities_on_old_ca")
-                        + " on an old CA"));
+                text(namespace, "identities") + " enrolled, " + text(namespace, "outdated_identities") + " outdated"));
         namespace.path("cas").forEach(ca -> rows.add(List.of("CA " + text(ca, "generation"), schedule(ca))));
         if (namespace.hasNonNull("kubernetes")) {
             rows.add(List.of("kubernetes", rule(namespace.path("kubernetes"))));
@@ -59,11 +58,11 @@ final class ManagedNamespaceFormat {
     private static String schedule(JsonNode ca) {
         String state =
                 switch (text(ca, "state")) {
-                    case "pending" -> "trusted, signs from " + time(ca, "signs_from");
+                    case "pending" -> "trusted, signs by " + time(ca, "signs_from");
                     case "signing" -> "signs since " + time(ca, "signs_from");
                     default -> "trusted, no longer signs";
                 };
-        return state + (ca.hasNonNull("retires_at") ? ", retires at " + time(ca, "retires_at") : "");
+        return state + (ca.hasNonNull("retires_at") ? ", retires by " + time(ca, "retires_at") : "");
     }
 
     /** Formats a rule as the argument of {@code --kubernetes}. */

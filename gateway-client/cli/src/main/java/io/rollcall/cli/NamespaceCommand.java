@@ -125,7 +125,7 @@ final class NamespaceCommand {
             name = "rotate-ca",
             description = {
                 "Replaces a namespace's CA without interrupting its nodes.",
-                "The new CA signs after one credential lifetime, when all running nodes trust it. The old CA is retired after another lifetime."
+                "The new CA signs as soon as every holder of an unexpired certificate trusts it. The old CA is retired as soon as no holder uses it."
             },
             footer = "  rollcall namespace rotate-ca alpha")
     static final class RotateCa extends NamespacedCommand {
@@ -135,10 +135,15 @@ final class NamespaceCommand {
                         "Signs with the new CA without waiting until all nodes trust it. This recovers a namespace whose master key was lost or replaced.")
         private boolean immediately;
 
+        @Option(
+                names = "--force",
+                description = "Takes the next step of the current rotation without waiting for outdated nodes.")
+        private boolean force;
+
         @Override
         void run(AdminClient api) {
             ManagedNamespaceFormat.print(
-                    output, api.send("POST", path("rotate-ca"), Map.of("immediately", immediately)));
+                    output, api.send("POST", path("rotate-ca"), Map.of("immediately", immediately, "force", force)));
             output.note("The rotation completes automatically. To follow it, run: rollcall node list " + namespace
                     + adminOption());
         }

@@ -34,7 +34,8 @@ final class NamespaceOptions {
             names = "--credential-lifetime",
             paramLabel = "DURATION",
             converter = SecondsConverter.class,
-            description = "Lifetime of certificates and tokens, 30s to 7d. Initially 1h.")
+            description =
+                    "Lifetime of certificates and tokens, 30s to 7d. Initially 24h. Pods and ephemeral nodes get at most 1h.")
     private @Nullable Long lifetime;
 
     @Option(

@@ -36,7 +36,7 @@ final class NodeCommand {
                             text(identity, "state"),
                             time(identity, "renewed_at"),
                             text(identity, "ca_generation")
-                                    + (identity.path("on_old_ca").asBoolean() ? " (old)" : ""),
+                                    + (identity.path("outdated").asBoolean() ? " (outdated)" : ""),
                             identity.hasNonNull("pod")
                                     ? "pod " + text(identity, "pod")
                                     : "token " + text(identity, "join_token_id")));

@@ -71,6 +71,15 @@ public final class EnrollmentOperations {
                 (gateway, actor, reason) -> gateway.enrollment().rotateCa(actor, namespace, immediately));
     }
 
+    /** See {@link EnrollmentFacade#forceRotation}. */
+    public static Operation<ManagedNamespace> forceRotation(String namespace) {
+        return new Operation<>(
+                new UserAction("rotate-ca", namespace, namespace + ", next step forced"),
+                Role.ADMINISTRATOR,
+                namespace,
+                (gateway, actor, reason) -> gateway.enrollment().forceRotation(actor, namespace));
+    }
+
     public static Operation<CreatedToken> createJoinToken(String namespace, JoinTokenOptions options) {
         String details = options.describe() + " of " + namespace + ", "
                 + Formats.count(options.maxUses(), "use", "uses") + " within " + Durations.format(options.lifetime())

@@ -9,7 +9,6 @@ import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,10 +29,16 @@ public final class EnrollmentPages {
     }
 
     public void register(RoutesConfig routes) {
-        routes.get(ROTATE, ctx -> page.show(ctx, rotateForm(namespace(ctx))));
+        routes.get(ROTATE, ctx -> page.show(ctx, rotateForm(namespace(ctx), clock.instant())));
         routes.post(ROTATE, ctx -> {
             ManagedNamespace namespace = namespace(ctx);
-            page.execute(ctx, rotateForm(namespace), EnrollmentOperations.rotateCa(namespace.name(), false));
+            Instant now = clock.instant();
+            page.execute(
+                    ctx,
+                    rotateForm(namespace, now),
+                    namespace.isRotating(now)
+                            ? EnrollmentOperations.forceRotation(namespace.name())
+                            : EnrollmentOperations.rotateCa(namespace.name(), false));
         });
         routes.get(REVOKE_TOKEN, ctx -> page.show(ctx, revokeForm(token(ctx))));
         routes.post(REVOKE_TOKEN, ctx -> {
@@ -62,21 +67,28 @@ public final class EnrollmentPages {
         });
     }
 
-    private ActionForm rotateForm(ManagedNamespace namespace) {
-        Instant now = clock.instant();
-        Duration untilSigning = Duration.between(now, namespace.lastExpiry(now));
-        Duration untilRetired = untilSigning.plus(namespace.settings().credentialLifetime());
-        return new ActionForm(
-                        "Rotate the CA of " + namespace.name() + "?",
+    private static ActionForm rotateForm(ManagedNamespace namespace, Instant now) {
+        String name = namespace.name();
+        ActionForm form = namespace.isRotating(now)
+                ? new ActionForm(
+                        "Force the next step of the CA rotation of " + name + "?",
                         List.of(
-                                "A new CA is trusted immediately. Nodes receive it with their next renewal.",
-                                "In " + Formats.duration(untilSigning) + ", the new CA starts to issue credentials.",
-                                "In " + Formats.duration(untilRetired)
-                                        + ", the old CA is retired, and its key is deleted.",
+                                namespace.signing(now).equals(namespace.newest())
+                                        ? "The old CA is retired, and its certificates stop working."
+                                        : "The new CA starts to issue credentials.",
+                                "Until an outdated node has renewed, its connections with other nodes may fail."),
+                        "Force next step",
+                        EnrollmentLinks.page(name))
+                : new ActionForm(
+                        "Rotate the CA of " + name + "?",
+                        List.of(
+                                "A new CA is trusted immediately. Running nodes receive it within a minute.",
+                                "When every holder of an unexpired certificate has the new CA, it starts to issue credentials.",
+                                "When no holder uses the old CA, it is retired, and its key is deleted.",
                                 "Nodes keep their sessions and need no action. A rotation cannot be canceled."),
                         "Rotate CA",
-                        EnrollmentLinks.page(namespace.name()))
-                .withVersion(namespace.id() + "-" + namespace.newest().generation());
+                        EnrollmentLinks.page(name));
+        return form.withVersion(namespace.caVersion(now) + namespace.id());
     }
 
     private static ActionForm revokeForm(JoinTokenRecord token) {

@@ -16,6 +16,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /api/v1/namespaces/{name}/identities}: the enrolled nodes, operators and readers of a namespace. */
@@ -44,11 +45,13 @@ public final class IdentityApi {
         ManagedNamespace namespace = ManagedNamespaceApi.requested(ctx);
         List<EnrolledIdentity> identities = Viewer.of(ctx).facade().enrollment().identities(namespace.name());
         Instant now = clock.instant();
+        Predicate<EnrolledIdentity> outdated =
+                Viewer.of(ctx).facade().enrollment().outdated(namespace.name(), now);
         JsonLists.respond(
                 ctx,
                 new Identities(List.of()),
                 identities,
-                identity -> Identity.of(identity, namespace, now),
+                identity -> Identity.of(identity, outdated.test(identity), now),
                 IDENTITY_BYTES * identities.size());
     }
 
@@ -86,10 +89,10 @@ public final class IdentityApi {
             Instant enrolledAt,
             Instant renewedAt,
             int caGeneration,
-            boolean onOldCa,
+            boolean outdated,
             @Nullable Revocation revocation) {
 
-        static Identity of(EnrolledIdentity identity, ManagedNamespace namespace, Instant now) {
+        static Identity of(EnrolledIdentity identity, boolean outdated, Instant now) {
             EnrolledIdentity.Pod pod = identity.pod();
             return new Identity(
                     identity.name().toString(),
@@ -102,7 +105,7 @@ public final class IdentityApi {
                     identity.enrolledAt(),
                     identity.renewedAt(),
                     identity.authority(),
-                    identity.usesOldCa(namespace, now),
+                    outdated,
                     identity.revocation());
         }
     }

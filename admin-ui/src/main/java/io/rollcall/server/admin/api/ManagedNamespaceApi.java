@@ -2,10 +2,12 @@ package io.rollcall.server.admin.api;
 
 import com.google.common.collect.Streams;
 import io.javalin.config.RoutesConfig;
+import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.actions.EnrollmentOperations;
 import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.RoleBindings;
@@ -93,13 +95,15 @@ public final class ManagedNamespaceApi {
     }
 
     private void rotateCa(Context ctx) throws ActionRefusedException {
-        JsonBody body = JsonBody.of(ctx, "immediately", JsonBody.REASON);
-        respond(
-                ctx,
-                actions.perform(
-                        ctx,
-                        EnrollmentOperations.rotateCa(requested(ctx).name(), body.flag("immediately")),
-                        body.optionalReason()));
+        JsonBody body = JsonBody.of(ctx, "immediately", "force", JsonBody.REASON);
+        String name = requested(ctx).name();
+        if (body.flag("force") && body.flag("immediately")) {
+            throw new BadRequestResponse("force and immediately cannot be combined");
+        }
+        Operation<ManagedNamespace> rotation = body.flag("force")
+                ? EnrollmentOperations.forceRotation(name)
+                : EnrollmentOperations.rotateCa(name, body.flag("immediately"));
+        respond(ctx, actions.perform(ctx, rotation, body.optionalReason()));
     }
 
     private void respond(Context ctx, ManagedNamespace namespace) {

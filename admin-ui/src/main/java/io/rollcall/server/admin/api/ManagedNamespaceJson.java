@@ -30,7 +30,7 @@ record ManagedNamespaceJson(
         @Nullable String kubernetesJoinToken,
         List<Ca> cas,
         long identities,
-        long identitiesOnOldCa) {
+        long outdatedIdentities) {
 
     static final String BOTH = "both";
     static final String CERTIFICATE = "certificate";
@@ -58,7 +58,7 @@ record ManagedNamespaceJson(
                         .filter(identity -> identity.state(now) == EnrolledIdentity.State.ENROLLED)
                         .count(),
                 identities.stream()
-                        .filter(identity -> identity.usesOldCa(namespace, now))
+                        .filter(enrollment.outdated(namespace.name(), now))
                         .count());
     }
 

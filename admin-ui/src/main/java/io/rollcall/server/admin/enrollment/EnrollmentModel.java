@@ -48,19 +48,19 @@ public record EnrollmentModel(
     }
 
     public boolean isRotating() {
-        return namespace.trusted(now).size() > 1;
+        return namespace.isRotating(now);
     }
 
     /** Returns what happens next to a trusted CA, in the order in which it happens. */
     public List<ScheduledStep> schedule(Authority ca) {
         List<ScheduledStep> steps = new ArrayList<>();
         if (ca.signsFrom().isAfter(now)) {
-            steps.add(new ScheduledStep("Starts to issue credentials", ca.signsFrom()));
+            steps.add(new ScheduledStep("Starts to issue credentials at the latest", ca.signsFrom()));
         } else if (ca.equals(namespace.signing(now))) {
             steps.add(new ScheduledStep("Started to issue credentials", ca.signsFrom()));
         }
         if (ca.retiresAt() != null) {
-            steps.add(new ScheduledStep("Retires", ca.retiresAt()));
+            steps.add(new ScheduledStep("Retires at the latest", ca.retiresAt()));
         }
         return steps;
     }

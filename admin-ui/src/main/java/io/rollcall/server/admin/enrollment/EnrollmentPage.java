@@ -10,10 +10,12 @@ import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Serves {@code /namespaces/{name}/enrollment}, which exists only for a managed namespace. */
 public final class EnrollmentPage {
@@ -40,8 +42,9 @@ public final class EnrollmentPage {
         EnrollmentFacade enrollment = viewer.facade().enrollment();
         GatewayView gateway = viewer.facade().gateway();
         Instant now = clock.instant();
+        Predicate<EnrolledIdentity> outdated = enrollment.outdated(name, now);
         List<IdentityRow> rows = enrollment.identities(name).stream()
-                .map(identity -> IdentityRow.of(identity, namespace, gateway, isClustered, now))
+                .map(identity -> IdentityRow.of(identity, outdated, gateway, isClustered, now))
                 .toList();
         EnrollmentModel model = new EnrollmentModel(
                 namespace,

@@ -16,7 +16,7 @@ public record EnrollmentQuery(String text, Optional<Show> show, int page, boolea
 
     public enum Show {
         ENROLLED("enrolled"),
-        OLD_CA("old CA"),
+        OUTDATED("outdated"),
         EXPIRED("expired"),
         REVOKED("revoked");
 
@@ -31,7 +31,7 @@ public record EnrollmentQuery(String text, Optional<Show> show, int page, boolea
         }
 
         boolean includes(IdentityRow row) {
-            return this == OLD_CA ? row.usesOldCa() : row.state().label().equals(label);
+            return this == OUTDATED ? row.isOutdated() : row.state().label().equals(label);
         }
     }
 

@@ -2,17 +2,17 @@ package io.rollcall.server.admin.enrollment;
 
 import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
-import io.rollcall.server.tenant.state.ManagedNamespace;
 import java.time.Instant;
+import java.util.function.Predicate;
 
 /**
  * An enrolled identity as the pages show it.
  *
- * @param usesOldCa see {@link EnrolledIdentity#usesOldCa}
+ * @param isOutdated whether the identity has not installed the current addresses and CAs
  * @param isRenewalExact whether the identity cannot have renewed after its {@code renewedAt}
  */
 public record IdentityRow(
-        EnrolledIdentity identity, EnrolledIdentity.State state, boolean usesOldCa, boolean isRenewalExact) {
+        EnrolledIdentity identity, EnrolledIdentity.State state, boolean isOutdated, boolean isRenewalExact) {
 
     /**
      * The store receives a renewal only once a day, so a gateway has exact times only for the renewals that it has
@@ -20,14 +20,14 @@ public record IdentityRow(
      */
     public static IdentityRow of(
             EnrolledIdentity identity,
-            ManagedNamespace namespace,
+            Predicate<EnrolledIdentity> outdated,
             GatewayView gateway,
             boolean isClustered,
             Instant now) {
         return new IdentityRow(
                 identity,
                 identity.state(now),
-                identity.usesOldCa(namespace, now),
+                outdated.test(identity),
                 !isClustered && !identity.renewedAt().isBefore(gateway.startedAt()));
     }
 

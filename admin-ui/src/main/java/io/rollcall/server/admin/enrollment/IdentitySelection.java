@@ -7,10 +7,10 @@ import java.util.List;
  *
  * @param query the query, with its page number clamped to the last page
  * @param total the number of identities in the namespace
- * @param onOldCa the number of identities in the namespace that still use an old CA
+ * @param outdated the number of identities in the namespace that lack the current addresses or CAs
  * @param found the number of matching identities
  */
-public record IdentitySelection(EnrollmentQuery query, int total, long onOldCa, int found, List<IdentityRow> rows) {
+public record IdentitySelection(EnrollmentQuery query, int total, long outdated, int found, List<IdentityRow> rows) {
     private static final int PAGE_SIZE = 50;
 
     static IdentitySelection of(List<IdentityRow> all, EnrollmentQuery query) {
@@ -19,7 +19,7 @@ public record IdentitySelection(EnrollmentQuery query, int total, long onOldCa, 
         return new IdentitySelection(
                 query.onPage(page),
                 all.size(),
-                all.stream().filter(IdentityRow::usesOldCa).count(),
+                all.stream().filter(IdentityRow::isOutdated).count(),
                 found.size(),
                 found.stream().skip((page - 1L) * PAGE_SIZE).limit(PAGE_SIZE).toList());
     }

@@ -64,7 +64,12 @@ public final class NodePage {
         Optional<ManagedNamespace> managed = facade.enrollment().namespace(namespace);
         Optional<IdentityRow> enrollment = managed.flatMap(found -> facade.enrollment()
                 .identity(namespace, IdentityName.node(id))
-                .map(identity -> IdentityRow.of(identity, found, facade.gateway(), isClustered, clock.instant())));
+                .map(identity -> IdentityRow.of(
+                        identity,
+                        facade.enrollment().outdated(namespace, clock.instant()),
+                        facade.gateway(),
+                        isClustered,
+                        clock.instant())));
         if (report.isEmpty() && events.isEmpty() && enrollment.isEmpty()) {
             throw noSuchNode();
         }

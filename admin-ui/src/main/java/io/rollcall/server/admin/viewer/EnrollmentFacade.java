@@ -22,10 +22,12 @@ import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -210,6 +212,28 @@ public final class EnrollmentFacade {
                 managed -> enrollment.state().namespaces().rotateCa(actor.administrator(), managed, immediately));
         enrollment.applyChanges();
         return rotated;
+    }
+
+    /**
+     * Takes the next step of a CA rotation now. Requires an administrator of the namespace.
+     *
+     * @throws ActionRefusedException if no rotation is in progress
+     */
+    public ManagedNamespace forceRotation(Actor actor, String namespace) throws IOException, ActionRefusedException {
+        access.require(Role.ADMINISTRATOR, namespace);
+        ManagedNamespace advanced = change(
+                namespace, managed -> enrollment.state().namespaces().forceRotation(actor.administrator(), managed));
+        enrollment.applyChanges();
+        return advanced;
+    }
+
+    /** Returns a test for the identities that can renew, but have not installed the current addresses and CAs. */
+    public Predicate<EnrolledIdentity> outdated(String namespace, Instant now) {
+        Optional<String> current =
+                enrollment.rollout().flatMap(rollout -> namespace(namespace).map(rollout::version));
+        return identity -> current.isPresent()
+                && identity.state(now) == EnrolledIdentity.State.ENROLLED
+                && !identity.version().equals(current.get());
     }
 
     /** Returns the join token for pods, which has no secret, or empty if the namespace has no Kubernetes rule. */

@@ -126,7 +126,7 @@ paths:
       tags: [enrollment]
       summary: Start the rotation of the CA of a managed namespace
       description: >-
-        The rotation completes automatically, on the schedule in the response. Requires an administrator of the
+        The rotation completes automatically, at the latest on the schedule in the response. Requires an administrator of the
         namespace.
       requestBody:
         required: true
@@ -708,7 +708,7 @@ components:
           type: integer
           minimum: 30
           maximum: 604800
-          description: The lifetime of certificates and tokens. Initially 3600.
+          description: The lifetime of certificates and tokens. Initially 86400. Pods and ephemeral nodes get at most 3600.
         discovery_credentials:
           type: string
           enum: [both, certificate]
@@ -729,7 +729,7 @@ components:
           type: integer
           minimum: 30
           maximum: 604800
-          description: The lifetime of certificates and tokens. Initially 3600.
+          description: The lifetime of certificates and tokens. Initially 86400. Pods and ephemeral nodes get at most 3600.
         discovery_credentials:
           type: string
           enum: [both, certificate]
@@ -761,6 +761,10 @@ components:
       type: object
       additionalProperties: false
       properties:
+        force:
+          type: boolean
+          default: false
+          description: Whether to take the next step of the current rotation now, instead of starting a rotation.
         immediately:
           type: boolean
           default: false
@@ -996,7 +1000,7 @@ components:
     ManagedNamespace:
       type: object
       required: [name, created_by, created_at, credential_lifetime, discovery_credentials, settings, kubernetes,
-        kubernetes_join_token, cas, identities, identities_on_old_ca]
+        kubernetes_join_token, cas, identities, outdated_identities]
       properties:
         name: {type: string}
         created_by: {type: string}
@@ -1010,9 +1014,9 @@ components:
           description: The join token for pods, which contains no secret.
         cas: {type: array, items: {$ref: "#/components/schemas/Ca"}, description: "The trusted CAs, oldest first."}
         identities: {type: integer, description: The number of identities in the state enrolled.}
-        identities_on_old_ca:
+        outdated_identities:
           type: integer
-          description: The number of those identities whose last certificate is not from the newest CA.
+          description: The number of those identities that have not installed the current gateway addresses and CAs.
     Ca:
       type: object
       required: [generation, state, certificate, signs_from, retires_at]
@@ -1059,7 +1063,7 @@ components:
     Identity:
       type: object
       required: [identity, state, key_fingerprint, join_token_id, pod, enrolled_at, renewed_at, ca_generation,
-        on_old_ca, revocation, name, ephemeral]
+        outdated, revocation, name, ephemeral]
       properties:
         name: {type: [string, "null"], description: The unverified name that the machine reported when it enrolled.}
         ephemeral: {type: boolean}
@@ -1079,7 +1083,9 @@ components:
             The last renewal. After a restart, or if another gateway renewed the identity, this time can be up to a
             day behind.
         ca_generation: {type: integer, description: The CA that issued the last certificate.}
-        on_old_ca: {type: boolean}
+        outdated:
+          type: boolean
+          description: Whether the identity can renew, but has not installed the current gateway addresses and CAs.
         revocation: {oneOf: [{$ref: "#/components/schemas/Revocation"}, {type: "null"}]}
     Revocation:
       type: object

@@ -215,21 +215,22 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
     @Test
     @Tag("long")
     void tenThousandIdentities_arePagedAndFiltered() throws Exception {
+        enrollment.enroll(token, "node/0", MINUTE);
+        enrollment.startRotation("alpha");
         for (int id = 0; id < 10_000; id++) {
             EnrolledIdentity identity = enrollment.enroll(token, "node/" + id, id == 9 ? Duration.ofDays(32) : MINUTE);
-            enrollment.put(id < 10 ? identity : identity.renewed(Instant.now(), 2));
+            enrollment.put(id < 10 ? identity : identity.withVersion(enrollment.version("alpha")));
         }
         enrollment.put(
                 enrollment.enroll(token, "node/8", MINUTE).revoked(new Revocation("ana", Instant.now(), "lost")));
-        enrollment.startRotation("alpha");
 
         assertThat(admin.get(PAGE).body())
-                .contains("8 identities still use an old CA", "Retires", "?page=2")
+                .contains("8 identities lack the current addresses or CAs", "Retires", "?page=2")
                 .doesNotContain("Rotate CA")
                 .hasSizeLessThan(100_000);
         assertThat(listed("")).hasSize(50).startsWith("node/0");
         assertThat(listed("?page=999")).hasSize(50).endsWith("node/9999");
-        assertThat(listed("?show=old_ca")).hasSize(8).endsWith("node/7");
+        assertThat(listed("?show=outdated")).hasSize(8).endsWith("node/7");
         assertThat(listed("?show=revoked")).containsExactly("node/8");
         assertThat(listed("?show=expired")).containsExactly("node/9");
         assertThat(listed("?text=4321")).containsExactly("node/4321");
@@ -287,7 +288,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
         assertResponse(submit(admin, "/namespaces/alpha/rotate-ca"), 303);
         assertThat(listed("")).containsExactly("node/1").isEqualTo(listed("?show=revoked"));
         assertThat(enrollment.tokens().get(0).revocation().reason()).isEqualTo("stolen");
-        assertThat(enrollment.namespace("alpha").authorities()).hasSize(2);
+        assertThat(enrollment.namespace("alpha").newest().generation()).isEqualTo(2);
     }
 
     @Test

@@ -77,6 +77,11 @@ public record TestEnrollment(GatewayFixture fixture) {
         return record(name).issued();
     }
 
+    /** Returns the version with which an identity is not outdated. */
+    public String version(String name) {
+        return fixture.gateway.rollout().version(namespace(name));
+    }
+
     NamespaceRecord record(String name) {
         return get(Kind.NAMESPACE, name, NamespaceRecord.class);
     }
@@ -128,6 +133,7 @@ public record TestEnrollment(GatewayFixture fixture) {
                 time,
                 time,
                 1,
+                "",
                 null));
     }
 

@@ -16,6 +16,7 @@ import io.rollcall.server.registry.RegistryStore;
 import io.rollcall.server.registry.ReportLeader;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.tenant.enroll.Rollout;
 import io.rollcall.server.tenant.namespace.NamespaceEditor;
 import io.rollcall.server.tenant.state.Administrator;
 import io.rollcall.server.tenant.state.ChangeRefusedException;
@@ -143,6 +144,10 @@ public final class TestGateway implements AutoCloseable {
 
     public void advanceWallClock(Duration time) {
         offset = offset.plus(time);
+    }
+
+    public Rollout rollout() {
+        return gateway.tenants.enrollment().rollout().orElseThrow();
     }
 
     public String address() {

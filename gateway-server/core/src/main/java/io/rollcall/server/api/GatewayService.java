@@ -26,6 +26,7 @@ import io.rollcall.server.registry.RegistryPart;
 import io.rollcall.server.registry.SplitDetector;
 import io.rollcall.server.registry.liveness.LeaseRenewer;
 import io.rollcall.server.registry.liveness.Leases;
+import io.rollcall.server.tenant.TenantPart;
 import io.rollcall.v1.GatewayServiceGrpc;
 import java.time.Clock;
 import java.time.Duration;
@@ -59,9 +60,10 @@ public final class GatewayService implements BindableService {
 
     /** Creates the implementations of the methods, and schedules their periodic checks. */
     public static GatewayService create(
-            BasePart base, RegistryPart nodes, NamespaceQuotas quotas, Forwarding forwarding, Readiness readiness) {
+            BasePart base, RegistryPart nodes, TenantPart tenants, Forwarding forwarding, Readiness readiness) {
         LeaseSettings settings = nodes.leaseSettings();
         Registry registry = nodes.registry();
+        NamespaceQuotas quotas = tenants.quotas();
         Leases leases = nodes.leases();
         SharedExecutors threads = base.threads();
         Clock clock = base.clock();
@@ -77,7 +79,7 @@ public final class GatewayService implements BindableService {
                 new LeaderService(registry, leases, nodes.claims(), splits, threads.lists, clock),
                 new HeartbeatService(registry, renewer, forwarding.noOwnerRetry(), nodes.duplicates(), threads.lists),
                 new WatchService(registry, nodes.feed(), lostBranches, leases, clock, ticker),
-                new HealthService(registry, readiness, clock),
+                new HealthService(registry, readiness, tenants.enrollment().rollout(), clock),
                 renewer);
     }
 
@@ -114,9 +116,7 @@ public final class GatewayService implements BindableService {
                 .plain(GatewayServiceGrpc.getUpdateLeaderMethod(), asyncUnaryCall(leader::updateLeader))
                 .plain(GatewayServiceGrpc.getHeartbeatMethod(), asyncUnaryCall(heartbeats::heartbeat))
                 .plain(GatewayServiceGrpc.getKeepAliveMethod(), asyncBidiStreamingCall(heartbeats::keepAlive))
-                .plain(
-                        GatewayServiceGrpc.getHealthCheckMethod(),
-                        asyncUnaryCall((request, reply) -> health.healthCheck(reply)))
+                .plain(GatewayServiceGrpc.getHealthCheckMethod(), asyncUnaryCall(health::healthCheck))
                 .stream(GatewayServiceGrpc.getWatchNodesMethod(), watch::watchNodes)
                 .build();
     }

@@ -11,8 +11,12 @@ import io.rollcall.server.base.system.Version;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Registry;
+import io.rollcall.server.tenant.enroll.Rollout;
+import io.rollcall.v1.HealthCheckRequest;
 import io.rollcall.v1.HealthCheckResponse;
 import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
 
 /** Implements the HealthCheck method, which requires a client certificate but no token. Thread-safe. */
 public final class HealthService {
@@ -20,17 +24,19 @@ public final class HealthService {
 
     private final Registry registry;
     private final Readiness readiness;
+    private final Optional<Rollout> rollout;
     private final Clock clock;
     private final ReplyEnvelope envelope;
 
-    public HealthService(Registry registry, Readiness readiness, Clock clock) {
+    public HealthService(Registry registry, Readiness readiness, Optional<Rollout> rollout, Clock clock) {
+        this.rollout = rollout;
         this.registry = registry;
         this.readiness = readiness;
         this.clock = clock;
         this.envelope = new ReplyEnvelope(registry.id(), registry.freshness());
     }
 
-    public void healthCheck(StreamObserver<HealthCheckResponse> reply) {
+    public void healthCheck(HealthCheckRequest request, StreamObserver<HealthCheckResponse> reply) {
         if (!readiness.isServing()) {
             throw Refusal.SHUTTING_DOWN.because(
                     "the gateway is shutting down; connect to another gateway or retry later");
@@ -39,18 +45,23 @@ public final class HealthService {
             throw RefusedException.gatewayBehind();
         }
         NamespaceRegistry namespace = registry.of(CurrentCall.caller().namespace());
-        if (!readiness.acceptsWrites(namespace)) {
+        String installed = request.getEnrollmentVersion();
+        if (installed.isEmpty() && !readiness.acceptsWrites(namespace)) {
             // This gateway can neither apply nor forward the namespace's writes. Fail the health check so that clients
             // do not pick this gateway, where their registration would fail.
             throw NamespaceRegistry.notOwner();
         }
         NamespaceState state = namespace.barrier().readNow();
+        List<String> renewalAddresses = installed.isEmpty() || rollout.isEmpty()
+                ? List.of()
+                : rollout.get().check(CurrentCall.caller(), installed);
         Replies.send(
                 reply,
                 envelope.stamp(HealthCheckResponse.newBuilder(), state)
                         .setStatus("healthy")
                         .setTimestamp(clock.millis() / MILLIS_PER_SECOND)
                         .setVersion(Version.current())
+                        .addAllRenewalAddresses(renewalAddresses)
                         .build());
     }
 }

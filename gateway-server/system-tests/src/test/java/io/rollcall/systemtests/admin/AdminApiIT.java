@@ -293,16 +293,17 @@ class AdminApiIT {
 
         assertThat(cli.ok("namespace rotate-ca shop").out())
                 .containsPattern("credential lifetime +10m")
-                .containsPattern("identities +2 enrolled, 2 on an old CA")
-                .containsPattern("CA 1 +signs since \\S+, retires at ")
-                .containsPattern("CA 2 +trusted, signs from ");
-        assertThat(cli.ok("node list shop").out()).containsPattern("node/0 +enrolled +\\S+Z +1 \\(old\\) +token " + id);
+                .containsPattern("identities +2 enrolled, 2 outdated")
+                .containsPattern("CA 1 +signs since \\S+, retires by ")
+                .containsPattern("CA 2 +trusted, signs by ");
+        assertThat(cli.ok("node list shop").out())
+                .containsPattern("node/0 +enrolled +\\S+Z +1 \\(outdated\\) +token " + id);
         assertThat(cli.ok("node revoke shop 0 --reason stolen").err())
                 .contains("Join token " + id + " was revoked too");
         cli.ok("node forget shop reader/prom");
         assertThat(cli.ok("node list shop --json").json()).singleElement().satisfies(node -> {
             assertThat(node.at("/revocation/reason").asText()).isEqualTo("stolen");
-            assertThat(node.get("on_old_ca").asBoolean()).isFalse();
+            assertThat(node.get("outdated").asBoolean()).isFalse();
         });
         JoinToken leaked =
                 JoinToken.parse(cli.ok("token create shop --node-id 5").out());

@@ -74,7 +74,7 @@ class EnrollmentBrowserIT {
                 page.click("#enrollment");
                 assertThat(page.locator("tr[data-token]")).hasAttribute("data-state", "used");
                 confirm("Rotate CA…");
-                assertThat(page.locator("#old-ca")).hasText("1 identity still uses an old CA");
+                assertThat(page.locator("#outdated")).hasText("1 identity lacks the current addresses or CAs");
                 page.click("#node-1");
                 confirm("Revoke node…");
                 assertThat(page.locator("tr[data-identity='node/1']")).hasAttribute("data-state", "revoked");

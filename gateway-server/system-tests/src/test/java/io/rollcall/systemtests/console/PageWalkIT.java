@@ -225,13 +225,13 @@ class PageWalkIT extends ChromiumIT {
         fixture.register(name, 3, nodes(1, 3, 0));
         TestEnrollment enrollment = new TestEnrollment(fixture);
         enrollment.configure(name, new IssuanceRules(Duration.ofHours(1), false, rule));
-        enrollment.startRotation(name);
         enrollment.addToken(name, "expired00000", 1, day);
         enrollment.put(enrollment.addToken(name, "revoked00000", 1, day).revoked(revocation));
         enrollment.enroll(enrollment.addToken(name, "used00000000", 1, day), "reader/" + "long".repeat(15), day);
         JoinTokenRecord usable = enrollment.addToken(name, "usable000000", 20, Duration.ofMinutes(5));
         enrollment.put(enrollment.enroll(usable, "node/1", day).renewed(now, 2));
         enrollment.enroll(usable, "node/2", Duration.ofMinutes(4));
+        enrollment.startRotation(name);
         enrollment.enroll(usable, "node/3", day.multipliedBy(35));
         enrollment.put(enrollment.enroll(usable, "node/4", day).revoked(revocation));
         EnrolledIdentity.Pod pod = new EnrolledIdentity.Pod("raft-0", "uid", now);
@@ -247,6 +247,7 @@ class PageWalkIT extends ChromiumIT {
                 now,
                 now,
                 2,
+                "",
                 null));
     }
 

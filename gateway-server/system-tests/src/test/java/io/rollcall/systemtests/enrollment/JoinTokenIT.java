@@ -319,6 +319,8 @@ class JoinTokenIT {
 
     @Test
     void aRotation_distributesTheNewCa_thenSignsWithIt_andThenRetiresTheOldOne() throws Exception {
+        // This node is offline, so the first step happens on schedule.
+        newKey().enroll(gateway, admin.token(namespace, "node/2")).identity();
         EnrollmentClient key = newKey();
         Reply original = key.enroll(gateway, admin.token(namespace, 1));
         admin.admin().rotateCa(ADMIN, namespace, false);
@@ -330,14 +332,14 @@ class JoinTokenIT {
                         ADMIN,
                         admin.admin().record(namespace).orElseThrow(),
                         NamespaceSettings.NONE,
-                        new IssuanceRules(Duration.ofDays(1), false, null));
+                        new IssuanceRules(Duration.ofDays(7), false, null));
 
-        gateway.clock().stepWallClock(Duration.ofMinutes(59));
+        gateway.clock().stepWallClock(Duration.ofHours(24).minusMinutes(1));
         Reply withOldCa = key.renew(gateway, "node/1");
         assertThat(cas(withOldCa)).hasSize(2);
         withOldCa.certificate().verify(cas(original).get(0).getPublicKey());
         assertThat(withOldCa.certificate().getNotAfter().toInstant())
-                .isBeforeOrEqualTo(Instant.now().plus(Duration.ofHours(2)));
+                .isBeforeOrEqualTo(Instant.now().plus(Duration.ofHours(48)));
         assertThat(admin.admin().identities(namespace).get(0).authority()).isEqualTo(1);
 
         gateway.clock().stepWallClock(Duration.ofMinutes(2));
@@ -350,7 +352,7 @@ class JoinTokenIT {
             }
         }
 
-        gateway.clock().stepWallClock(Duration.ofHours(1));
+        gateway.clock().stepWallClock(Duration.ofHours(24));
         assertThat(cas(key.renew(gateway, "node/1")))
                 .containsExactly(cas(withNewCa).get(1));
     }

@@ -61,6 +61,7 @@ final class EnrollmentRoutes {
                 "gateway_ca", endpoint.gatewayCa(),
                 "targets", text(endpoint.targets()),
                 "enroll_addresses", text(endpoint.enrollAddresses()),
+                "version", issued.version(),
                 "renew_after", issued.renewAfter().toSeconds()));
     }
 

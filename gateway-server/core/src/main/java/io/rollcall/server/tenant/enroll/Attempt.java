@@ -28,6 +28,7 @@ final class Attempt {
     private final String address;
     private final Map<String, String> details = new LinkedHashMap<>();
     private String key = "";
+    private String version = "";
     private @Nullable ManagedNamespace namespace;
     private @Nullable IdentityName identity;
     private @Nullable String joinTokenId;
@@ -56,8 +57,14 @@ final class Attempt {
     }
 
     /** Records that the request has a genuine proof for the namespace, although the proof may no longer be usable. */
-    void provenFor(ManagedNamespace proven) {
+    void provenFor(ManagedNamespace proven, String currentVersion) {
         namespace = proven;
+        version = currentVersion;
+    }
+
+    /** Returns the version with which a new identity starts, so that an enrollment needs only one write. */
+    String version() {
+        return version;
     }
 
     void concerns(IdentityName name) {

@@ -9,11 +9,11 @@ import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.RenewalLog;
 import io.rollcall.server.tenant.state.SigningKeys;
-import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -26,6 +26,7 @@ final class CredentialIssuer {
 
     private final Authorities authorities;
     private final RenewalLog renewals;
+    private final Rollout rollout;
     private final Supplier<IdentityConfig> config;
     private final SecureRandom random;
     private final Clock clock;
@@ -33,11 +34,13 @@ final class CredentialIssuer {
     CredentialIssuer(
             Authorities authorities,
             RenewalLog renewals,
+            Rollout rollout,
             Supplier<IdentityConfig> config,
             SecureRandom random,
             Clock clock) {
         this.authorities = authorities;
         this.renewals = renewals;
+        this.rollout = rollout;
         this.config = config;
         this.random = random;
         this.clock = clock;
@@ -48,23 +51,30 @@ final class CredentialIssuer {
         signer(namespace, namespace.signing(clock.instant()));
     }
 
-    IssuedCredentials issue(ManagedNamespace namespace, EnrolledIdentity identity, PublicKey key)
+    String version(ManagedNamespace namespace) {
+        return rollout.version(namespace);
+    }
+
+    IssuedCredentials issue(ManagedNamespace namespace, EnrolledIdentity identity, EnrollmentRequest request)
             throws EnrollmentRefusedException {
+        String version = version(namespace);
         Instant now = clock.instant();
         Authority authority = namespace.signing(now);
-        Instant expiry = now.plus(namespace.settings().credentialLifetime());
+        Instant expiry = now.plus(namespace.settings().lifetimeOf(identity));
         if (authority.retiresAt() != null) {
             expiry = Comparators.min(expiry, authority.retiresAt()); // The lifetime was raised during the rotation.
         }
-        SigningKeys.Signed signed =
-                signer(namespace, authority).sign(config.get(), namespace.name(), identity.name(), key, now, expiry);
+        SigningKeys.Signed signed = signer(namespace, authority)
+                .sign(config.get(), namespace.name(), identity.name(), request.key(), now, expiry);
         renewals.renewed(identity, now, authority.generation());
+        rollout.recordIfCurrent(namespace, identity, Objects.requireNonNullElse(request.installedVersion(), version));
         long renewAfter = Math.round(
                 Duration.between(now, expiry).toSeconds() * random.nextDouble(MIN_RENEWAL_POINT, MAX_RENEWAL_POINT));
         return new IssuedCredentials(
                 identity.name(),
                 signed,
                 namespace.trusted(now).stream().map(Authority::certificate).collect(Collectors.joining()),
+                version,
                 Duration.ofSeconds(renewAfter));
     }
 

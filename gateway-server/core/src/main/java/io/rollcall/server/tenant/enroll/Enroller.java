@@ -107,7 +107,7 @@ public final class Enroller {
             proven = pod(request.namespace(), ((PodProof) request.proof()).token(), attempt);
         }
         limits.countIssuance(proven.namespace().ref(), proven.identity().name());
-        return issuer.issue(proven.namespace(), proven.identity(), request.key());
+        return issuer.issue(proven.namespace(), proven.identity(), request);
     }
 
     private record Proven(ManagedNamespace namespace, EnrolledIdentity identity) {}
@@ -177,7 +177,7 @@ public final class Enroller {
 
     /** Continues with a request whose proof is genuine. Only such a request may learn about the namespace. */
     private void accept(ManagedNamespace namespace, Attempt attempt) throws EnrollmentRefusedException {
-        attempt.provenFor(namespace);
+        attempt.provenFor(namespace, issuer.version(namespace));
         if (!isServed.test(namespace)) {
             throw Reason.UNAVAILABLE.because("this gateway does not serve the namespace yet; retry shortly");
         }

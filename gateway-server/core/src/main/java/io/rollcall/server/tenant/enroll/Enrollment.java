@@ -73,7 +73,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     private volatile Runnable onNamespaceChange = () -> {};
 
     /** The parts that need a master key. */
-    public record Issuing(Enroller enroller, PublicEndpoint endpoint) {}
+    public record Issuing(Enroller enroller, PublicEndpoint endpoint, Rollout rollout) {}
 
     /**
      * Loads the stored records. None is served before {@link ServedNamespaces#update} is called.
@@ -122,17 +122,21 @@ public final class Enrollment implements Reloadable, AutoCloseable {
                 base.threads().timers,
                 base.threads().fetchers,
                 base.ticker());
-        issuing = authorities.map(keys -> new Issuing(
-                new Enroller(
-                        state,
-                        kubernetesKeys,
-                        new CredentialIssuer(keys, state.renewals(), identity, random, clock),
-                        new EnrollmentLimits(quotas::of, base.ticker()),
-                        new EnrollmentAudit(audit, identity, counts, clock),
-                        served::isServed,
-                        freshness,
-                        clock),
-                new PublicEndpoint(() -> config, reports)));
+        issuing = authorities.map(keys -> {
+            PublicEndpoint endpoint = new PublicEndpoint(() -> config, reports);
+            EnrollmentLimits limits = new EnrollmentLimits(quotas::of, base.ticker());
+            Rollout rollout = new Rollout(state, endpoint, limits, clock);
+            Enroller enroller = new Enroller(
+                    state,
+                    kubernetesKeys,
+                    new CredentialIssuer(keys, state.renewals(), rollout, identity, random, clock),
+                    limits,
+                    new EnrollmentAudit(audit, identity, counts, clock),
+                    served::isServed,
+                    freshness,
+                    clock);
+            return new Issuing(enroller, endpoint, rollout);
+        });
     }
 
     /** Loads the master key as a start would, without reading the store. */
@@ -148,6 +152,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         updater.scheduleWithFixedDelay(this::applyChanges, 1, 1, TimeUnit.SECONDS);
         watchdog.watch(updater.heartbeat());
         writer.scheduleWithFixedDelay(state.renewals()::flush, 1, 1, TimeUnit.SECONDS);
+        rollout().ifPresent(rollout -> writer.scheduleWithFixedDelay(rollout::flush, 1, 1, TimeUnit.SECONDS));
         writer.scheduleWithFixedDelay(state::prune, PRUNE_INTERVAL_SECONDS, PRUNE_INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
 
@@ -170,6 +175,11 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     /** Returns empty if the gateway has no master key. */
     public Optional<Issuing> issuing() {
         return issuing;
+    }
+
+    /** Returns empty if the gateway has no master key. */
+    public Optional<Rollout> rollout() {
+        return issuing.map(Issuing::rollout);
     }
 
     /** Returns the first of the {@code public-addresses}, or the host on which the gateway listens if there is none. */

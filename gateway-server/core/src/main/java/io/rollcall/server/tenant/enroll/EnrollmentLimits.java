@@ -10,6 +10,7 @@ import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.error.TokenBuckets;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.EnrolledIdentity.Pod;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
@@ -63,6 +64,17 @@ final class EnrollmentLimits {
         requireWriteRate(namespace, "credentials");
     }
 
+    /**
+     * Returns whether an outdated client should renew now. Such renewals get half of the namespace's rate, so that
+     * enrollments and due renewals continue. A client that has to wait causes no TLS handshake.
+     */
+    boolean mayRequestRenewal(EnrolledIdentity identity) {
+        Ref namespace = identity.namespace();
+        long rate = Math.max(1, quotasOf(namespace).writeRate() / 2);
+        return tryConsume(namespace.key("outdated/" + identity.name()), PER_IDENTITY)
+                && tryConsume(namespace.key("outdated"), new Rate(rate * BURST_SECONDS, rate));
+    }
+
     /** Counts a pod's key before it is stored. No join token limits these keys, and a cluster can invent pods. */
     void countPodKey(Ref namespace, IdentityName node) throws EnrollmentRefusedException {
         require(namespace.key("key/" + node), PER_IDENTITY, node + " has enrolled a new key too often");
@@ -88,7 +100,7 @@ final class EnrollmentLimits {
 
     /** Returns whether a request may read the store to look for a record that this gateway has not received. */
     boolean mayLookUp() {
-        return buckets.get(new Limited("", LOOKUPS)).tryConsume(1);
+        return tryConsume("", LOOKUPS);
     }
 
     /** Counts a request that waits for the store, until the permit is closed. */
@@ -106,8 +118,12 @@ final class EnrollmentLimits {
         return quotas.apply(new NamespaceName(namespace.name()));
     }
 
+    private boolean tryConsume(String name, Rate rate) {
+        return buckets.get(new Limited(name, rate)).tryConsume(1);
+    }
+
     private void require(String name, Rate rate, String problem) throws EnrollmentRefusedException {
-        if (!buckets.get(new Limited(name, rate)).tryConsume(1)) {
+        if (!tryConsume(name, rate)) {
             throw Reason.TOO_MANY_REQUESTS.because(problem + "; retry shortly");
         }
     }

@@ -31,12 +31,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param namespace a valid namespace name, which need not exist
  * @param machineName a valid {@link MachineName}, or null if the request has none
+ * @param installedVersion the {@linkplain Rollout version} that the client has now, or null if the reply counts as
+ *     installed
  */
 public record EnrollmentRequest(
         PublicKey key,
         String namespace,
         Proof proof,
-        @Nullable String machineName) {
+        @Nullable String machineName,
+        @Nullable String installedVersion) {
     private static final JOSEObjectType TYPE = new JOSEObjectType("rollcall-enroll+jwt");
     private static final String AUDIENCE = "rollcall-enrollment";
     private static final List<String> PROOFS = List.of("join_token", "kubernetes_token", "identity");
@@ -82,7 +85,8 @@ public record EnrollmentRequest(
         }
         Proof proof = proof(claims);
         requireRecent(claims.get("iat"), now);
-        return new EnrollmentRequest(key, namespace, proof, machineName(claims.get("name")));
+        String installed = claims.get("installed_version") instanceof String version ? version : null;
+        return new EnrollmentRequest(key, namespace, proof, machineName(claims.get("name")), installed);
     }
 
     private static @Nullable String machineName(@Nullable Object claim) throws EnrollmentRefusedException {

@@ -8,5 +8,7 @@ import java.time.Duration;
  * The reply to an enrollment or a renewal; see {@code docs/reference/enrollment-protocol.md}.
  *
  * @param bundle the namespace's CA certificates in PEM format
+ * @param version see {@link Rollout}
  */
-public record IssuedCredentials(IdentityName identity, SigningKeys.Signed signed, String bundle, Duration renewAfter) {}
+public record IssuedCredentials(
+        IdentityName identity, SigningKeys.Signed signed, String bundle, String version, Duration renewAfter) {}

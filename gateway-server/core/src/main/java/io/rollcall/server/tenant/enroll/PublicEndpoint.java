@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.enroll;
 
+import com.google.common.hash.Hashing;
 import io.rollcall.issuer.PemText;
 import io.rollcall.join.JoinToken;
 import io.rollcall.join.KeyFingerprint;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The addresses and CA certificates with which nodes reach and verify the gateways. Thread-safe. */
 public final class PublicEndpoint {
@@ -81,6 +83,22 @@ public final class PublicEndpoint {
                 : configured.stream()
                         .map(address -> address.withDefaultPort(enrollPort))
                         .toList();
+    }
+
+    /** Returns a short hash of the addresses and CAs. Their order does not matter to nodes, and is ignored. */
+    String digest() {
+        String content = Stream.of(
+                        targets(),
+                        enrollAddresses(),
+                        authorities.stream().map(PemText::of).toList())
+                .map(part -> part.stream()
+                        .map(Object::toString)
+                        .distinct()
+                        .sorted()
+                        .toList()
+                        .toString())
+                .collect(Collectors.joining());
+        return Long.toHexString(Hashing.sha256().hashUnencodedChars(content).asLong());
     }
 
     /** Returns a join token that pins the first certificate in {@code tls-ca}. */

@@ -98,6 +98,7 @@ final class TokenEnrollment {
                 now,
                 now,
                 namespace.signing(now).generation(),
+                attempt.version(),
                 null);
         audit.enroll(attempt, () -> identities.enroll(token, previous, identity));
         return identity;

@@ -35,6 +35,10 @@ public record Authority(
         return retiresAt != null && !now.isBefore(retiresAt);
     }
 
+    Authority signingFrom(Instant time) {
+        return new Authority(generation, certificate, tokenKey, encryptedKeys, time, retiresAt);
+    }
+
     public Authority retiringAt(Instant time) {
         return new Authority(generation, certificate, tokenKey, encryptedKeys, signsFrom, time);
     }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param ephemeral whether the identity is forgotten once its node is gone and its last certificate has expired
  * @param renewedAt when credentials were last issued. The store is updated only once a day, or when the CA changes.
  * @param authority the {@linkplain Authority#generation generation} of the CA that issued the last certificate
+ * @param version the version of the addresses and CAs that the identity is known to have installed
  * @param revocation null unless the identity was revoked
  */
 public record EnrolledIdentity(
@@ -32,6 +33,7 @@ public record EnrolledIdentity(
         Instant enrolledAt,
         Instant renewedAt,
         int authority,
+        String version,
         @Nullable Revocation revocation) {
 
     /** A key can renew for 30 days after its last renewal. The extra day allows for an outdated {@code renewedAt}. */
@@ -46,6 +48,7 @@ public record EnrolledIdentity(
         Objects.requireNonNull(name);
         Objects.requireNonNull(key);
         Objects.requireNonNull(renewedAt);
+        Objects.requireNonNull(version);
     }
 
     public enum State {
@@ -66,11 +69,6 @@ public record EnrolledIdentity(
         return now.isBefore(renewedAt.plus(KEY_LIFETIME)) ? State.ENROLLED : State.EXPIRED;
     }
 
-    /** Returns whether the identity can still renew, and its last certificate is not from the newest CA. */
-    public boolean usesOldCa(ManagedNamespace owner, Instant now) {
-        return state(now) == State.ENROLLED && authority != owner.newest().generation();
-    }
-
     public EnrolledIdentity renewed(Instant time, int generation) {
         return new EnrolledIdentity(
                 namespace,
@@ -84,6 +82,24 @@ public record EnrolledIdentity(
                 enrolledAt,
                 time,
                 generation,
+                version,
+                revocation);
+    }
+
+    public EnrolledIdentity withVersion(String installed) {
+        return new EnrolledIdentity(
+                namespace,
+                name,
+                key,
+                joinToken,
+                invitedBy,
+                pod,
+                machineName,
+                ephemeral,
+                enrolledAt,
+                renewedAt,
+                authority,
+                installed,
                 revocation);
     }
 
@@ -100,6 +116,7 @@ public record EnrolledIdentity(
                 enrolledAt,
                 renewedAt,
                 authority,
+                version,
                 by);
     }
 }

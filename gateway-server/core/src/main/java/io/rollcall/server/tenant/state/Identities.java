@@ -55,7 +55,7 @@ public final class Identities {
         return new EnrolledKeys() {
             @Override
             public Optional<String> fingerprintOf(Caller caller) {
-                return identity(caller)
+                return find(namespace, caller)
                         .filter(found -> found.revocation() == null)
                         .map(EnrolledIdentity::key);
             }
@@ -63,7 +63,7 @@ public final class Identities {
             @Override
             public boolean isRevoked(Caller caller, PublicKey publicKey) {
                 String key = KeyFingerprint.of(publicKey);
-                return identity(caller)
+                return find(namespace, caller)
                                 .filter(found -> found.revocation() != null
                                         && found.key().equals(key))
                                 .isPresent()
@@ -71,12 +71,12 @@ public final class Identities {
                                 .filter(EnrolledKey::revoked)
                                 .isPresent();
             }
-
-            private Optional<EnrolledIdentity> identity(Caller caller) {
-                return records.get(namespace.key(
-                        caller.toString().substring(namespace.name().length() + 1)));
-            }
         };
+    }
+
+    public Optional<EnrolledIdentity> find(Ref namespace, Caller caller) {
+        return records.get(
+                namespace.key(caller.toString().substring(namespace.name().length() + 1)));
     }
 
     public Optional<EnrolledIdentity> find(Ref namespace, IdentityName name) {

@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.state;
 
+import com.google.common.collect.Comparators;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,8 @@ public record IssuanceRules(
 
     public static final Duration MAX_CREDENTIAL_LIFETIME = Duration.ofDays(7);
     private static final Duration MIN_CREDENTIAL_LIFETIME = Duration.ofSeconds(30);
-    public static final IssuanceRules DEFAULT = new IssuanceRules(Duration.ofHours(1), false, null);
+    private static final Duration MAX_SHORT_LIFETIME = Duration.ofHours(1);
+    public static final IssuanceRules DEFAULT = new IssuanceRules(Duration.ofHours(24), false, null);
 
     /** @throws IllegalArgumentException if the lifetime is out of range */
     public IssuanceRules {
@@ -27,6 +29,13 @@ public record IssuanceRules(
                 || credentialLifetime.toNanosPart() != 0) {
             throw new IllegalArgumentException("invalid credential lifetime (expected: 30s to 7d, in whole seconds)");
         }
+    }
+
+    /** Pods and ephemeral nodes get at most an hour, because their ids pass to other machines. */
+    public Duration lifetimeOf(EnrolledIdentity identity) {
+        return identity.pod() != null || identity.ephemeral()
+                ? Comparators.min(credentialLifetime, MAX_SHORT_LIFETIME)
+                : credentialLifetime;
     }
 
     /** Returns the node ids that are reserved for pods, or null if there are none. */

@@ -6,7 +6,7 @@ import java.util.Objects;
 
 /**
  * The trust in the {@link NamespaceRecord} of a namespace whose credentials the gateway
- * issues. A CA rotation needs one write, because all of its steps are scheduled in advance:
+ * issues. A CA rotation schedules the latest time of each step, and {@link #advanced} takes a step earlier:
  *
  * <pre>
  *             rotate-ca          one lifetime later       another lifetime later
@@ -56,6 +56,23 @@ public record ManagedNamespace(
     /** Returns the CA that was created last. An identity with a certificate from another one still uses an old CA. */
     public Authority newest() {
         return authorities.get(authorities.size() - 1);
+    }
+
+    public boolean isRotating(Instant now) {
+        return trusted(now).size() > 1;
+    }
+
+    /** Returns the prefix of the current {@link EnrolledIdentity#version}, which each step of a rotation changes. */
+    public String caVersion(Instant now) {
+        return trusted(now).get(0).generation() + "." + signing(now).generation() + "." + newest().generation() + "-";
+    }
+
+    /** Returns the namespace after the next step of its rotation: the new CA signs, or the old ones are retired. */
+    ManagedNamespace advanced(Instant now) {
+        if (signing(now).equals(newest())) {
+            return withAuthorities(List.of(newest()));
+        }
+        return withAuthorities(List.of(signing(now).retiringAt(lastExpiry(now)), newest().signingFrom(now)));
     }
 
     /** Returns the time by which all credentials that were issued until {@code now} have expired. */

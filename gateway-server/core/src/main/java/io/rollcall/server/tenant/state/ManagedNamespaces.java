@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -144,8 +145,8 @@ public final class ManagedNamespaces {
             requireCanIssue(namespace);
         }
         if (trusted.size() >= (immediately ? MAX_TRUSTED_CAS : 2)) {
-            throw new ChangeRefusedException(
-                    "a CA rotation is in progress until " + trusted.get(0).retiresAt());
+            throw new ChangeRefusedException("a CA rotation is in progress until "
+                    + trusted.get(0).retiresAt() + " at the latest; to take its next step now, use --force");
         }
         Instant allRenewed = namespace.lastExpiry(now).truncatedTo(ChronoUnit.SECONDS);
         Instant signsFrom = immediately ? now : allRenewed;
@@ -160,12 +161,27 @@ public final class ManagedNamespaces {
         return rotated;
     }
 
-    /** Deletes the keys of the CAs that are no longer trusted. */
-    void pruneRetiredCas() throws IOException {
+    /** Takes the next step of a CA rotation, without waiting for any identity. */
+    public ManagedNamespace forceRotation(Administrator by, ManagedNamespace namespace)
+            throws IOException, ChangeRefusedException {
+        Instant now = clock.instant();
+        if (!namespace.isRotating(now)) {
+            throw new ChangeRefusedException("no CA rotation is in progress; start one without --force");
+        }
+        ManagedNamespace advanced = namespace.advanced(now);
+        replace(namespace, advanced, by.conditions());
+        return advanced;
+    }
+
+    /** Deletes the keys of retired CAs, and advances each rotation whose current step is complete. */
+    void advanceRotations(BiPredicate<ManagedNamespace, Instant> isStepComplete) throws IOException {
         for (ManagedNamespace namespace : all()) {
-            List<Authority> trusted = namespace.trusted(clock.instant());
+            Instant now = clock.instant();
+            List<Authority> trusted = namespace.trusted(now);
             if (trusted.size() < namespace.authorities().size()) {
                 replace(namespace, namespace.withAuthorities(trusted), List.of());
+            } else if (namespace.isRotating(now) && isStepComplete.test(namespace, now)) {
+                replace(namespace, namespace.advanced(now), List.of());
             }
         }
     }

@@ -3,6 +3,7 @@ package io.rollcall.server.tenant.state;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -48,11 +49,20 @@ final class RecordPruner {
         }
     }
 
+    /** A rotation does not wait for a revoked identity, so it also makes the other nodes refuse that certificate. */
+    private boolean isStepComplete(ManagedNamespace namespace, Instant now) {
+        String step = namespace.caVersion(now);
+        return identities.all(namespace.ref()).stream()
+                .filter(identity -> identity.revocation() == null)
+                .filter(identity -> now.isBefore(renewals.lastExpiry(namespace, identity)))
+                .allMatch(identity -> identity.version().startsWith(step));
+    }
+
     /** Blocks while it writes to the store. If a write fails, the next pass continues the work. */
     void prune() {
         try {
             DeletedNamespaces deleted = new DeletedNamespaces();
-            namespaces.pruneRetiredCas();
+            namespaces.advanceRotations(this::isStepComplete);
             tokens.prune(deleted);
             identities.prune(deleted);
         } catch (WriteConflictException e) {

@@ -47,6 +47,11 @@ public final class RenewalLog {
                 : stored;
     }
 
+    /** Returns the time by which the identity's certificates have expired, whichever gateway issued them. */
+    Instant lastExpiry(ManagedNamespace namespace, EnrolledIdentity stored) {
+        return namespace.lastExpiry(withLastRenewal(stored).renewedAt().plus(WRITE_INTERVAL));
+    }
+
     /** Writes the renewals that are due. A write that fails is repeated after the identity's next renewal. */
     public void flush() {
         List<String> due = List.copyOf(unwritten);

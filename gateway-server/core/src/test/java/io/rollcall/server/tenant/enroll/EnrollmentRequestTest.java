@@ -22,7 +22,11 @@ class EnrollmentRequestTest {
     void aValidRequest_yieldsItsKeyAndProof() throws Exception {
         assertThat(EnrollmentRequest.parse(sign(HEADER, PAYLOAD) + "\n", NOW))
                 .isEqualTo(new EnrollmentRequest(
-                        KEY.getPublic(), "alpha", new EnrollmentRequest.RenewalProof(IdentityName.node(3)), null));
+                        KEY.getPublic(),
+                        "alpha",
+                        new EnrollmentRequest.RenewalProof(IdentityName.node(3)),
+                        null,
+                        null));
     }
 
     @Test

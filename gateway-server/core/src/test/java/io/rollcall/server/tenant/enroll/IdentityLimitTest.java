@@ -79,6 +79,7 @@ class IdentityLimitTest {
                             NOW,
                             NOW,
                             1,
+                            "",
                             null));
         }
 

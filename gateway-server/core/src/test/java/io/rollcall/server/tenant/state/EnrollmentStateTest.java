@@ -90,6 +90,7 @@ class EnrollmentStateTest {
                 clock.instant(),
                 clock.instant(),
                 1,
+                "",
                 null);
         state.identities()
                 .enroll(token, state.identities().find(namespace.ref(), name).orElse(null), identity);
@@ -189,8 +190,8 @@ class EnrollmentStateTest {
         ManagedNamespace rotated = state.namespaces()
                 .rotateCa(ADMIN, state.namespaces().find("alpha").orElseThrow(), false);
 
-        assertThat(rotated.newest().signsFrom()).isEqualTo(start.plus(Duration.ofHours(1)));
-        clock.advance(Duration.ofMinutes(61));
+        assertThat(rotated.newest().signsFrom()).isEqualTo(start.plus(Duration.ofHours(24)));
+        clock.advance(Duration.ofHours(24).plusMinutes(1));
         state.prune();
         assertThat(state.namespaces().find("alpha").orElseThrow().authorities()).containsExactly(rotated.newest());
     }

@@ -1,0 +1,93 @@
+package io.rollcall.server.tenant.enroll;
+
+import io.rollcall.net.HostPort;
+import io.rollcall.server.base.identity.Caller;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.EnrollmentState;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Distributes changed addresses and CAs to the enrolled identities. Credentials carry a <em>version</em> of both, which
+ * a client reports in a periodic health check on its existing connection:
+ *
+ * <pre>
+ *   the version is outdated ──► the reply requests a renewal, at a limited rate
+ *   the version is current  ──► it is stored once ──► a CA rotation advances when no identity is missing
+ * </pre>
+ *
+ * <p>Versions are derived from the content, so all gateways agree on them without coordination. Thread-safe.
+ */
+public final class Rollout {
+
+    private static final Logger log = LoggerFactory.getLogger(Rollout.class);
+
+    private final EnrollmentState state;
+    private final PublicEndpoint endpoint;
+    private final EnrollmentLimits limits;
+    private final Clock clock;
+
+    /** The reports that are not stored yet, at most one for each identity. */
+    private final Map<String, EnrolledIdentity> unwritten = new ConcurrentHashMap<>();
+
+    Rollout(EnrollmentState state, PublicEndpoint endpoint, EnrollmentLimits limits, Clock clock) {
+        this.state = state;
+        this.endpoint = endpoint;
+        this.limits = limits;
+        this.clock = clock;
+    }
+
+    /** Call this method before reading the addresses and CAs, so that older ones never get a newer version. */
+    public String version(ManagedNamespace namespace) {
+        return namespace.caVersion(clock.instant()) + endpoint.digest();
+    }
+
+    /** Handles a client's report. Returns the addresses at which the client should renew now, if any. Never blocks. */
+    public List<String> check(Caller caller, String version) {
+        String name = caller.namespace().value();
+        Optional<ManagedNamespace> namespace = state.namespaces().find(name);
+        Optional<EnrolledIdentity> identity =
+                namespace.flatMap(found -> state.identities().find(found.ref(), caller));
+        if (identity.isEmpty()
+                || recordIfCurrent(namespace.orElseThrow(), identity.get(), version)
+                || !limits.mayRequestRenewal(identity.get())) {
+            return List.of();
+        }
+        return endpoint.enrollAddresses().stream().map(HostPort::toString).toList();
+    }
+
+    /** Returns whether the version is current. No other is stored, so a client cannot cause repeated writes (I4). */
+    boolean recordIfCurrent(ManagedNamespace namespace, EnrolledIdentity identity, String version) {
+        boolean isCurrent = version.equals(version(namespace));
+        if (isCurrent && !version.equals(identity.version())) {
+            unwritten.put(namespace.ref().key(identity.name()), identity.withVersion(version));
+        }
+        return isCurrent;
+    }
+
+    /** Stores the reports. If a write fails, the client's next report repeats it. */
+    void flush() {
+        for (String key : List.copyOf(unwritten.keySet())) {
+            EnrolledIdentity report = Objects.requireNonNull(unwritten.remove(key));
+            Optional<EnrolledIdentity> stored = state.identities()
+                    .find(report.namespace(), report.name())
+                    .filter(found -> found.key().equals(report.key()));
+            try {
+                if (stored.isPresent()) {
+                    state.identities().put(stored.get(), stored.get().withVersion(report.version()));
+                }
+            } catch (IOException e) {
+                log.debug("Cannot store the version that {} has installed: {}", key, e.getMessage());
+                return;
+            }
+        }
+    }
+}
