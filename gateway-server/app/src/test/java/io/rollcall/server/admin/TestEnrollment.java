@@ -125,6 +125,7 @@ public record TestEnrollment(GatewayFixture fixture) {
                 null,
                 null,
                 false,
+                null,
                 time,
                 time,
                 1,

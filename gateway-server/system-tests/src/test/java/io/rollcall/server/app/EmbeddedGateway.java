@@ -73,6 +73,10 @@ public final class EmbeddedGateway {
         sighup.raise();
     }
 
+    public void maintainEnrollment() {
+        gateway.tenants.enrollment().maintain();
+    }
+
     public Duration sweepPeriod() {
         return LeaseSweeper.period(config.get(Setting.NODE_TIMEOUT));
     }

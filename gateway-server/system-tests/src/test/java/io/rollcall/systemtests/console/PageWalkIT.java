@@ -244,6 +244,7 @@ class PageWalkIT extends ChromiumIT {
                 pod,
                 pod.name(),
                 false,
+                null,
                 now,
                 now,
                 2,

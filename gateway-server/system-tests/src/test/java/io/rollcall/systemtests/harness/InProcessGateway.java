@@ -72,6 +72,11 @@ public final class InProcessGateway extends RunningGateway {
         gateway.sweepLeases();
     }
 
+    /** Runs the maintenance of enrollment records, which the gateway otherwise runs every ten seconds of real time. */
+    public void maintainEnrollment() {
+        gateway.maintainEnrollment();
+    }
+
     /** Blocks all writes to {@code audit.db}, as a hanging disk does, until the result is closed. */
     public AutoCloseable hangAuditLog() throws ReflectiveOperationException {
         return gateway.hangAuditLog();

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   ENROLLED_KEY        alpha/k3…/FINGERPRINT ─▶ {"identity": …, "join_token": TOKEN-ID}
  *   NAMESPACE_DELETION  alpha                ─▶ {"by": "anna", "completion": …}
  *   METRICS_TOKEN       generated            ─▶ the token for /metrics
+ *   UPTIME              latest               ─▶ {"at": the time at which a gateway was last running}
  *   RESTORE             latest               ─▶ {"time": …, "user": "rollcall", …}
  * </pre>
  *
@@ -59,6 +60,7 @@ public interface RecordStore {
         ENROLLED_KEY,
         NAMESPACE_DELETION,
         METRICS_TOKEN,
+        UPTIME,
         RESTORE;
 
         /** Returns whether each record belongs to one namespace, whose name is the first segment of the key. */
@@ -71,8 +73,15 @@ public interface RecordStore {
                         ENROLLED_IDENTITY,
                         ENROLLED_KEY,
                         NAMESPACE_DELETION -> true;
-                case ACCOUNT, API_TOKEN, API_TOKEN_NAME, IMPORTED_TOKEN, SESSION, COOKIE_KEY, METRICS_TOKEN, RESTORE ->
-                    false;
+                case ACCOUNT,
+                        API_TOKEN,
+                        API_TOKEN_NAME,
+                        IMPORTED_TOKEN,
+                        SESSION,
+                        COOKIE_KEY,
+                        METRICS_TOKEN,
+                        UPTIME,
+                        RESTORE -> false;
             };
         }
     }

@@ -35,6 +35,7 @@ import io.rollcall.server.tenant.state.MasterKey;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.Namespaces;
 import io.rollcall.server.tenant.state.RenewalLog;
+import io.rollcall.server.tenant.state.Uptime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -61,6 +62,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     private final NamespaceEditor editor;
     private final KubernetesKeys kubernetesKeys;
     private final Optional<Issuing> issuing;
+    private final Optional<Uptime> uptime;
     private final RequestCounts counts = new RequestCounts();
 
     /** Runs the background writes, which may wait for the store. */
@@ -113,6 +115,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         Identities identities = new Identities(
                 store, tokens, changed, name -> loader.policies().advanceGeneration(new NamespaceName(name)), clock);
         state = new EnrollmentState(namespaces, tokens, identities, new RenewalLog(identities), store);
+        uptime = authorities.isEmpty() ? Optional.empty() : Optional.of(new Uptime(store, identities, clock));
         served = new ServedNamespaces(state, loader, quotas, () -> config, reports.alarms(), clock);
         editor = new NamespaceEditor(records, served, loader, () -> config, random, clock);
 
@@ -148,7 +151,13 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         updater.scheduleWithFixedDelay(this::applyChanges, 1, 1, TimeUnit.SECONDS);
         watchdog.watch(updater.heartbeat());
         writer.scheduleWithFixedDelay(state.renewals()::flush, 1, 1, TimeUnit.SECONDS);
-        writer.scheduleWithFixedDelay(state::prune, PRUNE_INTERVAL_SECONDS, PRUNE_INTERVAL_SECONDS, TimeUnit.SECONDS);
+        writer.scheduleWithFixedDelay(this::maintain, PRUNE_INTERVAL_SECONDS, PRUNE_INTERVAL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Performs the periodic writes and deletions now. Blocks while it writes to the store. */
+    public void maintain() {
+        uptime.ifPresent(Uptime::update);
+        state.prune();
     }
 
     public EnrollmentState state() {

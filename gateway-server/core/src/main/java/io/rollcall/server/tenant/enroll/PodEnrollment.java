@@ -113,7 +113,19 @@ final class PodEnrollment {
         Instant now = clock.instant();
         int authority = namespace.signing(now).generation();
         EnrolledIdentity identity = new EnrolledIdentity(
-                namespace.ref(), name, attempt.key(), null, null, pod, pod.name(), false, now, now, authority, null);
+                namespace.ref(),
+                name,
+                attempt.key(),
+                null,
+                null,
+                pod,
+                pod.name(),
+                false,
+                null,
+                now,
+                now,
+                authority,
+                null);
         audit.enroll(attempt, () -> identities.put(previous, identity));
         return identity;
     }

@@ -95,6 +95,7 @@ final class TokenEnrollment {
                 null,
                 attempt.machineName(),
                 token.options().ephemeral(),
+                null,
                 now,
                 now,
                 namespace.signing(now).generation(),

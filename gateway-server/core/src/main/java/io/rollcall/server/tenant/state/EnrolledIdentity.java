@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.state;
 
+import com.google.common.collect.Comparators;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param pod the pod that enrolled the key, or null if a join token did
  * @param machineName the unverified name that the machine reported when it enrolled, or null if it reported none
  * @param ephemeral whether the identity is forgotten once its node is gone and its last certificate has expired
+ * @param resumedAt the end of the last {@linkplain Uptime long outage} that the key outlasted, or null
  * @param renewedAt when credentials were last issued. The store is updated only once a day, or when the CA changes.
  * @param authority the {@linkplain Authority#generation generation} of the CA that issued the last certificate
  * @param revocation null unless the identity was revoked
@@ -29,6 +31,7 @@ public record EnrolledIdentity(
         @Nullable Pod pod,
         @Nullable String machineName,
         boolean ephemeral,
+        @Nullable Instant resumedAt,
         Instant enrolledAt,
         Instant renewedAt,
         int authority,
@@ -59,11 +62,33 @@ public record EnrolledIdentity(
         }
     }
 
+    /** Returns the time from which the key's lifetime counts. */
+    public Instant idleSince() {
+        return resumedAt == null ? renewedAt : Comparators.max(renewedAt, resumedAt);
+    }
+
+    EnrolledIdentity resumed(Instant time) {
+        return new EnrolledIdentity(
+                namespace,
+                name,
+                key,
+                joinToken,
+                invitedBy,
+                pod,
+                machineName,
+                ephemeral,
+                time,
+                enrolledAt,
+                renewedAt,
+                authority,
+                revocation);
+    }
+
     public State state(Instant now) {
         if (revocation != null) {
             return State.REVOKED;
         }
-        return now.isBefore(renewedAt.plus(KEY_LIFETIME)) ? State.ENROLLED : State.EXPIRED;
+        return now.isBefore(idleSince().plus(KEY_LIFETIME)) ? State.ENROLLED : State.EXPIRED;
     }
 
     /** Returns whether the identity can still renew, and its last certificate is not from the newest CA. */
@@ -81,6 +106,7 @@ public record EnrolledIdentity(
                 pod,
                 machineName,
                 ephemeral,
+                resumedAt,
                 enrolledAt,
                 time,
                 generation,
@@ -97,6 +123,7 @@ public record EnrolledIdentity(
                 pod,
                 machineName,
                 ephemeral,
+                resumedAt,
                 enrolledAt,
                 renewedAt,
                 authority,

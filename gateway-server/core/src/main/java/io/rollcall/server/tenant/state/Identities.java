@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the enrolled identities and their keys, and revokes them. Thread-safe. */
@@ -159,6 +160,19 @@ public final class Identities {
      */
     public void put(@Nullable EnrolledIdentity previous, EnrolledIdentity identity) throws IOException {
         records.replace(key(identity), previous, identity, List.of());
+    }
+
+    /** Restarts the lifetime of the matching keys. Other gateways may do the same concurrently. */
+    void resume(Predicate<EnrolledIdentity> filter) throws IOException {
+        for (String key : records.matching(filter).keySet()) {
+            Conflicts.retry(() -> {
+                Optional<EnrolledIdentity> identity = records.get(key).filter(filter);
+                if (identity.isPresent()) {
+                    put(identity.get(), identity.get().resumed(clock.instant()));
+                }
+                return key;
+            });
+        }
     }
 
     /**

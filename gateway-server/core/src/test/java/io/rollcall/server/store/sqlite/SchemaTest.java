@@ -68,7 +68,7 @@ class SchemaTest {
         try (Connection connection = connect()) {
             upgrade(connection, List.of(FIRST, SECOND));
             assertThatThrownBy(() -> upgrade(connection, List.of(FIRST)))
-                    .hasMessageContaining("schema version 13, but this gateway supports only up to version 12");
+                    .hasMessageContaining("schema version 14, but this gateway supports only up to version 13");
         }
     }
 

@@ -76,6 +76,7 @@ class IdentityLimitTest {
                             null,
                             null,
                             false,
+                            null,
                             NOW,
                             NOW,
                             1,

@@ -87,6 +87,7 @@ class EnrollmentStateTest {
                 null,
                 null,
                 false,
+                null,
                 clock.instant(),
                 clock.instant(),
                 1,

@@ -1,0 +1,59 @@
+package io.rollcall.server.tenant.state;
+
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.store.records.StoredRecords;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores when a gateway could last issue credentials, so that keys do not expire because no gateway was running. A
+ * backup or a snapshot contains this record, so restoring an old one looks like a long outage. Thread-safe.
+ */
+public final class Uptime {
+    private static final Logger log = LoggerFactory.getLogger(Uptime.class);
+    private static final String KEY = "latest";
+    private static final Duration WRITE_INTERVAL = Duration.ofHours(1);
+
+    /** Shorter outages are ignored, because regular ones would otherwise keep an unused key valid forever. */
+    private static final Duration LONG_OUTAGE = Duration.ofDays(7);
+
+    private final StoredRecords<Running> records;
+    private final Clock clock;
+
+    private record Running(Instant at) {}
+
+    /** After a long outage, first restarts the lifetime of the keys that were valid when it began, with a write each. */
+    public Uptime(RecordStore store, Identities identities, Clock clock) throws IOException {
+        this.records = new StoredRecords<>(store, Kind.UPTIME, Running.class);
+        this.clock = clock;
+        Instant cutoff = clock.instant().minus(LONG_OUTAGE);
+        Running last = records.get(KEY).orElse(null);
+        if (last != null && last.at().isBefore(cutoff)) {
+            log.info(
+                    "No gateway has used this store since {}; the keys that were valid then can renew again",
+                    last.at());
+            identities.resume(identity -> identity.state(last.at()) == EnrolledIdentity.State.ENROLLED
+                    && identity.idleSince().isBefore(cutoff));
+        }
+        update();
+    }
+
+    /** Stores the current time if that is due. If the write fails, the next call repeats it. */
+    public void update() {
+        Running last = records.get(KEY).orElse(null);
+        Instant now = clock.instant();
+        try {
+            if (last == null || Duration.between(last.at(), now).abs().compareTo(WRITE_INTERVAL) > 0) {
+                records.replace(KEY, last, new Running(now), List.of());
+            }
+        } catch (IOException e) {
+            log.debug("Cannot store the time at which the gateway was running; will retry: {}", e.getMessage());
+        }
+    }
+}
