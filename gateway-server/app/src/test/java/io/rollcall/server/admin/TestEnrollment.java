@@ -130,6 +130,7 @@ public record TestEnrollment(GatewayFixture fixture) {
                 null,
                 null,
                 false,
+                null,
                 time,
                 time,
                 1,

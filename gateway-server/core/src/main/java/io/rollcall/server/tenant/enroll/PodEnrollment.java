@@ -121,6 +121,7 @@ final class PodEnrollment {
                 pod,
                 pod.name(),
                 false,
+                null,
                 now,
                 now,
                 authority,
