@@ -91,6 +91,7 @@ class FakeEnrollment:
             "gateway_ca": self.ca,
             "targets": ["localhost:1"],
             "enroll_addresses": [self.target],
+            "version": "1",
             "renew_after": self.lifetime // 2,
             "a_future_field": True,
             **self.fields,

@@ -25,6 +25,7 @@ class FakeGateway(grpc.GenericRpcHandler):
         self.state = {}
         """The fields to set in every response that has them, such as revision and state_age_ms."""
         self.watch_messages = queue.SimpleQueue()
+        self.renewal_addresses = []
         self.requests = []
         self._refusal = None
         directory = files.certs / "gateway"
@@ -77,6 +78,8 @@ class FakeGateway(grpc.GenericRpcHandler):
             if self.registration_failures:
                 context.abort(grpc.StatusCode[self.registration_failures.pop(0)], "failed by the fake gateway")
             reply.heartbeat_interval_ms, reply.node_timeout_ms = self.lease * 100, self.lease * 1000
+        elif name == "HealthCheck":
+            reply.renewal_addresses.extend(self.renewal_addresses)
         elif name == "Heartbeat":
             ended, self.ended = self.ended, None
             reply.status, reply.ended = ("acknowledged", 0) if ended is None else ("not_found", ended)

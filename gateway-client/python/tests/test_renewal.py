@@ -20,6 +20,7 @@ from rollcall._enrolled_directory import EnrolledDirectory, EnrollmentState
 from rollcall._enrollment import renew
 from rollcall._renewal_schedule import RenewalSchedule
 from rollcall.legacy import GRPCGatewayClient
+from rollcall.v1 import gateway_pb2 as pb
 from test_enrollment_faults import FakeEnrollmentCase, read_only
 
 
@@ -173,6 +174,49 @@ class RenewalTest(FakeEnrollmentCase):
         self.assertRaisesRegex(GatewayError, "UNAUTHENTICATED", self.client().stats)
         self.await_requests(2)
 
+    def move(self):
+        """Makes later renewals announce another gateway, and returns that gateway."""
+        moved = FakeGateway(untrusted_files())
+        self.addCleanup(moved.close)
+        self.server.fields = {"targets": [moved.target], "version": "2"}
+        return moved
+
+    @mock.patch("rollcall._update_check._INTERVAL", (0.02, 0.02))
+    @mock.patch("rollcall._update_check._REPORT_DELAY", 0.02)
+    def test_a_client_that_only_watches_follows_a_move_and_reports_it(self):
+        self.server.fields["enroll_addresses"] = ["localhost:1"]
+        self.enroll()
+        moved = self.move()
+        self.client().watch()
+        eventually(lambda: len(self.gateway.requests) >= 3, "checks that find no change")
+        self.assertEqual(1, len(self.server.claims))
+        self.gateway.renewal_addresses = [self.server.target]
+        eventually(lambda: any(isinstance(each, pb.WatchNodesRequest) for each in moved.requests), "the moved watch")
+        eventually(lambda: pb.HealthCheckRequest(enrollment_version="2") in moved.requests, "the report")
+        self.assertEqual("1", self.server.claims[1]["installed_version"])
+
+    def test_a_client_follows_the_addresses_that_another_process_has_fetched(self):
+        self.enroll()
+        client, moved = self.client(), self.move()
+        renew_now(self.directory)
+        eventually(lambda: client.stats() and moved.requests, "a call at the new address")
+
+    def test_explicit_targets_stay_and_let_a_node_return_after_a_move(self):
+        self.server.fields["enroll_addresses"] = [f"127.0.0.2:{self.server.port}"]
+        self.enroll_expired()
+        moved = self.move()
+        with GatewayClient(self.gateway.target, self.directory, timeout=TIMEOUT) as client:
+            client.stats()
+        self.assertEqual((1, 0), (len(self.gateway.requests), len(moved.requests)))
+
+    @mock.patch("rollcall._update_check._INTERVAL", (0.02, 0.02))
+    def test_an_unavailable_node_port_causes_one_renewal(self):
+        self.enroll()
+        self.gateway.refuse("UNAVAILABLE")
+        self.client()
+        eventually(lambda: len(self.gateway.requests) >= 6, "several checks")
+        self.assertEqual(2, len(self.server.claims))
+
     def test_a_clock_that_is_ahead_shortens_the_time_to_the_renewal(self):
         self.server.clock_offset, self.server.lifetime = -280, 480
         self.enroll()
@@ -188,7 +232,7 @@ class RenewalTest(FakeEnrollmentCase):
         enroll(self.server.pod_token, self.directory, path.rename(path.with_name("moved")))
         renew_now(self.directory)
         self.assertEqual(["first", *["second"] * 3], [claims["kubernetes_token"] for claims in self.server.claims])
-        self.assertEqual({"aud", "namespace", "iat", "kubernetes_token"}, set(self.server.claims[1]))
+        self.assertEqual({"aud", "namespace", "iat", "kubernetes_token", "installed_version"}, set(self.server.claims[1]))
 
     @mock.patch("rollcall._renewal.MAX_REQUEST_TIMEOUT", 86_400)
     def test_close_cancels_a_renewal_that_hangs(self):

@@ -4,7 +4,7 @@ import hashlib
 import logging
 import os
 import threading
-from typing import Callable, Dict, List, Optional, Set, Tuple
+from typing import Callable, Dict, List, Optional, Sequence, Set, Tuple
 from urllib.parse import quote
 
 import grpc
@@ -43,6 +43,10 @@ def preference_order(targets: List[str], identity: str) -> List[str]:
     client computes the same order.
     """
     return sorted(targets, key=lambda target: hashlib.sha256(f"{identity} {target}".encode()).digest(), reverse=True)
+
+
+def _host(target: str) -> HostAddresses:
+    return HostAddresses(target, proxy_for(target) is not None)
 
 
 class Connection:
@@ -133,7 +137,7 @@ class Connections:
         self._material = files.read(may_be_expired=True)
         self._targets = preference_order(targets, self._material.identity.uri)
         self._lock = threading.Lock()
-        self._hosts = {target: HostAddresses(target, proxy_for(target) is not None) for target in targets}
+        self._hosts = {target: _host(target) for target in targets}
         self._open: Dict[Endpoint, Connection] = {}
         self._preferred = 0
         # The IP addresses of the preferred host name that have not failed yet. The last one is in use, because gRPC has
@@ -147,6 +151,10 @@ class Connections:
     @property
     def identity(self) -> Identity:
         return self._material.identity
+
+    @property
+    def targets(self) -> List[str]:
+        return list(self._hosts)
 
     @property
     def credentials(self) -> Credentials:
@@ -189,7 +197,8 @@ class Connections:
 
         If the first lookup of the connection's host name is in progress, waits for up to ``lookup_timeout`` seconds.
         """
-        self._hosts[connection.endpoint.target].await_first_lookup(lookup_timeout)
+        if own := self._hosts.get(connection.endpoint.target):  # The address may have been replaced in the meantime.
+            own.await_first_lookup(lookup_timeout)
         with self._lock:
             endpoints = set(self._alternatives)
         for target, host in self._hosts.items():
@@ -218,6 +227,21 @@ class Connections:
         """Applies changed credential files without waiting for the next call. Streams reopen with the new files."""
         with self._lock:
             retired = self._reload_credentials()
+        for old in retired:
+            old.retire()
+
+    def follow(self, targets: Sequence[str]) -> None:
+        """Replaces the addresses. Keeps the preferred one if it is listed, because a new gateway may not run yet."""
+        with self._lock:
+            preferred = self._targets[self._preferred]
+            self._hosts = {target: self._hosts.get(target) or _host(target) for target in targets}
+            self._targets = preference_order(list(self._hosts), self.identity.uri)
+            if preferred in targets:
+                self._preferred = self._targets.index(preferred)
+            else:
+                self._preferred, self._alternatives = 0, []
+            self._schedule_failback()
+            retired = [self._open.pop(endpoint) for endpoint in list(self._open) if endpoint.target not in targets]
         for old in retired:
             old.retire()
 
@@ -324,7 +348,7 @@ class Connections:
         """
         endpoint = connection.endpoint
         with self._lock:
-            if self._open.get(previous.endpoint) is not previous:
+            if self._open.get(previous.endpoint) is not previous or endpoint.target not in self._hosts:
                 return False
             replaced, self._open = list(self._open.values()), {endpoint: connection}
             self._preferred = self._targets.index(endpoint.target)

@@ -38,6 +38,7 @@ class EnrollmentState:
     renew_at: int
     join_token_id: Optional[str] = None
     kubernetes_token_file: Optional[str] = None
+    version: str = ""
 
     @classmethod
     def read(cls, issued: Path) -> "EnrollmentState":
@@ -53,6 +54,7 @@ class EnrollmentState:
                 int(fields["renew_at"]),
                 fields.get("join_token_id"),
                 fields.get("kubernetes_token_file"),
+                str(fields["version"]),
             )
         except (ValueError, KeyError, TypeError, OverflowError) as e:
             raise CredentialsError(f"{path} is damaged; enroll again, into an empty directory") from e

@@ -121,6 +121,8 @@ def _obtain(
     """
     key = _node_key.NodeKey(directory.key, read_file(directory.key))
     proof, secret = _proof(state, token)
+    if token is None:
+        proof["installed_version"] = state.version  # The reply counts as installed only once a check has reported it.
     failures: List[GatewayError] = []
     for target in jitter.sample(state.enroll_addresses, len(state.enroll_addresses)):
         port = EnrollmentPort(target, Deadline(request_timeout, canceled))

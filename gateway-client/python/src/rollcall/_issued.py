@@ -49,6 +49,7 @@ class Issued:
                 identity=reply["identity"],
                 targets=address_list(reply["targets"]),
                 enroll_addresses=address_list(reply["enroll_addresses"]),
+                version=str(reply["version"]),
                 renew_at=round(now + max(1, min(reply["renew_after"], latest))),
             )
         except (ValueError, LookupError, TypeError, AttributeError, RecursionError, CredentialsError):

@@ -4,14 +4,16 @@ import copy
 import logging
 import threading
 import time
+from dataclasses import replace
 from pathlib import Path
-from typing import Optional
+from typing import Optional, Sequence
 
 from ._backoff import Failure, jitter
 from ._connections import Connections
 from ._enrolled_directory import EnrolledDirectory, EnrollmentState
 from ._enrollment import MAX_REQUEST_TIMEOUT, renew
 from ._errors import CredentialsError, GatewayError, cause_of
+from ._hosts import address, join_address
 from ._renewal_schedule import RenewalSchedule
 
 _log = logging.getLogger("rollcall")
@@ -23,7 +25,8 @@ _MIN_REQUEST_TIMEOUT = 3.0
 class Renewal:
     """Runs a thread until :meth:`close`. If this process cannot renew, the thread only reloads. Thread-safe."""
 
-    def __init__(self, directory: EnrolledDirectory, connections: Connections) -> None:
+    def __init__(self, directory: EnrolledDirectory, connections: Connections, has_explicit_targets: bool) -> None:
+        self._has_explicit_targets = has_explicit_targets
         self._directory = directory
         self._connections = connections
         self._schedule = RenewalSchedule(time.time, time.monotonic)
@@ -32,7 +35,7 @@ class Renewal:
         self._is_woken = False
         self._attempts = 0
         self._failure: Optional[Failure] = None
-        self._closed = threading.Event()
+        self.closed = threading.Event()
         self._follow_directory()
         self._thread = threading.Thread(target=self._run, name="rollcall-renewal", daemon=True)
         self._thread.start()
@@ -55,7 +58,7 @@ class Renewal:
         raise error
 
     def _is_valid_or_closed(self) -> bool:
-        return self._closed.is_set() or not self._connections.certificate_validity.has_expired()
+        return self.closed.is_set() or not self._connections.certificate_validity.has_expired()
 
     def record_refusal(self) -> None:
         """Renews early, because the gateway has refused the credentials."""
@@ -68,7 +71,7 @@ class Renewal:
         self._changed.notify_all()
 
     def _run(self) -> None:
-        while not self._closed.is_set():
+        while not self.closed.is_set():
             try:
                 self._follow_directory()
                 with self._changed:
@@ -87,11 +90,13 @@ class Renewal:
         issued = self._directory.current()
         if issued is None or issued == self._scheduled_for:
             return
+        state = EnrollmentState.read(issued)
+        if not self._has_explicit_targets and self._is_own(state):
+            self._connections.follow(state.targets)
         self._connections.reload()
-        renew_at = EnrollmentState.read(issued).renew_at
         with self._changed:
             self._scheduled_for, self._failure = issued, None
-            self._schedule.start(renew_at, self._connections.certificate_validity)
+            self._schedule.start(state.renew_at, self._connections.certificate_validity)
             self._changed.notify_all()
 
     def _renew(self) -> None:
@@ -102,22 +107,43 @@ class Renewal:
             raise GatewayError(
                 "the directory is read-only; check that 'rollcall enroll --keep' is running", "UNAVAILABLE"
             )
-        # An address that hangs must leave time for the others.
-        share = (validity.expires_at.timestamp() - time.time()) / 4
-        timeout = MAX_REQUEST_TIMEOUT if share <= 0 else min(MAX_REQUEST_TIMEOUT, max(_MIN_REQUEST_TIMEOUT, share))
+        self.renew_now()
+        self._follow_directory()
+
+    def is_possible(self) -> bool:
+        return self._directory.is_writable()
+
+    def _is_own(self, state: EnrollmentState) -> bool:
+        return self._connections.identity.uri.endswith(f"/ns/{state.namespace}/{state.identity}")
+
+    def state(self) -> EnrollmentState:
+        """Reads the directory. Raises CredentialsError, also if it now belongs to another identity."""
         state = EnrollmentState.read(self._directory.require_current())
-        if not self._connections.identity.uri.endswith(f"/ns/{state.namespace}/{state.identity}"):
+        if not self._is_own(state):
             raise CredentialsError(
                 f"the directory is now enrolled as {state.identity} in namespace {state.namespace}, but a running"
                 " client cannot change its identity; restart this program"
             )
-        renew(self._directory, state, timeout, self._closed)
-        self._follow_directory()
+        return state
+
+    def renew_now(self, addresses: Sequence[str] = ()) -> None:
+        """Renews on the calling thread, at the given addresses or else at the stored ones."""
+        state, validity = self.state(), self._connections.certificate_validity
+        candidates = set(addresses or state.enroll_addresses)
+        if self._has_explicit_targets:  # The stored addresses may no longer exist.
+            port = address(state.enroll_addresses[0])[1]
+            candidates.update(join_address(address(target)[0], port) for target in self._connections.targets)
+        # An address that hangs must leave time for the others.
+        share = (validity.expires_at.timestamp() - time.time()) / 4
+        timeout = MAX_REQUEST_TIMEOUT if share <= 0 else min(MAX_REQUEST_TIMEOUT, max(_MIN_REQUEST_TIMEOUT, share))
+        renew(self._directory, replace(state, enroll_addresses=tuple(candidates)), timeout, self.closed)
+        with self._changed:
+            self._wake()
         _log.debug("Renewed the credentials in %s", self._directory.path)
 
     def _on_failure(self, error: Exception) -> None:
         is_expected = isinstance(error, (GatewayError, CredentialsError))
-        if cause_of(error) != cause_of(self._failure) and not self._closed.is_set():
+        if cause_of(error) != cause_of(self._failure) and not self.closed.is_set():
             message = "Cannot renew the credentials in %s; retrying: %s"
             _log.warning(message, self._directory.path, error, exc_info=not is_expected)
         with self._changed:
@@ -128,7 +154,7 @@ class Renewal:
 
     def close(self) -> None:
         """Cancels a request in flight, and waits for the thread to terminate."""
-        self._closed.set()
+        self.closed.set()
         with self._changed:
             self._wake()
         if self._thread is not threading.current_thread():

@@ -29,6 +29,7 @@ from ._route import local_address
 from ._session import EligibleSession, NodeSession
 from ._session_events import SessionListener, checked_listener
 from ._session_loop import SessionLoop
+from ._update_check import UpdateCheck
 from ._watch import ClusterWatch
 from .v1 import gateway_pb2 as pb
 
@@ -51,7 +52,7 @@ class GatewayClient:
     call in seconds (0.1 to 300), including failover. If an address does not respond within its share of that time, the
     next address is tried too.
 
-    If the directory is enrolled (see :func:`enroll`), ``targets`` defaults to the addresses that the gateway supplied,
+    If the directory is enrolled (see :func:`enroll`), the client follows the gateways' addresses unless given targets,
     and a background thread renews the credentials until :meth:`close`. A call with expired credentials waits for their
     renewal. A read-only directory is not renewed, but only reloaded.
 
@@ -85,16 +86,17 @@ class GatewayClient:
             credentials = Credentials.from_directory(_arguments.path("credentials", credentials))
         path = credentials.enrolled_directory()
         enrolled = None if path is None else EnrolledDirectory(path)
+        has_explicit_targets = targets is not None
         if targets is None:
             targets = () if enrolled is None else EnrollmentState.read(enrolled.require_current()).targets
         requested = [targets] if isinstance(targets, str) else targets
         addresses = list(dict.fromkeys(canonical(_arguments.text("target", target)) for target in requested))
         if not addresses:
             raise ValueError("no target address was given (expected: at least one host:port, or an enrolled directory)")
-        self._targets = addresses
         self._connections = Connections(addresses, credentials, server_name)
-        self._renewal = None if enrolled is None else Renewal(enrolled, self._connections)
+        self._renewal = None if enrolled is None else Renewal(enrolled, self._connections, has_explicit_targets)
         self._calls = Calls(self._connections, timeout, self._renewal)
+        self._update_check = None if self._renewal is None else UpdateCheck(self._renewal, self._calls)
         self._reads = Reads(self._calls)
         self._lock = threading.Lock()
         self._open: List[Any] = []
@@ -116,7 +118,7 @@ class GatewayClient:
         Other nodes can usually reach this address, unless the gateway runs on this machine or behind NAT. The gateway
         is not contacted. Raises a transient GatewayError if its name cannot be resolved, or if there is no route.
         """
-        return local_address(self._targets, self._calls.timeout)
+        return local_address(self._connections.targets, self._calls.timeout)
 
     def register(
         self,
@@ -290,6 +292,8 @@ class GatewayClient:
         if self._renewal is not None:
             self._renewal.close()
         self._connections.close()
+        if self._update_check is not None:
+            self._update_check.join()
 
     def __enter__(self) -> "GatewayClient":
         return self

@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -72,6 +74,13 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
     private boolean shouldKeep;
 
     @Option(
+            names = "--address",
+            paramLabel = "HOST[:PORT]",
+            split = ",",
+            description = "Renews once at this enrollment port, for a directory that has missed a move of the gateway.")
+    private List<String> addresses = new ArrayList<>();
+
+    @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "10",
@@ -80,7 +89,11 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
 
     @Override
     public Integer call() throws Exception {
-        Optional<String> token = joinToken();
+        Optional<String> token = addresses.isEmpty() ? joinToken() : Optional.empty();
+        if (!addresses.isEmpty() && (shouldKeep || joinToken != null)) {
+            throw new IllegalArgumentException(
+                    "--address cannot be combined with --keep or a join token; running processes follow the renewed directory");
+        }
         return shouldKeep ? StopSignal.run(() -> run(token)) : run(token);
     }
 
@@ -97,7 +110,7 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
         if (before.isEmpty()) {
             printState("enrolled", "enrolled", state);
         } else if (!shouldKeep && (token.isEmpty() || !state.isValidAt(Instant.now()))) {
-            renewed(enrollment.renew());
+            renewed(enrollment.renewAt(addresses));
         } else {
             printState("already_enrolled", "already enrolled", state);
         }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -41,14 +42,15 @@ final class ChannelPool implements AutoCloseable {
     private static final Duration FAILBACK_DELAY = Duration.ofMinutes(5);
     private static final long HEALTH_CHECK_TIMEOUT_MILLIS = 2_000;
 
-    private final List<Target> targets;
     private final Supplier<? extends Dialer> dialers;
     private final Supplier<List<String>> stamps;
     private final RandomGenerator random;
     private final LongSupplier nanoClock;
     private final GatewaySearch search;
     private final Map<Target, ServerChannel> channels = new HashMap<>();
-    private final Map<Target, HostAddresses> hosts = new HashMap<>();
+    private final Map<Target, HostAddresses> hosts = new ConcurrentHashMap<>();
+    private final Function<Target, HostAddresses> newHost;
+    private volatile List<Target> targets;
     private @Nullable Dialer current;
     private int preferred;
     /**
@@ -90,12 +92,13 @@ final class ChannelPool implements AutoCloseable {
         this.stamps = stamps;
         this.random = random;
         this.nanoClock = nanoClock;
-        targets.forEach(target -> hosts.put(target, new HostAddresses(() -> resolver.apply(target), lookups)));
+        this.newHost = target -> new HostAddresses(() -> resolver.apply(target), lookups);
         this.search = new GatewaySearch(this, random, nanoClock);
     }
 
     List<Target> targets() {
-        return targets;
+        List<Target> announced = dialers.get().targets();
+        return announced.isEmpty() ? targets : announced;
     }
 
     GatewaySearch search() {
@@ -127,6 +130,7 @@ final class ChannelPool implements AutoCloseable {
             List<ServerChannel> previous = List.copyOf(channels.values());
             channels.clear();
             current = dialer;
+            follow(dialer.targets());
             if (!previous.isEmpty()) {
                 // Keep the streams open during the handshake. The gateway suspects a node whose heartbeat stream stays
                 // closed for a few seconds, and a busy gateway can take longer than that to accept a connection.
@@ -134,6 +138,21 @@ final class ChannelPool implements AutoCloseable {
             }
         }
         return channelTo(preferredTarget());
+    }
+
+    /** Stays at the preferred address if it is still listed, because a newly listed gateway may not be running yet. */
+    private void follow(List<Target> announced) {
+        if (announced.isEmpty() || announced.equals(targets)) {
+            return;
+        }
+        int index = announced.indexOf(targets.get(preferred));
+        if (index < 0) {
+            alternatives.clear();
+        }
+        targets = announced;
+        preferred = Math.max(0, index);
+        hosts.keySet().retainAll(announced);
+        scheduleProbe();
     }
 
     /** Moves the open streams to a new connection if the credentials have changed. */
@@ -176,7 +195,7 @@ final class ChannelPool implements AutoCloseable {
     }
 
     private HostAddresses hostOf(Target target) {
-        return Objects.requireNonNull(hosts.get(new Target(target.address())));
+        return hosts.computeIfAbsent(new Target(target.address()), newHost);
     }
 
     /**

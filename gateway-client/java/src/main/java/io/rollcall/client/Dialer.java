@@ -32,6 +32,11 @@ interface Dialer {
         return false;
     }
 
+    /** Returns the addresses that came with the credentials, in order of preference. Empty if targets are fixed. */
+    default List<Target> targets() {
+        return List.of();
+    }
+
     /** Returns the call credentials for methods that need a token, or null if no token is used. */
     @Nullable
     CallCredentials token();

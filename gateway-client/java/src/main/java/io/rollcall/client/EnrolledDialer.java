@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The dialer for one renewal of an enrolled directory. If a gateway refuses its credentials, the dialer requests a
  * renewal. The refusal counts as transient for as long as a renewal may fix it.
  */
-record EnrolledDialer(TlsDialer tls, EnrollmentState state, Renewer renewer) implements Dialer {
+record EnrolledDialer(TlsDialer tls, EnrollmentState state, List<Target> targets, Renewer renewer) implements Dialer {
 
     @Override
     public ManagedChannel dial(Target target) {

@@ -12,8 +12,10 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Enrolls a credentials directory and renews it. An application that uses a {@link GatewayClient} does not need this
@@ -154,24 +156,53 @@ public final class Enrollment {
 
     /** Renews the credentials now, even if they have expired, and replaces the files atomically. */
     public EnrollmentState renew() {
+        return renewAt(List.of());
+    }
+
+    /**
+     * Like {@link #renew}, for a directory that has missed a move of the gateways. Its CAs must verify the server.
+     *
+     * @param addresses the enrollment ports as {@code host} or {@code host:port}, or none to use the stored addresses.
+     *     The default port is that of the first stored address.
+     */
+    public EnrollmentState renewAt(List<String> addresses) {
         EnrollmentState state = requireState();
+        return renew(state, addresses(state, addresses, List.of()), false);
+    }
+
+    private EnrollmentState renew(EnrollmentState state, List<HostPort> addresses, boolean isProvisional) {
         writer.requireWritable();
-        writer.publish(requestRenewal(state).files(state.joinTokenId(), state.kubernetesToken()));
+        writer.publish(
+                requestRenewal(state, addresses, isProvisional).files(state.joinTokenId(), state.kubernetesToken()));
         return directory.state();
     }
 
     /** Checks that a renewal would succeed, by requesting credentials and discarding them. */
     public void checkRenewal() {
-        requestRenewal(requireState());
+        EnrollmentState state = requireState();
+        requestRenewal(state, addresses(state, List.of(), List.of()), true);
     }
 
-    private EnrollmentReply requestRenewal(EnrollmentState state) {
+    /** Adds the hosts of a client's explicit targets, because the stored addresses may no longer exist. */
+    private static List<HostPort> addresses(EnrollmentState state, List<String> given, List<Target> targets) {
+        int port = HostPort.parse(state.enrollAddresses().get(0), JoinToken.DEFAULT_PORT)
+                .port();
+        return Stream.concat(
+                        (given.isEmpty() ? state.enrollAddresses() : given)
+                                .stream().map(text -> HostPort.parse(text, port)),
+                        targets.stream().map(target -> new HostPort(target.host(), port)))
+                .distinct()
+                .toList();
+    }
+
+    /** @param isProvisional whether the reply counts as installed only once an {@link UpdateCheck} has reported it */
+    private EnrollmentReply requestRenewal(EnrollmentState state, List<HostPort> addresses, boolean isProvisional) {
         EnrollmentRequest request = EnrollmentRequest.renewal(directory.key(), state);
+        if (isProvisional) {
+            request.reportInstalled(state.version());
+        }
         List<X509Certificate> cas = CredentialFile.certificates(state.files().caCertificates());
         String source = directory.path().resolve(EnrollmentDirectory.GATEWAY_CA).toString();
-        List<HostPort> addresses = state.enrollAddresses().stream()
-                .map(address -> HostPort.parse(address, JoinToken.DEFAULT_PORT))
-                .toList();
         EnrollmentReply reply = ports.send(addresses, timeout, (port, share) -> port.send(request, cas, source, share));
         if (!reply.identity().equals(state.identity())) {
             throw permanent(
@@ -184,32 +215,43 @@ public final class Enrollment {
 
     /**
      * Renews the credentials in the background whenever they are due, until the result is closed. A failed renewal is
-     * retried at least once a minute.
+     * retried at least once a minute. A connection to the node port detects changed addresses and CAs.
      */
     public Renewal keepRenewed(RenewalListener listener) {
         writer.requireWritable();
-        Renewer renewer = renewer(this::requireState);
+        Renewer renewer = renewer(this::requireState, List.of());
         renewer.start(listener, true);
-        return renewer;
+        SidecarConnection connection = new SidecarConnection(timeout);
+        renewer.checkForUpdates(connection::report);
+        return () -> {
+            renewer.close();
+            connection.close();
+        };
     }
 
     /** Returns the renewer for a client, which cannot follow its directory to another identity. */
-    Renewer clientRenewer() {
+    Renewer clientRenewer(List<Target> explicit) {
         EnrollmentState first = requireState();
-        return renewer(() -> {
-            EnrollmentState state = requireState();
-            if (!state.namespace().equals(first.namespace())
-                    || !state.identity().equals(first.identity())) {
-                throw new CredentialsException(directory.path() + " is now enrolled as " + state.identity()
-                        + " of namespace " + state.namespace()
-                        + ", but a running client cannot change its identity; restart this program");
-            }
-            return state;
-        });
+        return renewer(
+                () -> {
+                    EnrollmentState state = requireState();
+                    if (!state.namespace().equals(first.namespace())
+                            || !state.identity().equals(first.identity())) {
+                        throw new CredentialsException(directory.path() + " is now enrolled as " + state.identity()
+                                + " of namespace " + state.namespace()
+                                + ", but a running client cannot change its identity; restart this program");
+                    }
+                    return state;
+                },
+                explicit);
     }
 
-    private Renewer renewer(Supplier<EnrollmentState> states) {
-        return new Renewer(states, this::isWritable, this::renew, clock, new SystemScheduler(), random);
+    private Renewer renewer(Supplier<EnrollmentState> states, List<Target> explicit) {
+        Consumer<List<String>> renewal = given -> {
+            EnrollmentState state = states.get();
+            renew(state, addresses(state, given, explicit), true);
+        };
+        return new Renewer(states, this::isWritable, renewal, clock, new SystemScheduler(), random);
     }
 
     private EnrollmentState requireState() {

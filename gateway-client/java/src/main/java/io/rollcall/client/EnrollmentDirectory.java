@@ -100,6 +100,7 @@ record EnrollmentDirectory(Path path) {
                     json.text("identity"),
                     json.addresses("targets"),
                     json.addresses("enroll_addresses"),
+                    json.text("version"),
                     Instant.ofEpochSecond(json.seconds("renew_at")),
                     certificate.getNotBefore().toInstant(),
                     certificate.getNotAfter().toInstant(),

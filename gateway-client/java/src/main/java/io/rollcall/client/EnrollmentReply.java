@@ -32,6 +32,7 @@ final class EnrollmentReply {
         state.put("identity", identity);
         state.put("targets", reply.addresses("targets"));
         state.put("enroll_addresses", reply.addresses("enroll_addresses"));
+        state.put("version", reply.text("version"));
         // If this machine's clock is ahead, the credentials expire early here. The renewal must still come before that.
         long remaining = certificate.getNotAfter().toInstant().getEpochSecond() - now.getEpochSecond();
         long delay = Math.min(reply.seconds("renew_after"), remaining * 3 / 4);

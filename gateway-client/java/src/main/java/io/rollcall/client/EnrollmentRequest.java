@@ -16,6 +16,7 @@ import java.security.KeyPair;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -24,6 +25,7 @@ final class EnrollmentRequest {
     private final KeyPair key;
     private final String namespace;
     private final Map.Entry<String, Object> proof;
+    private final Map<String, Object> optionalClaims = new HashMap<>();
 
     private EnrollmentRequest(KeyPair key, String namespace, Map.Entry<String, Object> proof) {
         this.key = key;
@@ -51,6 +53,11 @@ final class EnrollmentRequest {
                         .orElseGet(() -> Map.entry("identity", state.identity())));
     }
 
+    /** Keeps the gateway from assuming that its reply will be installed. */
+    void reportInstalled(String version) {
+        optionalClaims.put("installed_version", version);
+    }
+
     /** Reads the file for each request, because the kubelet replaces the token before it expires. */
     private static Map.Entry<String, Object> podProof(Path file) {
         return Map.entry("kubernetes_token", new String(CredentialFile.read(file), StandardCharsets.US_ASCII).strip());
@@ -62,11 +69,12 @@ final class EnrollmentRequest {
                 .type(new JOSEObjectType("rollcall-enroll+jwt"))
                 .jwk(new ECKey.Builder(Curve.P_256, (ECPublicKey) key.getPublic()).build())
                 .build();
-        Map<String, Object> claims = Map.ofEntries(
+        Map<String, Object> claims = new HashMap<>(optionalClaims);
+        claims.putAll(Map.ofEntries(
                 Map.entry("aud", "rollcall-enrollment"),
                 Map.entry("namespace", namespace),
                 Map.entry("iat", now.getEpochSecond()),
-                proof);
+                proof));
         JWSObject request = new JWSObject(header, new Payload(claims));
         try {
             request.sign(new ECDSASigner((ECPrivateKey) key.getPrivate()));

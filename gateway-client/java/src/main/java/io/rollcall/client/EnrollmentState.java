@@ -11,6 +11,7 @@ import java.util.Optional;
  * @param identity such as {@code node/3}, {@code operator/ana} or {@code reader/prometheus}
  * @param targets the {@code host:port} addresses of the gateways' node ports
  * @param enrollAddresses the {@code host:port} addresses for the next renewal
+ * @param version an opaque value that changes with the gateways' addresses and CAs
  * @param renewAt the time of the next renewal, on this machine's clock
  * @param notBefore the start of the certificate's validity
  * @param expiresAt the time at which the certificate and the token expire
@@ -23,6 +24,7 @@ public record EnrollmentState(
         String identity,
         List<String> targets,
         List<String> enrollAddresses,
+        String version,
         Instant renewAt,
         Instant notBefore,
         Instant expiresAt,

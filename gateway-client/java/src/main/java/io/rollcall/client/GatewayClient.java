@@ -77,6 +77,14 @@ public final class GatewayClient implements AutoCloseable {
         return new GatewayClientBuilder();
     }
 
+    /** Sends the report of an {@link UpdateCheck}. */
+    List<String> report(EnrollmentState state) {
+        HealthCheckRequest request = HealthCheckRequest.newBuilder()
+                .setEnrollmentVersion(state.version())
+                .build();
+        return calls.call(GatewayServiceGrpc.getHealthCheckMethod(), request).getRenewalAddressesList();
+    }
+
     /** Returns the namespace that is named in the client's certificate. */
     public String namespace() {
         return identity.namespace();

@@ -111,7 +111,7 @@ public final class GatewayClientBuilder {
 
     /**
      * Sets the client's credential files. If they belong to an enrolled directory, the client renews them
-     * automatically, and the targets default to those that the gateway announced at the latest renewal.
+     * automatically, and follows the addresses that the gateways announce unless targets are set.
      */
     public GatewayClientBuilder credentials(NodeCredentials credentials) {
         this.credentials = credentials;
@@ -222,7 +222,8 @@ public final class GatewayClientBuilder {
     /** Builds a client that renews its directory. The certificate may have expired, because a renewal replaces it. */
     private GatewayClient renewing(
             EnrollmentDirectory directory, NodeCredentials files, Function<NodeCredentials, TlsDialer> reader) {
-        Renewer renewer = Enrollment.in(directory.path(), limits.deadline()).clientRenewer();
+        List<Target> explicit = targets;
+        Renewer renewer = Enrollment.in(directory.path(), limits.deadline()).clientRenewer(explicit);
         renewer.renewIfInvalid();
         SpiffeId identity = reader.apply(renewer.state().files()).identity();
         List<Target> addresses = targets.isEmpty() ? parse(renewer.state().targets()) : targets;
@@ -233,7 +234,9 @@ public final class GatewayClientBuilder {
                     files.key(),
                     files.caCertificates(),
                     state.files().token());
-            return new EnrolledDialer(reader.apply(issued).requireIdentity(identity), state, renewer);
+            List<Target> announced =
+                    explicit.isEmpty() ? TargetOrder.order(parse(state.targets()), identity.uri()) : List.of();
+            return new EnrolledDialer(reader.apply(issued).requireIdentity(identity), state, announced, renewer);
         });
         ChannelPool pool = pool(addresses, identity, files, dialers);
         renewer.start(
@@ -245,7 +248,9 @@ public final class GatewayClientBuilder {
                     }
                 },
                 false);
-        return new GatewayClient(identity, pool, limits, renewer::close);
+        GatewayClient client = new GatewayClient(identity, pool, limits, renewer::close);
+        renewer.checkForUpdates(client::report);
+        return client;
     }
 
     /** @param reader reads the files again after they have changed */

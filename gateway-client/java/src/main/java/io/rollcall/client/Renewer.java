@@ -3,9 +3,12 @@ package io.rollcall.client;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +33,14 @@ final class Renewer implements Renewal {
 
     private final Supplier<EnrollmentState> directory;
     private final BooleanSupplier isWritable;
-    private final Runnable renewal;
+    private final Consumer<List<String>> renewal;
     private final Clock clock;
     private final SessionScheduler scheduler;
     private final RandomGenerator random;
     private final Backoff backoff;
+
+    /** A check needs its own scheduler, because its call may wait for a renewal. */
+    private final SessionScheduler checks = new SystemScheduler();
 
     private volatile RenewalListener listener = new RenewalListener() {};
     private EnrollmentState state;
@@ -50,7 +56,7 @@ final class Renewer implements Renewal {
     Renewer(
             Supplier<EnrollmentState> directory,
             BooleanSupplier isWritable,
-            Runnable renewal,
+            Consumer<List<String>> renewal,
             Clock clock,
             SessionScheduler scheduler,
             RandomGenerator random) {
@@ -74,7 +80,7 @@ final class Renewer implements Renewal {
     void renewIfInvalid() {
         if (!state().isValidAt(clock.instant().plus(MIN_DELAY)) && isWritable.getAsBoolean()) {
             try {
-                renewal.run();
+                renewal.accept(List.of());
                 reload();
             } catch (EnrollmentException e) {
                 if (!e.isTransient()) {
@@ -95,6 +101,13 @@ final class Renewer implements Renewal {
         }
     }
 
+    /** Starts an {@link UpdateCheck}, which sends its reports to {@code gateway}. */
+    void checkForUpdates(Function<EnrollmentState, List<String>> gateway) {
+        Supplier<Optional<EnrollmentState>> renewable =
+                () -> isWritable.getAsBoolean() ? Optional.of(directory.get()) : Optional.empty();
+        new UpdateCheck(renewable, gateway, renewal, checks, random).schedule();
+    }
+
     private void poll() {
         CompletableFuture<@Nullable Void> request;
         synchronized (this) {
@@ -103,7 +116,7 @@ final class Renewer implements Renewal {
         try {
             boolean isRenewedElsewhere = reload();
             if (((request != null && !isRenewedElsewhere) || isDue()) && isWritable.getAsBoolean()) {
-                renewal.run();
+                renewal.accept(List.of());
                 reload();
             }
         } catch (CredentialsException e) {
@@ -230,6 +243,7 @@ final class Renewer implements Renewal {
 
     @Override
     public void close() {
+        checks.close();
         scheduler.close();
         requestedRenewal().complete(null);
     }

@@ -23,6 +23,7 @@ class EnrollmentRequestTest {
                 "node/0",
                 List.of(),
                 List.of(),
+                "1",
                 Instant.EPOCH,
                 Instant.EPOCH,
                 Instant.EPOCH,

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +41,7 @@ class RenewerTest {
                 "node/1",
                 List.of("gateway:8090"),
                 List.of("gateway:8091"),
+                "1",
                 now().plusSeconds(1800),
                 now().minusSeconds(60),
                 now().plusSeconds(3600),
@@ -49,7 +51,7 @@ class RenewerTest {
     }
 
     private Renewer create() {
-        Runnable renewal = () -> {
+        Consumer<List<String>> renewal = addresses -> {
             attempts.add(elapsed());
             if (failure != null) {
                 throw failure;

@@ -1,0 +1,66 @@
+"""Renews an enrolled directory early when the gateways' addresses or CAs have changed."""
+
+import logging
+import threading
+
+from ._backoff import jitter
+from ._calls import HEALTH_CHECK, Calls
+from ._errors import GatewayError
+from ._hosts import address_list
+from ._renewal import Renewal
+from .v1 import gateway_pb2 as pb
+
+_log = logging.getLogger("rollcall")
+_INTERVAL = (30.0, 45.0)
+# A report can advance a CA rotation, so the other processes that read the directory get time to reload it.
+_REPORT_DELAY = 15.0
+
+
+class UpdateCheck:
+    """Reports the directory's version to a gateway, on a thread that runs until the renewal is closed.
+
+    A check causes at most one renewal, and the random intervals spread those of a fleet.
+    """
+
+    def __init__(self, renewal: Renewal, calls: Calls) -> None:
+        self._renewal = renewal
+        self._calls = calls
+        self._missed_checks = 0
+        self._has_renewed_since_reply = False
+        self._thread = threading.Thread(target=self._run, name="rollcall-update-check", daemon=True)
+        self._thread.start()
+
+    def _run(self) -> None:
+        delay = jitter.uniform(*_INTERVAL)
+        while not self._renewal.closed.wait(delay):
+            delay = jitter.uniform(*_INTERVAL)
+            try:
+                if self._renewal.is_possible() and self.check():
+                    delay = _REPORT_DELAY
+            except Exception as e:  # pylint: disable=broad-except
+                # Sessions and watches report an outage themselves.
+                level = logging.DEBUG if self._missed_checks or self._renewal.closed.is_set() else logging.WARNING
+                _log.log(level, "Cannot fetch the gateways' current addresses and CAs; will retry: %s", e)
+
+    def check(self) -> bool:
+        """Returns whether the directory has a new version, which should be reported soon."""
+        version = self._renewal.state().version
+        try:
+            reply = self._calls.call(HEALTH_CHECK, pb.HealthCheckRequest(enrollment_version=version))
+        except GatewayError as e:
+            # The node port may have moved while the enrollment port has not. One renewal is enough to find out.
+            self._missed_checks += 1
+            if self._missed_checks < 2 or self._has_renewed_since_reply or e.retry_after is not None:
+                raise
+            self._renewal.renew_now()
+            self._has_renewed_since_reply = True
+            return False
+        self._missed_checks, self._has_renewed_since_reply = 0, False
+        if reply.renewal_addresses:
+            self._renewal.renew_now(address_list(list(reply.renewal_addresses)))
+        return self._renewal.state().version != version
+
+    def join(self) -> None:
+        """Waits for the thread. Close the renewal and the connections first, which cancels a check in flight."""
+        if self._thread is not threading.current_thread():
+            self._thread.join()
