@@ -155,7 +155,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                         access.connections()::count,
                         nodes.feed()::watchers,
                         api.nodePort.admission()::usage),
-                new AuditEvents(audit, listeners.events(), deletion::deletedUntil),
+                new AuditEvents(audit, listeners.events(), deletion::deletedUntil, diagnoses.names()),
                 listeners.lastHour(),
                 Caffeine.newBuilder().weakKeys().build(),
                 new Object(),

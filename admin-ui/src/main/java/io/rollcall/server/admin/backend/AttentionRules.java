@@ -12,7 +12,6 @@ import io.rollcall.server.registry.StoreHealth;
 import io.rollcall.server.registry.leader.LeaderConflict;
 import io.rollcall.server.registry.leader.LeaderRegister;
 import io.rollcall.server.registry.liveness.MassFailure;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -57,12 +56,14 @@ public final class AttentionRules {
         }
         if (state.failed() > 0) {
             List<Refused> refusals = refusalsOf(state, NodeStatus.FAILED, lockouts);
+            Node first = earliest(state, NodeStatus.FAILED);
             found.add(new Issue(
                     Severity.WARNING,
                     (state.failed() == 1 ? "1 node failed" : state.failed() + " nodes failed")
                             + likelyCause(refusals, state.failed()),
-                    earliest(state, NodeStatus.FAILED),
-                    "failed nodes are omitted from the node list that other nodes receive, and are eventually removed",
+                    first.statusSince(),
+                    "failed nodes, such as node " + first.id() + ", are omitted from the node list"
+                            + " that other nodes receive, and are eventually removed",
                     failedNodesRemedy(state, refusals)));
         }
         found.sort(Comparator.comparing(Issue::severity));
@@ -78,12 +79,14 @@ public final class AttentionRules {
 
     private static Issue ofSuspected(NamespaceState state, List<Refused> refusals) {
         int count = state.suspected();
+        Node first = earliest(state, NodeStatus.SUSPECTED);
         return new Issue(
                 count == state.liveCount() ? Severity.PROBLEM : Severity.WARNING,
                 (count == 1 ? "1 node is" : count + " of " + state.liveCount() + " nodes are") + " suspected"
                         + likelyCause(refusals, count),
-                earliest(state, NodeStatus.SUSPECTED),
-                "suspected nodes have stopped sending heartbeats, and fail when their leases expire",
+                first.statusSince(),
+                "suspected nodes, such as node " + first.id() + ", have stopped sending heartbeats,"
+                        + " and fail when their leases expire",
                 refusals.isEmpty() ? "check that they are running and can reach the gateway" : lockoutRemedy(refusals));
     }
 
@@ -211,11 +214,10 @@ public final class AttentionRules {
                         : lockoutRemedy(lockouts));
     }
 
-    private static Instant earliest(NamespaceState state, NodeStatus status) {
+    private static Node earliest(NamespaceState state, NodeStatus status) {
         return state.nodes().values().stream()
                 .filter(node -> node.status() == status)
-                .map(Node::statusSince)
-                .min(Comparator.naturalOrder())
-                .orElse(state.leader().since());
+                .min(Comparator.comparing(Node::statusSince))
+                .orElseThrow();
     }
 }

@@ -4,6 +4,7 @@ import io.rollcall.server.access.auth.ConnectionInfo;
 import io.rollcall.server.access.auth.LastRefusal;
 import io.rollcall.server.access.auth.LastRefusals;
 import io.rollcall.server.access.cert.HandshakeFailure.Reason;
+import io.rollcall.server.admin.backend.events.MachineNames;
 import io.rollcall.server.admin.backend.events.Remedies;
 import io.rollcall.server.admin.view.Diagnosis;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
@@ -40,6 +41,10 @@ public record Diagnoses(
 
     /** A heartbeat that arrives within this time after a refusal may have been sent before that refusal. */
     private static final Duration IN_FLIGHT = Duration.ofSeconds(1);
+
+    public MachineNames names() {
+        return new MachineNames(enrollment::identity);
+    }
 
     /** Reports the most reliable finding, so an unverified refusal never hides a known cause. */
     public Diagnosis of(NamespaceName namespace, NamespaceState state, NodeId id) {

@@ -100,6 +100,7 @@ public final class NamespaceAttention {
                     .filter(node -> Host.isLoopback(node.details().host()))
                     .toList();
             views.firstRemote(name, onLoopback).map(AttentionRules::ofLoopback).ifPresent(issues::add);
+            issues.replaceAll(issue -> diagnoses.names().addTo(issue, name.value()));
             Instant expiresAt = hasUnresponsiveNodes || !onLoopback.isEmpty() ? now.plus(MAX_ADVICE_AGE) : Instant.MAX;
             // The issue of a stalled join states the seconds that are left.
             cached = new CachedResult(current, issues, stalledJoin.isPresent() ? now.plusSeconds(1) : expiresAt);

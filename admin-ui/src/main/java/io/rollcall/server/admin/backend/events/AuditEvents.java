@@ -47,10 +47,15 @@ public final class AuditEvents {
     private final Audit audit;
     private final ReplicatedEvents replicated;
     private final Function<NamespaceName, Optional<Instant>> deletedUntil;
+    private final MachineNames names;
 
     /** @param deletedUntil returns the time until which a name belonged to a deleted namespace */
     public AuditEvents(
-            Audit audit, ReplicatedEvents replicated, Function<NamespaceName, Optional<Instant>> deletedUntil) {
+            Audit audit,
+            ReplicatedEvents replicated,
+            Function<NamespaceName, Optional<Instant>> deletedUntil,
+            MachineNames names) {
+        this.names = names;
         this.deletedUntil = deletedUntil;
         this.replicated = replicated;
         this.audit = audit;
@@ -59,7 +64,7 @@ public final class AuditEvents {
     /** Returns the latest matching events, newest first. */
     public EventPage find(EventQuery query) {
         EventPage logged = findLogged(query);
-        List<GatewayEvent> merged = new ArrayList<>(replicated.find(query));
+        List<GatewayEvent> merged = new ArrayList<>(replicated.find(query, names));
         if (merged.isEmpty()) {
             return logged;
         }
@@ -133,7 +138,7 @@ public final class AuditEvents {
                 position = new EventId(record.scope(), record.number());
                 bytes += record.text().length();
                 if (mayMatch(query, record.text()) && !audit.trail().isUncommitted(record)) {
-                    GatewayEvent event = EventDescriber.of(record, replicated.isInCluster());
+                    GatewayEvent event = EventDescriber.of(record, replicated.isInCluster(), names);
                     if (query.matches(event) && found.add(event) && ++matches > query.limit()) {
                         return OptionalLong.empty();
                     }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -53,20 +54,27 @@ final class EventDescriber {
         }
     }
 
-    static GatewayEvent of(ListedRecord record, boolean isInCluster) {
+    static GatewayEvent of(ListedRecord record, boolean isInCluster, MachineNames names) {
         EventDescriber describer = new EventDescriber(record, isInCluster);
         String time = describer.text("time");
         String reason = describer.text("reason");
         String cause = describer.textOr("cause", "reason");
         Optional<ChangeDescriber> changes = describer.changes();
+        Instant at = time.isEmpty() ? Instant.ofEpochMilli(record.number() / 1_000) : Instant.parse(time);
+        // A request for credentials has its own name, and may come from another machine than the enrolled one.
+        UnaryOperator<String> named =
+                text -> describer.fields.containsKey("key") ? text : names.addTo(text, describer.namespace, at);
         return new GatewayEvent(
                 new EventId(record.scope(), record.number()),
                 OptionalLong.of(record.seq()),
-                time.isEmpty() ? Instant.ofEpochMilli(record.number() / 1_000) : Instant.parse(time),
+                at,
                 kind(record.category()),
                 describer.namespace,
-                describer.capitalized(changes.map(ChangeDescriber::summary).orElseGet(describer::sentence)),
-                changes.map(ChangeDescriber::descriptions).orElseGet(() -> List.of(describer.sentence())),
+                named.apply(describer.capitalized(
+                        changes.map(ChangeDescriber::summary).orElseGet(describer::sentence))),
+                changes.map(ChangeDescriber::descriptions).orElseGet(() -> List.of(describer.sentence())).stream()
+                        .map(named)
+                        .toList(),
                 describer.caller(),
                 describer.text("from"),
                 describer.text("serial"),
@@ -189,9 +197,10 @@ final class EventDescriber {
     private String callerName(String fallback) {
         String caller = text("caller");
         String[] parts = caller.split("/", -1);
-        return caller.startsWith("spiffe://") && parts.length == 7
+        String identity = caller.startsWith("spiffe://") && parts.length == 7
                 ? parts[5].toLowerCase(Locale.ROOT) + " " + parts[6]
                 : fallback;
+        return text("name").isEmpty() ? identity : identity + " (" + text("name") + ")";
     }
 
     /**

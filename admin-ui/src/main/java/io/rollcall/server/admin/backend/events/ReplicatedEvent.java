@@ -16,17 +16,18 @@ import java.util.OptionalLong;
 sealed interface ReplicatedEvent {
     EventId id();
 
-    GatewayEvent describe();
+    GatewayEvent describe(MachineNames names);
 
     /** @param isTimeKnown false if the entry has no time, so that the time in the ID is an estimate */
     record RegistryChange(EventId id, LogEntry entry, String method, boolean isTimeKnown) implements ReplicatedEvent {
         @Override
-        public GatewayEvent describe() {
+        public GatewayEvent describe(MachineNames names) {
             Map<String, Object> fields = ChangeFields.of(entry);
+            String sentence = new ChangeDescriber(method, List.of(fields)).summary();
             return event(
                     id,
                     EventKind.CHANGE,
-                    new ChangeDescriber(method, List.of(fields)).summary(),
+                    names.addTo(sentence, id.namespace(), Instant.ofEpochMilli(id.number() / 1_000)),
                     "This is revision " + entry.revision() + " of the replicated history. The caller is recorded in the"
                             + " audit log of the gateway that owned the namespace."
                             + (isTimeKnown ? "" : " The time is an estimate."),
@@ -37,7 +38,7 @@ sealed interface ReplicatedEvent {
     /** The gateways are given as phrases, such as "this gateway". */
     record Takeover(EventId id, String from, String to) implements ReplicatedEvent {
         @Override
-        public GatewayEvent describe() {
+        public GatewayEvent describe(MachineNames names) {
             return event(id, EventKind.GATEWAY, to + " took over the namespace from " + from, "", OptionalInt.empty());
         }
     }

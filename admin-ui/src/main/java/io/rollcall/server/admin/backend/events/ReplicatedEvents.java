@@ -134,7 +134,7 @@ public final class ReplicatedEvents implements RegistryListener {
      * Returns the newest matching events, at most one more than the query's limit. The events of namespaces that the
      * user may not see are not examined, so they affect neither the result nor the time (I1).
      */
-    List<GatewayEvent> find(EventQuery query) {
+    List<GatewayEvent> find(EventQuery query, MachineNames names) {
         if (!query.reason().isEmpty()
                 || query.kind()
                         .filter(kind -> kind != EventKind.CHANGE && kind != EventKind.GATEWAY)
@@ -150,7 +150,7 @@ public final class ReplicatedEvents implements RegistryListener {
         return Streams.stream(Iterators.<ReplicatedEvent>mergeSorted(
                         sequences, Comparator.comparing(ReplicatedEvent::id).reversed()))
                 .limit(MAX_EXAMINED)
-                .map(ReplicatedEvent::describe)
+                .map(event -> event.describe(names))
                 .filter(query::matches)
                 .limit(query.limit() + 1L)
                 .toList();

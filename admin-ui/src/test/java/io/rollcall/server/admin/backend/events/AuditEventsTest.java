@@ -59,7 +59,8 @@ class AuditEventsTest extends AuditTrailFixture {
         return new AuditEvents(
                 audit,
                 new ReplicatedEvents(audit, Optional::empty, namespace -> {}, clock),
-                name -> Optional.ofNullable(deletedUntil.get(name.value())));
+                name -> Optional.ofNullable(deletedUntil.get(name.value())),
+                new MachineNames((namespace, name) -> Optional.empty()));
     }
 
     private void restart() throws IOException {

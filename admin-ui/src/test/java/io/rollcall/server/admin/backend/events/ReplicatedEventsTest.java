@@ -53,7 +53,11 @@ class ReplicatedEventsTest extends AuditTrailFixture {
     @BeforeEach
     void joinCluster() {
         replicated = new ReplicatedEvents(log.audit, () -> Optional.of(status), namespace -> {}, clock);
-        events = new AuditEvents(log.audit, replicated, name -> Optional.empty());
+        events = new AuditEvents(
+                log.audit,
+                replicated,
+                name -> Optional.empty(),
+                new MachineNames((namespace, name) -> Optional.empty()));
     }
 
     @Test

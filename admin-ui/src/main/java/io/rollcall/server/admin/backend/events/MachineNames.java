@@ -1,0 +1,48 @@
+package io.rollcall.server.admin.backend.events;
+
+import com.google.common.primitives.Ints;
+import io.rollcall.server.admin.view.Issue;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.IdentityName;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.regex.Pattern;
+
+/**
+ * Adds the names of machines to the sentences of events and advice, as in "node 3 (web-1) failed". The registry and the
+ * alarms, from which those sentences come, know only ids. Reads only memory. Thread-safe.
+ *
+ * @param identities finds an identity by the name of its namespace and its own name
+ */
+public record MachineNames(BiFunction<String, IdentityName, Optional<EnrolledIdentity>> identities) {
+    /** Matches "node 3", "nodes 1, 2 and 3" and "node/3 of", but neither a range nor the argument of a command. */
+    private static final Pattern NODES =
+            Pattern.compile("\\b[Nn]ode( \\d++(?!-)|s (\\d++, ){0,9}\\d++ and \\d++|/\\d++(?= of ))");
+
+    private static final Pattern ID = Pattern.compile("\\d+");
+
+    public Issue addTo(Issue issue, String namespace) {
+        return new Issue(
+                issue.severity(),
+                addTo(issue.summary(), namespace, Instant.MAX),
+                issue.since(),
+                addTo(issue.consequence(), namespace, Instant.MAX),
+                addTo(issue.remedy(), namespace, Instant.MAX));
+    }
+
+    /** Omits the machines that enrolled after {@code time}, because their ids then belonged to other machines. */
+    String addTo(String text, String namespace, Instant time) {
+        return NODES.matcher(text).replaceAll(nodes -> ID.matcher(nodes.group())
+                .replaceAll(id -> id.group() + suffix(id.group(), namespace, time)));
+    }
+
+    private String suffix(String digits, String namespace, Instant time) {
+        return Optional.ofNullable(Ints.tryParse(digits))
+                .flatMap(id -> identities.apply(namespace, IdentityName.node(id)))
+                .filter(identity -> identity.enrolledAt().isBefore(time))
+                .map(EnrolledIdentity::machineName)
+                .map(name -> " (" + name + ")")
+                .orElse("");
+    }
+}
