@@ -183,7 +183,8 @@ class EnrollmentFloodIT {
     /** Returns one of four kinds of requests. They are signed in advance where possible, to spare the test's CPU. */
     private static Callable<String> request(int thread, RunningGateway gateway, JoinToken attacker, String victim) {
         JoinToken.Secret secret = attacker.secret().orElseThrow();
-        Map<String, String> proof = Map.of("id", secret.id(), "secret", secret.value());
+        Map<String, String> proof =
+                Map.of("id", secret.id(), "secret", secret.value(), "identity", "node/" + (100_000 + thread % 8));
         EnrollmentClient key = new EnrollmentClient(thread % 4 == 1 ? victim : attacker.namespace());
         String signed = key.sign("join_token", proof, Instant.now());
         return switch (thread % 4) {

@@ -152,6 +152,70 @@ class JoinTokenIT {
     }
 
     @Test
+    void e1_aKeyKeepsItsId_onlyIfTheTokenPermitsIt_andTheIdIsNeitherHeldNorRevoked() throws Exception {
+        EnrollmentClient holder = newKey();
+        JoinToken used = token("1-9", 2);
+        holder.enroll(gateway, used).identity();
+        newKey().enroll(gateway, used).identity();
+        admin.admin().revoke(ADMIN, namespace, IdentityName.node(2), "stolen");
+        JoinToken token = token("1-9", 1);
+        EnrollmentClient key = newKey();
+
+        for (String other : List.of("node/0", "node/10", "operator/ana", "reader/ana")) {
+            assertThat(key.enrollAs(gateway, token, other).error()).as(other).isEqualTo("key_in_use");
+        }
+        for (Object invalid : List.of(7, "node/-1", "", List.of("node/7"))) {
+            assertThat(key.enrollAs(gateway, token, invalid).error()).isEqualTo("malformed_request");
+        }
+        assertThat(key.enrollAs(gateway, token, "node/1").error()).isEqualTo("identity_in_use");
+        assertThat(key.enrollAs(gateway, admin.token(namespace, "node/1"), "node/1")
+                        .error())
+                .isEqualTo("identity_in_use");
+        assertThat(key.enrollAs(gateway, token, "node/2").error()).isEqualTo("identity_revoked");
+        for (String id : List.of("node/1", "node/2", "node/7")) {
+            assertThat(key.enrollAs(gateway, used, id).error()).as(id).isEqualTo("join_token_used");
+        }
+
+        assertThat(key.enrollAs(gateway, token, "node/7").identity()).isEqualTo("node/7");
+        assertThat(key.enrollAs(gateway, token("1-9", 1), "node/8").identity()).isEqualTo("node/7");
+        assertThat(holder.renew(gateway, "node/1").identity()).isEqualTo("node/1");
+    }
+
+    @Test
+    void e2_aForgottenOrExpiredKey_needsAUseOfAToken_toEnrollAgain() throws Exception {
+        EnrollmentClient key = newKey();
+        JoinToken twice = token("5-9", 2);
+        for (int use = 0; use < 2; use++) {
+            assertThat(key.enrollAs(gateway, twice, "node/7").identity()).isEqualTo("node/7");
+            admin.admin().forget(ADMIN, namespace, IdentityName.node(7));
+        }
+        assertThat(key.enrollAs(gateway, twice, "node/7").error()).isEqualTo("join_token_used");
+        key.enrollAs(gateway, token("5-9", 1), "node/7").identity();
+
+        gateway.clock().stepWallClock(Duration.ofDays(32));
+        assertThat(key.renew(gateway, "node/7").error()).isEqualTo("key_expired");
+        JoinToken later = token("5-9", 1);
+        assertThat(key.enrollAs(gateway, later, "node/7").identity()).isEqualTo("node/7");
+        assertThat(key.renew(gateway, "node/7").identity()).isEqualTo("node/7");
+        assertThat(newKey().enroll(gateway, later).error()).isEqualTo("join_token_used");
+    }
+
+    @Test
+    void theConnectionOfAReplacedKey_isNotReportedAsRevoked() throws Exception {
+        try (MemberChannel old =
+                newKey().enroll(gateway, admin.token(namespace, 1)).connect(gateway)) {
+            Iterator<WatchNodesResponse> watch = NodeCalls.stub(old).watchNodes(WatchNodesRequest.getDefaultInstance());
+            watch.next();
+
+            newKey().enroll(gateway, admin.token(namespace, "node/1")).identity();
+
+            assertThatThrownBy(() -> watch.forEachRemaining(event -> {}))
+                    .hasMessageContaining("has enrolled another key")
+                    .hasMessageNotContaining("revoked");
+        }
+    }
+
+    @Test
     void eachUnusableToken_hasItsOwnError() throws Exception {
         JoinToken revoked = admin.token(namespace, 1);
         admin.admin().revokeJoinToken(ADMIN, namespace, id(revoked), "a test");
@@ -177,6 +241,7 @@ class JoinTokenIT {
 
         List<Reply> enrollments =
                 new ArrayList<>(List.of(key.send(gateway, "join_token", wrongSecret), key.enroll(gateway, foreign)));
+        enrollments.add(newKey().enrollAs(gateway, foreign, "node/7"));
         List<Reply> renewals = new ArrayList<>(List.of(key.renew(gateway, "node/7")));
         for (String other : List.of("alpha", "missing")) {
             enrollments.add(new EnrollmentClient(other).enroll(gateway, genuine));
@@ -296,8 +361,9 @@ class JoinTokenIT {
         admin.admin().forget(ADMIN, namespace, IdentityName.node(4));
 
         assertRefused(credentials);
-        assertThat(old.enroll(gateway, first).error()).isEqualTo("not_enrolled");
-        assertThat(old.enroll(gateway, spare).error()).isEqualTo("not_enrolled");
+        assertThat(old.enroll(gateway, first).error()).isEqualTo("identity_revoked");
+        assertThat(old.enroll(gateway, spare).error()).isEqualTo("identity_revoked");
+        assertThat(old.enrollAs(gateway, token("5-5", 1), "node/5").error()).isEqualTo("identity_revoked");
         assertThat(newKey().enroll(gateway, spare).identity()).isEqualTo("node/4");
     }
 
@@ -312,7 +378,7 @@ class JoinTokenIT {
             assertThat(StatsCalls.refusal(after.channel())).isEmpty();
         }
         assertThat(old.renew(gateway, "reader/prometheus").error()).isEqualTo("not_enrolled");
-        assertThat(old.enroll(gateway, first).error()).isEqualTo("not_enrolled");
+        assertThat(old.enroll(gateway, first).error()).isEqualTo("identity_in_use");
         new AuditLines(gateway.dataDir())
                 .await("enrollment", line -> line.path("replaced_key").asText().equals(old.fingerprint()));
     }

@@ -274,6 +274,9 @@ class PodEnrollmentIT {
         admin.admin().forget(ADMIN, namespace, IdentityName.node(10));
         assertThat(send(newKey(), token("web-0", "a", 0)).identity()).isEqualTo("node/10");
         assertThat(newKey().enroll(gateway, earlierToken).error()).isEqualTo("no_free_node_id");
+        assertThat(newKey().enrollAs(gateway, admin.token(namespace, 1), "node/11")
+                        .message())
+                .contains("node/11 is reserved");
     }
 
     @Test

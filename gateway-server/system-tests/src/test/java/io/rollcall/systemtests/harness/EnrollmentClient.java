@@ -103,6 +103,13 @@ public final class EnrollmentClient {
         return send(gateway, "join_token", Map.of("id", secret.id(), "secret", secret.value()));
     }
 
+    /** Enrolls like a directory that has had this identity before. */
+    public Reply enrollAs(RunningGateway gateway, JoinToken token, Object identity)
+            throws IOException, InterruptedException {
+        JoinToken.Secret secret = token.secret().orElseThrow();
+        return send(gateway, "join_token", Map.of("id", secret.id(), "secret", secret.value(), "identity", identity));
+    }
+
     public Reply renew(RunningGateway gateway, String identity) throws IOException, InterruptedException {
         return send(gateway, "identity", identity);
     }

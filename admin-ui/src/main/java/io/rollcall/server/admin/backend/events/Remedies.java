@@ -156,7 +156,8 @@ public final class Remedies {
             case KUBERNETES_TOKEN_REFUSED ->
                 "compare the pod's service account, StatefulSet and token audience with the Kubernetes rule on the"
                         + " namespace's Enrollment page";
-            case NOT_ENROLLED, KEY_EXPIRED, KEY_IN_USE ->
+            case NOT_ENROLLED, KEY_EXPIRED -> "if the caller should have access, enroll it again with a new join token";
+            case KEY_IN_USE, IDENTITY_IN_USE ->
                 "if the caller should have access, enroll it with a new join token and an empty credentials directory";
             case IDENTITY_REVOKED ->
                 "if the caller should regain access, forget its identity on the namespace's Enrollment page, and enroll"

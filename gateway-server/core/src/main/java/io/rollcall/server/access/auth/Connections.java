@@ -224,7 +224,10 @@ public final class Connections {
                                 "Disconnecting {} because its certificate is no longer valid: {}",
                                 connection.caller(),
                                 e.getMessage());
-                throw close(connection, RefusedException.certificateRevoked().diagnosedAs(cause, e.getMessage()));
+                RefusedException reply = cause == Reason.KEY_NOT_ENROLLED
+                        ? Refusal.CREDENTIAL_REVOKED.because("this key is no longer enrolled: " + e.getMessage())
+                        : RefusedException.certificateRevoked();
+                throw close(connection, reply.diagnosedAs(cause, e.getMessage()));
             }
         }
         return policy;

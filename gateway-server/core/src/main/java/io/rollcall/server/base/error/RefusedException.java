@@ -52,9 +52,10 @@ public final class RefusedException extends RuntimeException {
                 .diagnosedAs(Cause.NAMESPACE_UNKNOWN, "");
     }
 
-    /** Returns the refusal for a call whose client certificate was revoked or blocked after the connection opened. */
+    /** Returns the refusal for a call whose client certificate was revoked, blocked or replaced. */
     public static RefusedException certificateRevoked() {
-        return Refusal.CREDENTIAL_REVOKED.because("this connection's certificate was revoked; get a new certificate");
+        return Refusal.CREDENTIAL_REVOKED.because(
+                "this connection's certificate is no longer accepted; get a new certificate");
     }
 
     /** Returns the refusal of a gateway that has lost etcd and lacks a change that another gateway has (R2). */

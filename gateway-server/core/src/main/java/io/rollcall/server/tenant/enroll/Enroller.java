@@ -102,7 +102,7 @@ public final class Enroller {
         if (request.proof() instanceof RenewalProof renewal) {
             proven = renew(request.namespace(), renewal.identity(), attempt);
         } else if (request.proof() instanceof JoinProof join) {
-            proven = join(request.namespace(), join.secret(), attempt);
+            proven = join(request.namespace(), join, attempt);
         } else {
             proven = pod(request.namespace(), ((PodProof) request.proof()).token(), attempt);
         }
@@ -120,8 +120,8 @@ public final class Enroller {
         if (identity.isEmpty()) {
             requireCurrentState();
             throw Reason.NOT_ENROLLED.because("this key is not enrolled as " + claimed + ": another key has replaced"
-                    + " it, the identity was forgotten, or the namespace was deleted; delete the credentials"
-                    + " directory, and enroll again with a new join token");
+                    + " it, the identity was forgotten, or the namespace was deleted; unless it was replaced,"
+                    + " enroll the directory again with a new join token");
         }
         attempt.concerns(claimed);
         accept(namespace.orElseThrow(), attempt);
@@ -133,8 +133,8 @@ public final class Enroller {
         return new Proven(namespace.get(), identity.get());
     }
 
-    private Proven join(String name, JoinToken.Secret secret, Attempt attempt)
-            throws IOException, EnrollmentRefusedException {
+    private Proven join(String name, JoinProof proof, Attempt attempt) throws IOException, EnrollmentRefusedException {
+        JoinToken.Secret secret = proof.secret();
         requireCurrentState();
         if (findToken(name, secret).isEmpty() && limits.mayLookUp()) {
             // A script may have created the token at another gateway only milliseconds ago.
@@ -147,7 +147,7 @@ public final class Enroller {
         JoinTokenRecord token = state.tokens().find(namespace.ref(), secret).orElseThrow(TokenEnrollment::unknownToken);
         attempt.presents(token);
         accept(namespace, attempt);
-        return new Proven(namespace, tokenEnrollment.enroll(namespace, token, attempt));
+        return new Proven(namespace, tokenEnrollment.enroll(namespace, token, proof.identity(), attempt));
     }
 
     /**

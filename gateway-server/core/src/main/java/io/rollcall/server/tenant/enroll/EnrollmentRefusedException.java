@@ -18,6 +18,7 @@ public final class EnrollmentRefusedException extends Exception {
         NOT_ENROLLED(403),
         KEY_EXPIRED(403),
         KEY_IN_USE(409),
+        IDENTITY_IN_USE(409),
         IDENTITY_REVOKED(403),
         NO_FREE_NODE_ID(409),
         TOO_MANY_REQUESTS(429),

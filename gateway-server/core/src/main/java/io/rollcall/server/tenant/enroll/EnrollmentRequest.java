@@ -26,8 +26,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for credentials, whose signature proves that the sender has the private key. The request cannot choose an
- * identity (E1): it only presents a proof.
+ * A request for credentials, whose signature proves that the sender has the private key. The request's proof limits
+ * which identity it can get (E1).
  *
  * @param namespace a valid namespace name, which need not exist
  * @param machineName a valid {@link MachineName}, or null if the request has none
@@ -48,7 +48,9 @@ public record EnrollmentRequest(
     /** The reason why the key should get credentials. */
     public sealed interface Proof {}
 
-    public record JoinProof(JoinToken.Secret secret) implements Proof {}
+    /** @param identity the unverified identity that the sender had before and must keep, or null if it had none */
+    public record JoinProof(
+            JoinToken.Secret secret, @Nullable IdentityName identity) implements Proof {}
 
     /** @param token a pod's service account token, which {@code toString} omits */
     public record PodProof(String token) implements Proof {
@@ -134,20 +136,25 @@ public record EnrollmentRequest(
                 && token.get("id") instanceof String id
                 && TOKEN_ID.matcher(id).matches()
                 && token.get("secret") instanceof String secret) {
-            return new JoinProof(new JoinToken.Secret(id, secret));
+            Object kept = token.get("identity");
+            return new JoinProof(new JoinToken.Secret(id, secret), kept == null ? null : identity(kept));
         }
         if (claims.get("kubernetes_token") instanceof String token) {
             return new PodProof(token);
         }
         if (claims.get("identity") instanceof String identity) {
-            try {
-                return new RenewalProof(IdentityName.parse(identity));
-            } catch (IllegalArgumentException e) {
-                throw malformed(String.valueOf(e.getMessage()));
-            }
+            return new RenewalProof(identity(identity));
         }
         throw malformed("the proof has the wrong form (expected: join_token as an object with id and secret, or"
                 + " kubernetes_token or identity as a string)");
+    }
+
+    private static IdentityName identity(Object claim) throws EnrollmentRefusedException {
+        try {
+            return IdentityName.parse(claim instanceof String text ? text : "");
+        } catch (IllegalArgumentException e) {
+            throw malformed(String.valueOf(e.getMessage()));
+        }
     }
 
     private static void requireRecent(@Nullable Object issuedAt, Instant now) throws EnrollmentRefusedException {

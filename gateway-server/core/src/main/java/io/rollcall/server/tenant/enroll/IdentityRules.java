@@ -24,8 +24,8 @@ final class IdentityRules {
     static void requireRenewable(EnrolledIdentity identity, Instant now) throws EnrollmentRefusedException {
         requireNotRevoked(identity);
         if (identity.state(now) == EnrolledIdentity.State.EXPIRED) {
-            throw Reason.KEY_EXPIRED.because("the key of " + identity.name() + " has not been used for 30 days; delete"
-                    + " the credentials directory, and enroll again with a join token for this identity");
+            throw Reason.KEY_EXPIRED.because("the key of " + identity.name() + " has not been used for 30 days; enroll"
+                    + " the directory again with a new join token");
         }
     }
 

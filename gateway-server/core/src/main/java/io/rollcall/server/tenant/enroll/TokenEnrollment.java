@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Enrolls keys with join tokens. One compare-and-set counts the use, stores the key and assigns the identity, so a
@@ -51,36 +52,50 @@ final class TokenEnrollment {
                 + " create'");
     }
 
-    /** Returns the identity that the request's key has from now on. Blocks while it reads and writes the store. */
-    EnrolledIdentity enroll(ManagedNamespace namespace, JoinTokenRecord token, Attempt attempt)
+    /**
+     * Returns the identity that the request's key has from now on. Blocks while it reads and writes the store.
+     *
+     * @param claimed the identity that the sender must keep, or null if the token determines the identity
+     */
+    EnrolledIdentity enroll(
+            ManagedNamespace namespace, JoinTokenRecord token, @Nullable IdentityName claimed, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
         limits.countTokenRequest(token);
         Lock lock = locks.get(namespace.name());
         FairPool.Permit permit = limits.startWrite(namespace.ref());
         lock.lock();
         try (permit) {
-            return Conflicts.retry(() -> decide(namespace, token.id(), attempt));
+            return Conflicts.retry(() -> decide(namespace, token.id(), claimed, attempt));
         } finally {
             lock.unlock();
         }
     }
 
-    private EnrolledIdentity decide(ManagedNamespace namespace, String tokenId, Attempt attempt)
+    private EnrolledIdentity decide(
+            ManagedNamespace namespace, String tokenId, @Nullable IdentityName claimed, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
         // Read the token before the key. If the token shows a use by this key, the key's record is then visible too.
         JoinTokenRecord token = tokens.findLatest(namespace.ref(), tokenId).orElseThrow(TokenEnrollment::unknownToken);
-        Optional<EnrolledKey> known = identities.findKey(namespace.ref(), attempt.key());
-        if (known.isPresent()) {
-            return repeat(token, known.get(), attempt);
+        EnrolledKey known = identities.findKey(namespace.ref(), attempt.key()).orElse(null);
+        Optional<EnrolledIdentity> repeated = known == null ? Optional.empty() : repeat(token, known, attempt);
+        if (repeated.isPresent()) {
+            return repeated.get();
         }
         requireUsable(token, attempt);
-        IdentityName name = chooseName(namespace, token);
+        IdentityName kept = known == null ? claimed : known.identity();
+        if (kept != null) {
+            requirePermits(token, kept);
+        }
+        IdentityName required = kept == null ? token.options().identity() : kept;
+        IdentityName name = chooseName(namespace, token, required);
         attempt.concerns(name);
-        EnrolledIdentity previous = token.options().identity() == null
+        EnrolledIdentity previous = required == null
                 ? null
                 : identities.findLatest(namespace.ref(), name).orElse(null);
         if (previous == null) {
             IdentityRules.requireCapacity(identities, namespace.ref(), limits);
+        } else if (kept != null) {
+            requireHolder(previous, attempt);
         } else {
             IdentityRules.requireNotRevoked(previous);
             attempt.detail("replaced_key", previous.key());
@@ -99,26 +114,44 @@ final class TokenEnrollment {
                 now,
                 namespace.signing(now).generation(),
                 null);
-        audit.enroll(attempt, () -> identities.enroll(token, previous, identity));
+        audit.enroll(attempt, () -> identities.enroll(token, known, previous, identity));
         return identity;
     }
 
-    /** Handles a key that has enrolled before, usually because the reply was lost. This is not a use of the token. */
-    private EnrolledIdentity repeat(JoinTokenRecord token, EnrolledKey key, Attempt attempt)
+    /**
+     * Handles a key that has enrolled before, and refuses it if it was revoked or replaced.
+     *
+     * @return the identity if the key can still renew it, as after a lost reply. This is not a use of the token.
+     */
+    private Optional<EnrolledIdentity> repeat(JoinTokenRecord token, EnrolledKey key, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
         attempt.concerns(key.identity());
-        EnrolledIdentity identity = identities
-                .findLatest(key.namespace(), key.identity())
-                .filter(found -> found.key().equals(key.key()))
-                .orElseThrow(() -> Reason.NOT_ENROLLED.because("this key was enrolled as " + key.identity() + ", but"
-                        + " was replaced or forgotten; delete the credentials directory, and enroll again"));
-        IdentityRules.requireRenewable(identity, clock.instant());
-        if (!key.joinToken().equals(token.id()) && !token.options().permits(identity.name())) {
-            throw Reason.KEY_IN_USE.because(
-                    "this key is already enrolled as " + identity.name() + ", but the join token is for "
-                            + token.options().describe() + "; enroll in an empty credentials directory");
+        if (key.revoked()) {
+            throw Reason.IDENTITY_REVOKED.because("this key of " + key.identity() + " was revoked, and stays blocked;"
+                    + " enroll in an empty credentials directory");
         }
-        return identity;
+        Optional<EnrolledIdentity> identity = identities.findLatest(key.namespace(), key.identity());
+        if (identity.isPresent()) {
+            requireHolder(identity.get(), attempt);
+        }
+        requirePermits(token, key.identity());
+        return identity.filter(found -> found.state(clock.instant()) == EnrolledIdentity.State.ENROLLED);
+    }
+
+    /** Applies even with a token for this very identity, so that a replaced machine cannot displace its successor. */
+    private static void requireHolder(EnrolledIdentity identity, Attempt attempt) throws EnrollmentRefusedException {
+        IdentityRules.requireNotRevoked(identity);
+        if (!identity.key().equals(attempt.key())) {
+            throw Reason.IDENTITY_IN_USE.because("another key has replaced this key as " + identity.name()
+                    + "; if this machine should still have access, enroll it in an empty credentials directory");
+        }
+    }
+
+    private static void requirePermits(JoinTokenRecord token, IdentityName name) throws EnrollmentRefusedException {
+        if (!token.options().permits(name)) {
+            throw Reason.KEY_IN_USE.because("this key belongs to " + name + ", but the join token is for "
+                    + token.options().describe() + "; use a token for " + name + ", or an empty credentials directory");
+        }
     }
 
     private void requireUsable(JoinTokenRecord token, Attempt attempt) throws IOException, EnrollmentRefusedException {
@@ -143,18 +176,17 @@ final class TokenEnrollment {
         }
     }
 
-    private IdentityName chooseName(ManagedNamespace namespace, JoinTokenRecord token)
+    private IdentityName chooseName(ManagedNamespace namespace, JoinTokenRecord token, @Nullable IdentityName name)
             throws EnrollmentRefusedException {
-        NodeIdRange range = token.options().nodeIds();
-        if (range == null) {
-            IdentityName name = Objects.requireNonNull(token.options().identity());
+        if (name != null) {
             NodeIdRange podIds = namespace.settings().podIds();
             if (podIds != null && podIds.contains(name)) {
-                throw Reason.NO_FREE_NODE_ID.because(name + " has been reserved for the pods of a Kubernetes rule since"
-                        + " the join token was created; create a token for another id");
+                throw Reason.NO_FREE_NODE_ID.because(name + " is reserved for the pods of a Kubernetes rule; enroll"
+                        + " an empty credentials directory with a token for another id");
             }
             return name;
         }
+        NodeIdRange range = Objects.requireNonNull(token.options().nodeIds());
         return identities
                 .firstFree(namespace.ref(), range, namespace.settings().podIds())
                 .orElseThrow(() -> Reason.NO_FREE_NODE_ID.because("all node ids from " + range.first() + " to "

@@ -141,13 +141,18 @@ public final class Identities {
     /**
      * Stores an identity and its key, and counts a use of the token, all in one transaction (E2).
      *
+     * @param known the key's record as the caller has seen it, or null if there was none
      * @param previous the identity whose key is replaced, or null if the name is free
      */
-    public void enroll(JoinTokenRecord token, @Nullable EnrolledIdentity previous, EnrolledIdentity identity)
+    public void enroll(
+            JoinTokenRecord token,
+            @Nullable EnrolledKey known,
+            @Nullable EnrolledIdentity previous,
+            EnrolledIdentity identity)
             throws IOException {
         Ref namespace = identity.namespace();
         EnrolledKey key = new EnrolledKey(namespace, identity.key(), identity.name(), token.id(), false);
-        Change addKey = keys.change(namespace.key(key.key()), null, key);
+        Change addKey = keys.change(namespace.key(key.key()), known, key);
         withToken(token, token.usedBy(identity.name()), previous, identity, List.of(addKey));
         keys.refresh(namespace.key(key.key()));
     }
@@ -190,8 +195,8 @@ public final class Identities {
     }
 
     /**
-     * Deletes an identity. Its key remains unusable for as long as the join token that enrolled it is stored. A revoked
-     * key remains so permanently, because enrolling the same directory again would also readmit a thief's copy (E4).
+     * Deletes an identity. Its key can enroll again with a usable join token, unless it was revoked. A revoked key
+     * stays blocked permanently, because enrolling the same directory again would also readmit a thief's copy (E4).
      */
     public void forget(Administrator by, Ref namespace, IdentityName name) throws IOException, ChangeRefusedException {
         Conflicts.retry(() -> {

@@ -84,7 +84,7 @@ class IdentityLimitTest {
 
         // A refused enrollment reaches neither the audit log nor the Kubernetes keys.
         assertThatThrownBy(() -> new TokenEnrollment(tokens, identities, limits, null, clock)
-                        .enroll(ALPHA, token, new Attempt("")))
+                        .enroll(ALPHA, token, null, new Attempt("")))
                 .hasMessageContaining("its limit of 1002");
         assertThatThrownBy(() -> new PodEnrollment(null, identities, limits, null, clock)
                         .enroll(ALPHA, IdentityName.node(0), new Pod("web-0", "a", NOW), new Attempt("")))

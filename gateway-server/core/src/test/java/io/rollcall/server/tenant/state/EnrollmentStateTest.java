@@ -92,7 +92,11 @@ class EnrollmentStateTest {
                 1,
                 null);
         state.identities()
-                .enroll(token, state.identities().find(namespace.ref(), name).orElse(null), identity);
+                .enroll(
+                        token,
+                        null,
+                        state.identities().find(namespace.ref(), name).orElse(null),
+                        identity);
         return identity;
     }
 
