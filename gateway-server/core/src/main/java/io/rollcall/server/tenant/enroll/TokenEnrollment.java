@@ -113,6 +113,7 @@ final class TokenEnrollment {
                 now,
                 now,
                 namespace.signing(now).generation(),
+                attempt.version(),
                 null);
         audit.enroll(attempt, () -> identities.enroll(token, known, previous, identity));
         return identity;
