@@ -26,6 +26,7 @@ class MachineNamesTest {
             ENROLLED,
             ENROLLED,
             1,
+            "",
             null)));
 
     @ParameterizedTest

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param resumedAt the end of the last {@linkplain Uptime long outage} that the key outlasted, or null
  * @param renewedAt when credentials were last issued. The store is updated only once a day, or when the CA changes.
  * @param authority the {@linkplain Authority#generation generation} of the CA that issued the last certificate
+ * @param version the version of the addresses and CAs that the identity is known to have installed
  * @param revocation null unless the identity was revoked
  */
 public record EnrolledIdentity(
@@ -35,6 +36,7 @@ public record EnrolledIdentity(
         Instant enrolledAt,
         Instant renewedAt,
         int authority,
+        String version,
         @Nullable Revocation revocation) {
 
     /** A key can renew for 30 days after its last renewal. The extra day allows for an outdated {@code renewedAt}. */
@@ -49,6 +51,7 @@ public record EnrolledIdentity(
         Objects.requireNonNull(name);
         Objects.requireNonNull(key);
         Objects.requireNonNull(renewedAt);
+        Objects.requireNonNull(version);
     }
 
     public enum State {
@@ -81,6 +84,7 @@ public record EnrolledIdentity(
                 enrolledAt,
                 renewedAt,
                 authority,
+                version,
                 revocation);
     }
 
@@ -89,11 +93,6 @@ public record EnrolledIdentity(
             return State.REVOKED;
         }
         return now.isBefore(idleSince().plus(KEY_LIFETIME)) ? State.ENROLLED : State.EXPIRED;
-    }
-
-    /** Returns whether the identity can still renew, and its last certificate is not from the newest CA. */
-    public boolean usesOldCa(ManagedNamespace owner, Instant now) {
-        return state(now) == State.ENROLLED && authority != owner.newest().generation();
     }
 
     public EnrolledIdentity renewed(Instant time, int generation) {
@@ -110,6 +109,25 @@ public record EnrolledIdentity(
                 enrolledAt,
                 time,
                 generation,
+                version,
+                revocation);
+    }
+
+    public EnrolledIdentity withVersion(String installed) {
+        return new EnrolledIdentity(
+                namespace,
+                name,
+                key,
+                joinToken,
+                invitedBy,
+                pod,
+                machineName,
+                ephemeral,
+                resumedAt,
+                enrolledAt,
+                renewedAt,
+                authority,
+                installed,
                 revocation);
     }
 
@@ -127,6 +145,7 @@ public record EnrolledIdentity(
                 enrolledAt,
                 renewedAt,
                 authority,
+                version,
                 by);
     }
 }
