@@ -28,6 +28,7 @@ class LongOutageIT {
         Path backup = dir.resolve("backup.zip");
         List<EnrollmentClient> keys = new ArrayList<>();
         try (EnrollingGateway admin = EnrollingGateway.start(builder)) {
+            clock.stepWallClock(Duration.ofDays(-72)); // Both starts need a valid server certificate.
             String namespace = admin.newNamespace();
             for (int id = 1; id <= 4; id++) {
                 EnrollmentClient key = new EnrollmentClient(namespace);

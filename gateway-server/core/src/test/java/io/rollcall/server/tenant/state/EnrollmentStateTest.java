@@ -94,7 +94,11 @@ class EnrollmentStateTest {
                 "",
                 null);
         state.identities()
-                .enroll(token, state.identities().find(namespace.ref(), name).orElse(null), identity);
+                .enroll(
+                        token,
+                        null,
+                        state.identities().find(namespace.ref(), name).orElse(null),
+                        identity);
         return identity;
     }
 
