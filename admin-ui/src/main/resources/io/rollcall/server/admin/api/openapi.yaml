@@ -126,7 +126,7 @@ paths:
       tags: [enrollment]
       summary: Start the rotation of the CA of a managed namespace
       description: >-
-        The rotation completes automatically, on the schedule in the response. Requires an administrator of the
+        The rotation completes automatically, at the latest on the schedule in the response. Requires an administrator of the
         namespace.
       requestBody:
         required: true
@@ -708,7 +708,7 @@ components:
           type: integer
           minimum: 30
           maximum: 604800
-          description: The lifetime of certificates and tokens. Initially 3600.
+          description: The lifetime of certificates and tokens. Initially 86400. Pods and ephemeral nodes get at most 3600.
         discovery_credentials:
           type: string
           enum: [both, certificate]
@@ -729,7 +729,7 @@ components:
           type: integer
           minimum: 30
           maximum: 604800
-          description: The lifetime of certificates and tokens. Initially 3600.
+          description: The lifetime of certificates and tokens. Initially 86400. Pods and ephemeral nodes get at most 3600.
         discovery_credentials:
           type: string
           enum: [both, certificate]
@@ -761,6 +761,10 @@ components:
       type: object
       additionalProperties: false
       properties:
+        force:
+          type: boolean
+          default: false
+          description: Whether to take the next step of the current rotation now, instead of starting a rotation.
         immediately:
           type: boolean
           default: false
@@ -783,6 +787,13 @@ components:
           description: The range from which each node gets the lowest free id.
         max_uses: {type: integer, minimum: 1, maximum: 10000, default: 1}
         lifetime: {type: integer, minimum: 1, maximum: 31622400, default: 3600}
+        ephemeral:
+          type: boolean
+          default: false
+          description: >-
+            Whether each identity is forgotten once its node is gone and its last certificate has expired. Cannot be
+            combined with identity.
+        description: {type: string, maxLength: 200, default: ""}
     BootstrapReset:
       type: object
       additionalProperties: false
@@ -989,7 +1000,7 @@ components:
     ManagedNamespace:
       type: object
       required: [name, created_by, created_at, credential_lifetime, discovery_credentials, settings, kubernetes,
-        kubernetes_join_token, cas, identities, identities_on_old_ca]
+        kubernetes_join_token, cas, identities, outdated_identities]
       properties:
         name: {type: string}
         created_by: {type: string}
@@ -1003,9 +1014,9 @@ components:
           description: The join token for pods, which contains no secret.
         cas: {type: array, items: {$ref: "#/components/schemas/Ca"}, description: "The trusted CAs, oldest first."}
         identities: {type: integer, description: The number of identities in the state enrolled.}
-        identities_on_old_ca:
+        outdated_identities:
           type: integer
-          description: The number of those identities whose last certificate is not from the newest CA.
+          description: The number of those identities that have not installed the current gateway addresses and CAs.
     Ca:
       type: object
       required: [generation, state, certificate, signs_from, retires_at]
@@ -1023,12 +1034,14 @@ components:
     JoinToken:
       type: object
       required: [id, state, identity, node_ids, uses, max_uses, last_enrolled, created_by, created_at, expires_at,
-        revocation]
+        revocation, ephemeral, description]
       properties:
         id: {type: string}
         state: {type: string, enum: [usable, used, expired, revoked]}
         identity: {type: [string, "null"]}
         node_ids: {type: [string, "null"]}
+        ephemeral: {type: boolean}
+        description: {type: string}
         uses: {type: integer}
         max_uses: {type: integer}
         last_enrolled: {type: [string, "null"], description: The identity that the token enrolled last.}
@@ -1050,8 +1063,10 @@ components:
     Identity:
       type: object
       required: [identity, state, key_fingerprint, join_token_id, pod, enrolled_at, renewed_at, ca_generation,
-        on_old_ca, revocation]
+        outdated, revocation, name, ephemeral]
       properties:
+        name: {type: [string, "null"], description: The unverified name that the machine reported when it enrolled.}
+        ephemeral: {type: boolean}
         identity: {type: string, description: "A name such as node/3, operator/ana or reader/prometheus."}
         state:
           type: string
@@ -1068,7 +1083,9 @@ components:
             The last renewal. After a restart, or if another gateway renewed the identity, this time can be up to a
             day behind.
         ca_generation: {type: integer, description: The CA that issued the last certificate.}
-        on_old_ca: {type: boolean}
+        outdated:
+          type: boolean
+          description: Whether the identity can renew, but has not installed the current gateway addresses and CAs.
         revocation: {oneOf: [{$ref: "#/components/schemas/Revocation"}, {type: "null"}]}
     Revocation:
       type: object

@@ -112,8 +112,21 @@ final class PodEnrollment {
         limits.countPodKey(namespace.ref(), name);
         Instant now = clock.instant();
         int authority = namespace.signing(now).generation();
-        EnrolledIdentity identity =
-                new EnrolledIdentity(namespace.ref(), name, attempt.key(), null, null, pod, now, now, authority, null);
+        EnrolledIdentity identity = new EnrolledIdentity(
+                namespace.ref(),
+                name,
+                attempt.key(),
+                null,
+                null,
+                pod,
+                pod.name(),
+                false,
+                null,
+                now,
+                now,
+                authority,
+                attempt.version(),
+                null);
         audit.enroll(attempt, () -> identities.put(previous, identity));
         return identity;
     }

@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.state;
 
+import com.google.common.collect.Comparators;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
@@ -14,8 +15,12 @@ import org.jspecify.annotations.Nullable;
  * @param joinToken the id of the token that enrolled the key, or null for a pod
  * @param invitedBy the user who created that token, or null for a pod. The token's own record is deleted much earlier.
  * @param pod the pod that enrolled the key, or null if a join token did
+ * @param machineName the unverified name that the machine reported when it enrolled, or null if it reported none
+ * @param ephemeral whether the identity is forgotten once its node is gone and its last certificate has expired
+ * @param resumedAt the end of the last {@linkplain Uptime long outage} that the key outlasted, or null
  * @param renewedAt when credentials were last issued. The store is updated only once a day, or when the CA changes.
  * @param authority the {@linkplain Authority#generation generation} of the CA that issued the last certificate
+ * @param version the version of the addresses and CAs that the identity is known to have installed
  * @param revocation null unless the identity was revoked
  */
 public record EnrolledIdentity(
@@ -25,9 +30,13 @@ public record EnrolledIdentity(
         @Nullable String joinToken,
         @Nullable String invitedBy,
         @Nullable Pod pod,
+        @Nullable String machineName,
+        boolean ephemeral,
+        @Nullable Instant resumedAt,
         Instant enrolledAt,
         Instant renewedAt,
         int authority,
+        String version,
         @Nullable Revocation revocation) {
 
     /** A key can renew for 30 days after its last renewal. The extra day allows for an outdated {@code renewedAt}. */
@@ -42,6 +51,7 @@ public record EnrolledIdentity(
         Objects.requireNonNull(name);
         Objects.requireNonNull(key);
         Objects.requireNonNull(renewedAt);
+        Objects.requireNonNull(version);
     }
 
     public enum State {
@@ -55,25 +65,87 @@ public record EnrolledIdentity(
         }
     }
 
+    /** Returns the time from which the key's lifetime counts. */
+    public Instant idleSince() {
+        return resumedAt == null ? renewedAt : Comparators.max(renewedAt, resumedAt);
+    }
+
+    EnrolledIdentity resumed(Instant time) {
+        return new EnrolledIdentity(
+                namespace,
+                name,
+                key,
+                joinToken,
+                invitedBy,
+                pod,
+                machineName,
+                ephemeral,
+                time,
+                enrolledAt,
+                renewedAt,
+                authority,
+                version,
+                revocation);
+    }
+
     public State state(Instant now) {
         if (revocation != null) {
             return State.REVOKED;
         }
-        return now.isBefore(renewedAt.plus(KEY_LIFETIME)) ? State.ENROLLED : State.EXPIRED;
-    }
-
-    /** Returns whether the identity can still renew, and its last certificate is not from the newest CA. */
-    public boolean usesOldCa(ManagedNamespace owner, Instant now) {
-        return state(now) == State.ENROLLED && authority != owner.newest().generation();
+        return now.isBefore(idleSince().plus(KEY_LIFETIME)) ? State.ENROLLED : State.EXPIRED;
     }
 
     public EnrolledIdentity renewed(Instant time, int generation) {
         return new EnrolledIdentity(
-                namespace, name, key, joinToken, invitedBy, pod, enrolledAt, time, generation, revocation);
+                namespace,
+                name,
+                key,
+                joinToken,
+                invitedBy,
+                pod,
+                machineName,
+                ephemeral,
+                resumedAt,
+                enrolledAt,
+                time,
+                generation,
+                version,
+                revocation);
+    }
+
+    public EnrolledIdentity withVersion(String installed) {
+        return new EnrolledIdentity(
+                namespace,
+                name,
+                key,
+                joinToken,
+                invitedBy,
+                pod,
+                machineName,
+                ephemeral,
+                resumedAt,
+                enrolledAt,
+                renewedAt,
+                authority,
+                installed,
+                revocation);
     }
 
     public EnrolledIdentity revoked(Revocation by) {
         return new EnrolledIdentity(
-                namespace, name, key, joinToken, invitedBy, pod, enrolledAt, renewedAt, authority, by);
+                namespace,
+                name,
+                key,
+                joinToken,
+                invitedBy,
+                pod,
+                machineName,
+                ephemeral,
+                resumedAt,
+                enrolledAt,
+                renewedAt,
+                authority,
+                version,
+                by);
     }
 }
