@@ -91,7 +91,7 @@ groups:
           count by (job, namespace, type) (rollcall_alarm{
             job="rollcall",
             type!~"audit_log|certificate_expired|direct_memory|namespace_damaged|no_namespace_served|open_files|shared_thread|etcd_rolled_back|etcd_space",
-            type!~"expires_soon|node_credentials|ca_expired"
+            type!~"expires_soon|api_tokens|node_credentials|ca_expired"
           } == 1)
         for: 5m
         labels:
@@ -103,7 +103,7 @@ groups:
       # The gateway raises these alarms relative to each credential's lifetime. A fixed threshold on the expiry metrics
       # would always fire for short-lived credentials.
       - alert: RollcallCredentialsExpiring
-        expr: count by (job, namespace, type) (rollcall_alarm{job="rollcall", type=~"expires_soon|node_credentials"} == 1)
+        expr: count by (job, namespace, type) (rollcall_alarm{job="rollcall", type=~"expires_soon|api_tokens|node_credentials"} == 1)
         for: 1m
         labels:
           severity: warning

@@ -19,7 +19,7 @@
                 <tr data-token="${token.name()}">
                     <th scope="row" class="wrap">${token.name()}</th>
                     <td data-label="Access" class="wrap">${token.access().describe()}</td>
-                    <td data-label="Expires"><time datetime="${token.end().toString()}">${Formats.timestamp(token.end())}</time>@if(token.isExpired(model.now())) <span class="tag">expired</span>@endif</td>
+                    <td data-label="Expires"><time datetime="${token.end().toString()}">${Formats.timestamp(token.end())}</time>@if(token.isExpired(model.now())) <span class="tag">expired</span>@elseif(token.expiresSoon(model.now())) <span class="tag">expires soon</span>@endif</td>
                     <td data-label="Created by" class="wrap">${token.createdBy()}</td>
                     <td>
                         <form method="post" action="/tokens/${token.name()}/remove">

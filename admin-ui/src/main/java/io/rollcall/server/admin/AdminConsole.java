@@ -123,10 +123,13 @@ public final class AdminConsole implements AutoCloseable {
     private final Accounts accounts;
     private final ApiTokens tokens;
     private final Sessions sessions;
+    private final ConsoleAudit audit;
+    private final Clock clock;
     private final AdministratorReset reset;
     private final ChangeBroadcaster broadcaster;
     private final Javalin server;
     private final SslContextFactory.Server tls;
+    private Optional<String> importedToken = Optional.empty();
 
     /** A password reset waits for the store, so it cannot run on the gateway's shared timer. */
     private final SharedTimer resets = new SharedTimer("console-reset");
@@ -168,7 +171,8 @@ public final class AdminConsole implements AutoCloseable {
             throws IOException {
         this.settings = settings;
         Ticker ticker = timing.ticker();
-        Clock clock = timing.clock();
+        this.audit = audit;
+        clock = timing.clock();
         Optional<OidcSettings> provider = OidcConfigReader.of(settings);
         SecureRandom random = new SecureRandom();
         this.tls = tls;
@@ -184,9 +188,7 @@ public final class AdminConsole implements AutoCloseable {
         reset = new AdministratorReset(new ResetRequest(settings.get(Setting.DATA_DIR)), accounts, audit);
         reset.poll();
         tokens = new ApiTokens(store, random, clock);
-        if (settings.get(Setting.ADMIN_TOKEN_SHA256).isPresent()) {
-            ConfiguredToken.importOnce(settings.get(Setting.ADMIN_TOKEN_SHA256).get(), tokens, audit, clock.instant());
-        }
+        importToken(settings);
         ApiTokenAuthenticator tokenAuthenticator = new ApiTokenAuthenticator(tokens, facades, freshness, audit, ticker);
         List<MonitoringEndpoint> endpoints = monitoring.endpoints(tokenAuthenticator);
         sessions = new Sessions(
@@ -277,6 +279,19 @@ public final class AdminConsole implements AutoCloseable {
             new EventStreams(broadcaster).register(config.routes);
             new ErrorPages(pages).register(config.routes);
         });
+    }
+
+    /** Imports the configured API token. Blocks on the store, unless that token was the last one to be imported. */
+    void importToken(GatewayConfig config) throws IOException {
+        Optional<String> hash = config.get(Setting.ADMIN_TOKEN_SHA256);
+        if (hash.isPresent() && !hash.equals(importedToken)) {
+            ConfiguredToken.importOnce(hash.get(), tokens, audit, clock.instant());
+            importedToken = hash;
+        }
+    }
+
+    ApiTokens tokens() {
+        return tokens;
     }
 
     /** Opens the port. If that fails, closes the console. */

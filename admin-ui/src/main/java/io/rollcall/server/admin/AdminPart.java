@@ -43,6 +43,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -186,6 +187,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 timing);
         listeners.changes().onChange(console.broadcaster()::changed);
         console.start();
+        base.threads().repeat(() -> console.tokens().reportExpiry(base.alarms()), Duration.ofSeconds(1));
         base.watchdog().watch(console.broadcaster().threadHeartbeat());
     }
 
@@ -217,6 +219,12 @@ public final class AdminPart implements Reloadable, AutoCloseable {
     @Override
     public void configure(GatewayConfig changed) {
         tls.configure(changed);
+        try {
+            console.importToken(changed);
+        } catch (IOException e) {
+            // The reloader raises an alarm, and retries.
+            throw new IllegalArgumentException("admin-token-sha256: cannot store the token: " + e.getMessage(), e);
+        }
     }
 
     @Override

@@ -26,9 +26,11 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
@@ -48,6 +50,9 @@ final class AdminClient {
     /** The JDK's message for a proxy that opened no tunnel. The HTTP status follows. */
     private static final String TUNNEL_FAILED = "Tunnel failed, got: ";
 
+    private static final String REPLACE_TOKEN =
+            "run 'rollcall-gateway reset-admin-token' at the gateway, or get a new file from an administrator";
+
     /** Waits before the next attempt to connect. */
     interface Pause {
         /** @param failures the number of attempts so far */
@@ -58,8 +63,11 @@ final class AdminClient {
     private final Pause pause;
     private final HttpClient http;
     private final Route route;
+    private final Consumer<String> warnings;
+    private boolean hasWarned;
 
-    AdminClient(AdminFile file, Pause pause) {
+    AdminClient(AdminFile file, Pause pause, Consumer<String> warnings) {
+        this.warnings = warnings;
         this.file = file;
         this.pause = pause;
         URI url = URI.create(file.url() + "/");
@@ -142,6 +150,11 @@ final class AdminClient {
     }
 
     private JsonNode body(HttpResponse<byte[]> response) {
+        Optional<String> expiry = response.headers().firstValue("Rollcall-Token-Expires");
+        if (expiry.isPresent() && !hasWarned) {
+            hasWarned = true;
+            warnings.accept("the API token in " + file.path() + " expires at " + expiry.get() + "; " + REPLACE_TOKEN);
+        }
         int status = response.statusCode();
         if (status == 407) {
             throw cannotConnect("the proxy requires a valid user and password (HTTP status 407)");
@@ -167,8 +180,7 @@ final class AdminClient {
             case 401 ->
                 new AdminException(
                         ExitCode.CREDENTIALS,
-                        "the API token in " + file.path()
-                                + " is unknown or has expired; create a new one in the console, under Account > API tokens");
+                        "the API token in " + file.path() + " is unknown or has expired; " + REPLACE_TOKEN);
             case 403 ->
                 new AdminException(
                         ExitCode.REFUSED, message + " The API token in " + file.path() + " lacks that role.");
@@ -211,7 +223,7 @@ final class AdminClient {
             return new AdminException(
                     ExitCode.CREDENTIALS,
                     "the certificate of " + file.url() + " is not from a trusted CA; set ca in " + file.path()
-                            + " to the CA of the console's certificate");
+                            + " to the gateway's CA");
         }
         if (causedBy(failure, CertificateException.class)) {
             return new AdminException(

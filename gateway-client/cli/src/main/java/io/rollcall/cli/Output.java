@@ -84,14 +84,18 @@ final class Output {
 
     /** Prints a warning to standard error unless the age of the gateway's state is zero. */
     void warnIfStale(Duration age) {
-        if (age.isZero()) {
-            return;
+        if (!age.isZero()) {
+            warn(Formats.staleness(age), Formats.age(age));
         }
+    }
+
+    /** Prints a warning to standard error. Only JSON includes the details. */
+    void warn(String text, Map<String, ?> details) {
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("warning", Formats.staleness(age));
-        json.putAll(Formats.age(age));
+        json.put("warning", text);
+        json.putAll(details);
         PrintWriter err = command.commandLine().getErr();
-        err.println(isJson ? Json.line(json) : "rollcall: warning: " + Formats.staleness(age));
+        err.println(isJson ? Json.line(json) : "rollcall: warning: " + Printable.line(text));
         err.flush();
     }
 

@@ -71,16 +71,19 @@ class AdminClientTest {
         }
         AdminFile file = new AdminFile(Path.of("admin.json"), "https://127.0.0.1:" + port, List.of(), "token");
         AtomicInteger pauses = new AtomicInteger();
-        assertThatThrownBy(() -> new AdminClient(file, pauses::set).get("/namespaces"))
+        assertThatThrownBy(() -> new AdminClient(file, pauses::set, warning -> {}).get("/namespaces"))
                 .hasMessageContaining("start the gateway");
         assertThat(pauses).hasValue(AdminClient.MAX_CONNECT_ATTEMPTS - 1);
 
-        AdminClient client = new AdminClient(file, failures -> {
-            pauses.set(failures);
-            if (failures == 2) {
-                closeOneConnection(loopback, port);
-            }
-        });
+        AdminClient client = new AdminClient(
+                file,
+                failures -> {
+                    pauses.set(failures);
+                    if (failures == 2) {
+                        closeOneConnection(loopback, port);
+                    }
+                },
+                warning -> {});
         assertThatThrownBy(() -> client.send("POST", "/namespaces", Map.of()))
                 .isInstanceOf(AdminException.class)
                 .hasMessageNotContaining("start the gateway");

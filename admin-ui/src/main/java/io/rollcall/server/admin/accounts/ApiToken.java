@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.accounts;
 
+import io.rollcall.server.access.cert.Lifetime;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import java.time.Instant;
 
@@ -22,6 +23,11 @@ public record ApiToken(String name, RoleBindings access, String createdBy, Insta
     /** Returns the name that stands for the token where a user's name is expected. */
     public String userName() {
         return USER_PREFIX + name;
+    }
+
+    /** Returns whether the token is still valid, but {@linkplain Lifetime#isRenewalOverdue should be replaced}. */
+    public boolean expiresSoon(Instant now) {
+        return !isExpired(now) && new Lifetime(createdAt, end).isRenewalOverdue(now);
     }
 
     public boolean isExpired(Instant now) {

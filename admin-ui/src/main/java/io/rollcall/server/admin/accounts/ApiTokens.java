@@ -2,6 +2,8 @@ package io.rollcall.server.admin.accounts;
 
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.RoleBindings;
+import io.rollcall.server.base.alarm.Alarm;
+import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
@@ -12,6 +14,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -76,6 +79,24 @@ public final class ApiTokens {
                 .toList();
     }
 
+    public boolean expiresSoon(ApiToken token) {
+        return token.expiresSoon(clock.instant());
+    }
+
+    /** Raises or clears the alarm about tokens that will soon expire. Never blocks. */
+    public void reportExpiry(Alarms alarms) {
+        Optional<ApiToken> next =
+                tokens.all().stream().filter(this::expiresSoon).min(Comparator.comparing(ApiToken::end));
+        alarms.raiseIf(
+                next.isPresent(),
+                Alarm.AlarmType.API_TOKENS,
+                next.map(token -> "the API token " + token.name() + " expires on "
+                                + token.end().truncatedTo(ChronoUnit.SECONDS))
+                        .orElse(""),
+                "the programs that use it will then be refused",
+                "create a new token, and remove this one; for the admin.json from 'init', run 'rollcall-gateway reset-admin-token'");
+    }
+
     /** Returns the tokens with this name. */
     List<ApiToken> named(String name) {
         return tokens.all().stream().filter(token -> token.name().equals(name)).toList();
@@ -119,6 +140,7 @@ public final class ApiTokens {
 
     /**
      * Stores a token whose secret was generated elsewhere. A token that already exists keeps its roles and lifetime.
+     * The same transaction removes the other tokens of its creator.
      *
      * @throws WriteConflictException if the token was imported before
      */
@@ -126,7 +148,16 @@ public final class ApiTokens {
         Change imported = new Change(
                 Kind.IMPORTED_TOKEN, fingerprint, null, token.createdAt().toString());
         ApiToken existing = tokens.get(fingerprint).orElse(null);
-        tokens.replace(fingerprint, existing, existing == null ? token : existing, List.of(imported));
+        Map<String, ApiToken> replaced =
+                tokens.matching(old -> old.createdBy().equals(token.createdBy()) && !old.equals(existing));
+        List<Change> others = new ArrayList<>(List.of(imported));
+        for (Map.Entry<String, ApiToken> old : replaced.entrySet()) {
+            others.add(tokens.change(old.getKey(), old.getValue(), null));
+        }
+        tokens.replace(fingerprint, existing, existing == null ? token : existing, others);
+        for (String key : replaced.keySet()) {
+            tokens.refresh(key);
+        }
     }
 
     void remove(ApiToken token, Actor actor) throws IOException {

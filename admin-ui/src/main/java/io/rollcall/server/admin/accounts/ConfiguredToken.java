@@ -40,14 +40,17 @@ public final class ConfiguredToken {
         }
         String name = "admin-" + fingerprint.substring(0, HASH_DIGITS_IN_NAME);
         RoleBindings access = FirstAdministrator.FULL_ACCESS;
-        UserAction action = AccountChange.CREATE_API_TOKEN.action(
-                name + ": " + access.describe() + " for " + LIFETIME.toDays() + " days");
+        UserAction action = AccountChange.CREATE_API_TOKEN.action(name + ": " + access.describe() + " for "
+                + LIFETIME.toDays() + " days, replacing any earlier configured token");
         audit.recordAction(CREATOR, "", action);
         try {
             tokens.importToken(fingerprint, new ApiToken(name, access, CREATOR, now, now.plus(LIFETIME)));
             log.info("Imported the API token {}, which is valid for {} days", name, LIFETIME.toDays());
         } catch (WriteConflictException e) {
             audit.actionRefused(CREATOR, "", action, RefusalReason.FAILED);
+            if (!tokens.wasImported(fingerprint)) {
+                throw e;
+            }
             log.info("Another gateway has just imported the API token {}", name);
         } catch (IOException e) {
             audit.actionRefused(CREATOR, "", action, RefusalReason.FAILED);

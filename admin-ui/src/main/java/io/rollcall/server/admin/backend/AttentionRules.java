@@ -149,7 +149,8 @@ public final class AttentionRules {
      */
     public static Issue of(Alarm alarm, String prefix) {
         AlarmType type = alarm.subject().type();
-        boolean isWarning = type == AlarmType.EXPIRES_SOON || type == AlarmType.NODE_CREDENTIALS;
+        boolean isWarning =
+                type == AlarmType.EXPIRES_SOON || type == AlarmType.API_TOKENS || type == AlarmType.NODE_CREDENTIALS;
         return new Issue(
                 isWarning ? Severity.WARNING : Severity.PROBLEM,
                 prefix + alarm.problem(),

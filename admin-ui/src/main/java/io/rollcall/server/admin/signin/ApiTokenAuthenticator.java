@@ -14,6 +14,7 @@ import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.registry.Freshness;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
@@ -45,6 +46,11 @@ public final class ApiTokenAuthenticator {
         Optional<ApiToken> found = tokens.find(secret);
         if (found.isPresent()) {
             ApiToken token = found.get();
+            if (tokens.expiresSoon(token)) {
+                ctx.header(
+                        "Rollcall-Token-Expires",
+                        token.end().truncatedTo(ChronoUnit.SECONDS).toString());
+            }
             new Viewer(
                             token.userName(),
                             token.access(),

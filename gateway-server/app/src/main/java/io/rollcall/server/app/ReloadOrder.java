@@ -45,7 +45,7 @@ final class ReloadOrder {
                         base.config(), (changed, problems) -> checkStart(changed, gateways.cluster(), problems)),
                 changed -> LogLevel.set(changed.get(Setting.LOG_LEVEL)),
                 new CertificateRenewal(ownCertificates, reports),
-                new CertificateReloader(base.config(), certificateFiles, installer(api, admin), reports),
+                new CertificateReloader(base.config(), certificateFiles, installer(tenants, api, admin), reports),
                 tenants.enrollment(),
                 deletion,
                 tenants.imports(),
@@ -65,9 +65,11 @@ final class ReloadOrder {
     }
 
     /** The node port has the strictest checks, so it validates the files before any port switches to them. */
-    private static CertificateReloader.CertificateInstaller installer(ApiPart api, AdminPart admin) {
+    private static CertificateReloader.CertificateInstaller installer(
+            TenantPart tenants, ApiPart api, AdminPart admin) {
         return (certificate, key) -> {
             Runnable applyToNodePort = api.nodePort.endpoint().prepareCertificate(certificate, key);
+            tenants.enrollment().acceptServerCertificate(certificate, key);
             admin.console().reloadCertificate(certificate, key);
             api.enrollPort.reloadCertificate(certificate, key);
             applyToNodePort.run();

@@ -449,7 +449,7 @@ public final class GatewayFixture implements AutoCloseable {
      *
      * @param namespaces the namespaces in which the role applies; pass none to grant the role in all namespaces
      */
-    Browser signedIn(String user, String role, String... namespaces) throws IOException {
+    public Browser signedIn(String user, String role, String... namespaces) throws IOException {
         String password = "the password of " + user;
         Role granted = Role.valueOf(role.toUpperCase(Locale.ROOT));
         RoleBindings access = namespaces.length == 0

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.Node;
 import io.rollcall.systemtests.harness.ConsoleHttp;
@@ -98,12 +97,11 @@ class ProductionGuideIT extends HostGuideFixture {
 
     private void replaceAdminJson() throws Exception {
         Path admin = configFile("admin.json");
-        shell.run("export TOKEN="
-                + new ObjectMapper().readTree(admin.toFile()).path("token").asText());
         Files.delete(admin);
         run("admin-json");
         assertThat(Files.getPosixFilePermissions(admin)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        assertThat(shell.run("rollcall namespace list")).contains("alpha", "beta");
+        await().untilAsserted(
+                        () -> assertThat(shell.run("rollcall namespace list")).contains("alpha", "beta"));
     }
 
     private void revokeNode() throws Exception {

@@ -1,6 +1,7 @@
 package io.rollcall.systemtests.enrollment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,12 +11,18 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.ObjectArrays;
 import io.rollcall.cli.Main;
 import io.rollcall.devcerts.DevCerts;
+import io.rollcall.issuer.CertificateAuthority;
+import io.rollcall.issuer.CertificateSpec;
+import io.rollcall.issuer.Credential;
 import io.rollcall.server.access.cert.GatewayCa;
 import io.rollcall.server.admin.accounts.AdminToken;
 import io.rollcall.server.app.command.CommandResult;
 import io.rollcall.server.app.init.Installation;
 import io.rollcall.server.base.system.OwnerOnly;
+import io.rollcall.systemtests.harness.AdminCli;
 import io.rollcall.systemtests.harness.ConsoleHttp;
+import io.rollcall.systemtests.harness.EnrollingGateway;
+import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayClock;
 import io.rollcall.systemtests.harness.InProcessGateway;
@@ -23,6 +30,7 @@ import io.rollcall.systemtests.harness.MemberNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -124,6 +132,88 @@ class InitIT {
                     .isZero();
             assertThat(unzipped(backup)).contains("IMPORTED_TOKEN").doesNotContain("PRIVATE KEY");
         }
+    }
+
+    @Test
+    void resetAdminToken_replacesTheTokenOfARunningGateway() throws Exception {
+        try (InProcessGateway gateway = copy("a").start()) {
+            Path config = dir.resolve("a/gateway.yaml");
+            assertThat(listTokens(gateway).statusCode()).isEqualTo(200);
+
+            CommandResult reset = CommandResult.run(
+                    "reset-admin-token",
+                    "--config",
+                    config,
+                    "--console-port",
+                    URI.create(gateway.consoleUrl()).getPort());
+            gateway.sendSighup();
+
+            assertThat(reset.exit()).as(reset.err()).isZero();
+            await().until(() -> listTokens(gateway).statusCode() == 401);
+            new AdminCli(dir.resolve("a/admin.json")).ok("namespace create alpha");
+        }
+    }
+
+    @Test
+    void aCaThatANodeLacks_isRefused_untilTheNodeHasReceivedIt() throws Exception {
+        try (EnrollingGateway running = new EnrollingGateway(copy("a").start())) {
+            InProcessGateway gateway = running.gateway();
+            String namespace = running.newNamespace();
+            EnrollmentClient node = new EnrollmentClient(namespace);
+            node.enroll(gateway, running.token(namespace, 1));
+            X509Certificate before = ConsoleHttp.certificate(gateway);
+
+            Credential next = replaceCa();
+            gateway.sendSighup();
+
+            gateway.awaitLogged("such as " + namespace + "/node/1, would be locked out");
+            assertThat(ConsoleHttp.certificate(gateway)).isEqualTo(before);
+            rollcall(gateway, "namespace", "list");
+            run("enroll", running.token(namespace, 1).format(), "--credentials=" + dir.resolve("late"));
+            assertThat(node.renew(gateway, "node/1").field("gateway_ca"))
+                    .isEqualTo(admin.path("ca").asText() + next.certificatePem());
+            gateway.awaitLogged("alarm cleared (was: the new server certificate");
+            Files.writeString(dir.resolve("a/gateway/ca.pem"), next.certificatePem());
+            ConsoleHttp.certificate(gateway).verify(next.certificate().getPublicKey());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aStartWithAPublicCertificateThatANodeCannotVerify_mustBeForced_butOnlyOnce() throws Exception {
+        GatewayBuilder builder = copy("a");
+        try (EnrollingGateway running = new EnrollingGateway(builder.start())) {
+            String namespace = running.newNamespace();
+            new EnrollmentClient(namespace).enroll(running.gateway(), running.token(namespace, 1));
+        }
+        CertificateAuthority publicCa = CertificateAuthority.of(replaceCa(), Clock.systemUTC());
+        Credential server = publicCa.certificate(CertificateSpec.server("CN=public"));
+        Path file = Files.writeString(dir.resolve("a/public.pem"), server.certificatePem() + server.keyPem());
+        builder.options("--tls-certificate=" + file, "--tls-key=" + file);
+        Path config = dir.resolve("a/gateway.yaml");
+        String yaml = Files.readString(config);
+
+        String refusal = assertThatThrownBy(() -> builder.start().close())
+                .hasMessageContainingAll("would be locked out", "console-certificate")
+                .actual()
+                .getMessage();
+
+        Files.writeString(config, yaml + refusal.replaceFirst(".* force-tls-ca to", "force-tls-ca:"));
+        builder.start().close();
+        Files.writeString(config, yaml);
+        try (InProcessGateway gateway = builder.start()) {
+            Credential renamed = publicCa.certificate(
+                    CertificateSpec.server("CN=other").withoutNames().host("other.example.org"));
+            Files.writeString(file, renamed.certificatePem() + renamed.keyPem());
+            gateway.awaitLogged("is not valid for localhost, to which enrolled nodes connect");
+        }
+    }
+
+    private Credential replaceCa() throws IOException {
+        Credential next = GatewayCa.generate(Clock.systemUTC());
+        Files.writeString(dir.resolve("a/ca.pem"), next.certificatePem());
+        Files.writeString(dir.resolve("a/ca-key.pem"), next.keyPem());
+        return next;
     }
 
     /** The gateways start 90 days in the past, so that the peer certificates of their first connections expire too. */

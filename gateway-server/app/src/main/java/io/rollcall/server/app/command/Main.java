@@ -69,6 +69,7 @@ public final class Main {
         COMMANDS.put("adopt-restore", AdoptRestoreCommand.class);
         COMMANDS.put("audit", AuditCommand.class);
         COMMANDS.put("reset-admin-password", ResetAdminPasswordCommand.class);
+        COMMANDS.put("reset-admin-token", ResetAdminTokenCommand.class);
         COMMANDS.put("completion", CompletionCommand.class);
         COMMANDS.put("version", VersionCommand.class);
     }

@@ -3,20 +3,34 @@ package io.rollcall.server.app.init;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.rollcall.issuer.Credential;
+import io.rollcall.issuer.PemText;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.access.cert.GatewayCa;
+import io.rollcall.server.access.cert.PemFile;
 import io.rollcall.server.admin.accounts.AdminToken;
 import io.rollcall.server.app.init.ConfigDirectory.NewFile;
 import io.rollcall.server.app.init.ConfigDirectory.Readers;
+import io.rollcall.server.base.config.ConfigReader;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.PublicAddress;
 import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.base.system.FileFailure;
+import io.rollcall.server.store.DurableFiles;
 import io.rollcall.server.tenant.state.MasterKey;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a new installation, and generates its configuration and secrets.
@@ -31,6 +45,8 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
     public static final String CA_KEY = "ca-key.pem";
     public static final String MASTER_KEY = "master.key";
     public static final String ADMIN = "admin.json";
+
+    private static final Pattern TOKEN_LINE = Pattern.compile("(?m)^admin-token-sha256:.*");
 
     private static final String TEMPLATE = """
             # The configuration of a Rollcall gateway. After a change, run "rollcall-gateway check-config".
@@ -55,7 +71,7 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
             # The key that encrypts the CAs of the namespaces. Backups do not contain it, so keep a copy elsewhere.
             master-key: %s
 
-            # The hash of the API token in %s. The gateway imports the token at its first start.
+            # The hash of the API token in %s. "rollcall-gateway reset-admin-token" replaces both.
             admin-token-sha256: %s
             """;
 
@@ -73,8 +89,50 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
                         new NewFile(CA, ca.certificatePem(), Readers.EVERYONE),
                         new NewFile(CA_KEY, ca.keyPem(), Readers.GATEWAY),
                         new NewFile(MASTER_KEY, MasterKey.generate(random), Readers.GATEWAY),
-                        new NewFile(ADMIN, adminJson(ca, token), Readers.OWNER),
+                        new NewFile(ADMIN, adminJson(consoleUrl(), ca.certificatePem(), token), Readers.OWNER),
                         new NewFile(CONFIG, gatewayYaml(token), Readers.EVERYONE)));
+    }
+
+    /** Replaces the token's hash in a configuration file, and the {@value #ADMIN} beside it. Returns the latter. */
+    public static Path resetAdminToken(Path configFile, GatewayConfig config, SecureRandom random) throws IOException {
+        AdminToken token = AdminToken.generate(random);
+        String host = config.get(Setting.PUBLIC_ADDRESSES).stream()
+                .map(PublicAddress::host)
+                .findFirst()
+                .orElse("localhost");
+        String url = "https://" + HostPort.text(host, config.get(Setting.CONSOLE_PORT));
+        String ca = config.get(Setting.TLS_CA)
+                .map(file -> PemFile.certificates(Setting.TLS_CA.name(), file).stream()
+                        .map(PemText::of)
+                        .collect(Collectors.joining()))
+                .orElse(null);
+        String line = Setting.ADMIN_TOKEN_SHA256.name() + ": " + quoted(token.sha256());
+        String yaml = Files.readString(configFile);
+        Matcher previous = TOKEN_LINE.matcher(yaml);
+
+        // The copy keeps the owner and the mode. Writing it first leaves admin.json intact if the file is read-only.
+        Path target = configFile.toRealPath();
+        Path copy = target.resolveSibling(target.getFileName() + ".unfinished");
+        Path admin = configFile.resolveSibling(ADMIN);
+        try {
+            Files.copy(target, copy, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+            Files.writeString(copy, previous.find() ? previous.replaceFirst(line) : yaml + "\n" + line + "\n");
+            if (!ConfigReader.hasValue(copy, Setting.ADMIN_TOKEN_SHA256, token.sha256())) {
+                throw new IOException(configFile + " cannot be edited; start each setting on its own line");
+            }
+            DurableFiles.force(copy);
+            DurableFiles.write(admin, adminJson(url, ca, token).getBytes(StandardCharsets.UTF_8));
+            DurableFiles.replace(copy, target);
+        } catch (FileSystemException e) {
+            throw new IOException(
+                    e.getFile() + " "
+                            + FileFailure.describe(
+                                    "cannot be written", e, "run the command as the user who ran 'init'"),
+                    e);
+        } finally {
+            Files.deleteIfExists(copy);
+        }
+        return admin;
     }
 
     /** Returns whether the directory is that of the Debian package, whose service runs as its own user. */
@@ -88,11 +146,11 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
                         hosts.get(0), Integer.parseInt(Objects.requireNonNull(Setting.CONSOLE_PORT.defaultValue())));
     }
 
-    private String adminJson(Credential ca, AdminToken token) {
+    private static String adminJson(String url, @Nullable String ca, AdminToken token) {
         return JsonNodeFactory.instance
                         .objectNode()
-                        .put("url", consoleUrl())
-                        .put("ca", ca.certificatePem())
+                        .put("url", url)
+                        .put("ca", ca)
                         .put("token", token.secret())
                         .toPrettyString()
                 + "\n";

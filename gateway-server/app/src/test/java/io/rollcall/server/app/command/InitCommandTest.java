@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.hash.Hashing;
 import io.rollcall.server.access.cert.PemFile;
+import io.rollcall.server.admin.accounts.AdminToken;
 import io.rollcall.server.base.config.ConfigReader;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.PublicAddress;
@@ -111,6 +112,33 @@ class InitCommandTest {
         assertThat(result.exit()).isEqualTo(2);
         assertThat(result.err()).contains(option.split("=", -1)[0] + ": ", "expected");
         assertThat(root).isEmptyDirectory();
+    }
+
+    @Test
+    void resetAdminToken_changesOnlyTheHash_andFollowsTheName() throws IOException {
+        run("init", HOST);
+        Path yaml = dir.resolve("gateway.yaml");
+        Path file = dir.resolve("admin.json");
+        String before = Files.readString(yaml).replace("addresses: \"gateway", "addresses: \"renamed");
+        String oldHash = config().get(Setting.ADMIN_TOKEN_SHA256).orElseThrow();
+        Files.setPosixFilePermissions(Files.writeString(yaml, before), PosixFilePermissions.fromString("rw-r-----"));
+
+        assertThat(run("reset-admin-token").exit()).isZero();
+
+        JsonNode admin = new ObjectMapper().readTree(file.toFile());
+        String hash = new AdminToken(admin.path("token").asText()).sha256();
+        assertThat(yaml).content().isEqualTo(before.replace(oldHash, hash)).isNotEqualTo(before);
+        assertThat(admin.path("url").asText()).isEqualTo("https://renamed.example.org:8443");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(yaml)))
+                .isEqualTo("rw-r-----");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+
+        Files.writeString(yaml, before.indent(2));
+        assertThat(run("reset-admin-token").exit()).isNotZero();
+        assertThat(yaml).hasContent(before.indent(2));
+        assertThat(new ObjectMapper().readTree(file.toFile())).isEqualTo(admin);
+        assertThat(dir.toFile().list()).hasSize(5);
     }
 
     @Test

@@ -122,7 +122,7 @@ class MainTest {
         Path script = Files.writeString(
                 directory.resolve("completion"), run("completion").out());
 
-        assertThat(complete(script, "res")).containsExactly("restore", "reset-admin-password");
+        assertThat(complete(script, "res")).containsExactly("restore", "reset-admin-password", "reset-admin-token");
         assertThat(complete(script, "audit v")).containsExactly("verify");
         assertThat(complete(script, "audit verify --hea")).containsExactly("--head");
         assertThat(complete(script, "serve --node-t")).containsExactly("--node-timeout");

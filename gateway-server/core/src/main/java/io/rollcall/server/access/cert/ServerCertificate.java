@@ -81,26 +81,27 @@ public record ServerCertificate(List<X509Certificate> chain, PrivateKey key) {
      * @throws IllegalArgumentException if a file cannot be used, or the certificate is from another CA
      */
     public static void requireIssuedByTlsCa(GatewayConfig config) {
-        Optional<Path> caFile = config.get(Setting.TLS_CA);
-        if (caFile.isEmpty()) {
-            return;
-        }
-        X509Certificate ca =
-                PemFile.certificates(Setting.TLS_CA.name(), caFile.get()).get(0);
-        Path file = config.get(Setting.TLS_CERTIFICATE);
+        config.get(Setting.TLS_CA)
+                .ifPresent(ca -> requireIssuedBy(ca, config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY)));
+    }
+
+    /** Like {@link #requireIssuedByTlsCa}, for the given files. Returns the CA. */
+    public static X509Certificate requireIssuedBy(Path caFile, Path file, Path key) {
+        X509Certificate ca = PemFile.certificates(Setting.TLS_CA.name(), caFile).get(0);
         // The CA comes first, so that it is preferred to a cross-signed version of itself in the file.
         List<X509Certificate> candidates = Stream.concat(
                         Stream.of(ca), PemFile.certificates(CERTIFICATE, file).stream())
                 .toList();
-        if (CertificateChain.of(candidates, PemFile.privateKey(KEY, config.get(Setting.TLS_KEY)))
+        if (CertificateChain.of(candidates, PemFile.privateKey(KEY, key))
                 .filter(chain -> !chain.path().contains(ca))
                 .isPresent()) {
             throw new IllegalArgumentException(
-                    "tls-ca: the first certificate in " + caFile.get() + ", '"
+                    "tls-ca: the first certificate in " + caFile + ", '"
                             + ca.getSubjectX500Principal() + "', does not verify the server certificate " + file
                             + ", so enrolled nodes could not connect. If the certificate is meant for browsers, set console-certificate"
                             + " and console-key instead. Otherwise, add any intermediate CAs to tls-certificate, or rotate the gateway's CA");
         }
+        return ca;
     }
 
     private static void requireValidAt(X509Certificate leaf, Path certificate, Instant now) {

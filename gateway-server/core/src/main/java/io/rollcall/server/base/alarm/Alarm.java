@@ -35,7 +35,7 @@ public record Alarm(Subject subject, String problem, String consequence, String 
     public enum AlarmType {
         /** The changed configuration file is invalid or unreadable. The previous configuration remains active. */
         CONFIGURATION,
-        /** The new server certificate or key is invalid or unreadable. The previous certificate remains active. */
+        /** The new server certificate is unusable, or would lock out nodes. The previous one remains active. */
         CERTIFICATE,
         /** console-certificate or console-key is invalid or unreadable. Nodes are not affected. */
         CONSOLE_CERTIFICATE,
@@ -50,6 +50,8 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          * lifetime left, and less than 30 days. Renew the file that the alarm names.
          */
         EXPIRES_SOON,
+        /** An API token has less than a tenth of its lifetime left, and less than 30 days. Replace or remove it. */
+        API_TOKENS,
         /**
          * Nodes still use a certificate or token that has less than a tenth of its lifetime left, and less than 30
          * days, or have stopped responding because it expired. Renew their credentials.

@@ -45,6 +45,11 @@ public final class ConfigReader {
         return new ConfigReader(file == null ? ConfigFile.none() : ConfigFile.read(file), options).read();
     }
 
+    /** @throws ConfigException if the file is not valid YAML */
+    public static boolean hasValue(Path file, Setting<?> setting, String text) {
+        return ConfigFile.read(file).root().path(setting.name()).asText().equals(text);
+    }
+
     private GatewayConfig read() {
         ConfigSection.rejectUnknownKeys(file.root(), "", union(Setting.names(), NAMESPACES), problems);
         Setting.all().forEach(this::read);

@@ -438,6 +438,15 @@ public final class Setting<T> {
             "Path to the PEM file with the private key of the first certificate in tls-ca. With this key, the gateway"
                     + " issues and renews its own tls-certificate and peer-certificate, unless they are set.");
 
+    public static final Setting<Optional<String>> FORCE_TLS_CA = new Setting<>(
+            "force-tls-ca",
+            ReloadMode.LIVE,
+            "",
+            (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(text),
+            "ID of a CA whose server certificate the gateway presents even if that locks out enrolled nodes. The message"
+                    + " that refuses the certificate contains the ID.",
+            "ID");
+
     public static final Setting<Optional<Path>> CONSOLE_CERTIFICATE = optionalPath(
             "console-certificate",
             ReloadMode.LIVE,
@@ -466,11 +475,11 @@ public final class Setting<T> {
     /** The value is in lowercase. */
     public static final Setting<Optional<String>> ADMIN_TOKEN_SHA256 = new Setting<>(
             "admin-token-sha256",
-            ReloadMode.AT_START,
+            ReloadMode.LIVE,
             "",
             (text, directory) -> text.isEmpty() ? Optional.empty() : Optional.of(ConsoleValues.sha256(text)),
             "SHA-256 hash of an API token, in hexadecimal. The gateway imports the token once, as an administrator of"
-                    + " all namespaces for 366 days. To revoke the token, use the console.",
+                    + " all namespaces for 366 days, and removes the token that it imported before.",
             "HASH");
 
     /** If the value is empty, the gateway generates a token. */

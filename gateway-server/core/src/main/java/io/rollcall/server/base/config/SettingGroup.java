@@ -22,6 +22,7 @@ public enum SettingGroup {
             Setting.TLS_KEY,
             Setting.TLS_CA,
             Setting.TLS_CA_KEY,
+            Setting.FORCE_TLS_CA,
             Setting.TLS_MIN_VERSION,
             Setting.TRUST_DOMAIN,
             Setting.AUDIENCE,

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   ENROLLED_KEY        alpha/k3…/FINGERPRINT ─▶ {"identity": …, "join_token": TOKEN-ID}
  *   NAMESPACE_DELETION  alpha                ─▶ {"by": "anna", "completion": …}
  *   METRICS_TOKEN       generated            ─▶ the token for /metrics
+ *   GATEWAY_CA          accepted             ─▶ the id of the CA of the server certificate
  *   UPTIME              latest               ─▶ {"at": the time at which a gateway was last running}
  *   RESTORE             latest               ─▶ {"time": …, "user": "rollcall", …}
  * </pre>
@@ -61,6 +62,7 @@ public interface RecordStore {
         NAMESPACE_DELETION,
         METRICS_TOKEN,
         UPTIME,
+        GATEWAY_CA,
         RESTORE;
 
         /** Returns whether each record belongs to one namespace, whose name is the first segment of the key. */
@@ -81,6 +83,7 @@ public interface RecordStore {
                         COOKIE_KEY,
                         METRICS_TOKEN,
                         UPTIME,
+                        GATEWAY_CA,
                         RESTORE -> false;
             };
         }

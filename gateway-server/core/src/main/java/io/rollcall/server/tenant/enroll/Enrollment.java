@@ -62,6 +62,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     private final NamespaceEditor editor;
     private final KubernetesKeys kubernetesKeys;
     private final Optional<Issuing> issuing;
+    private final Optional<ServerChainGuard> chainGuard;
     private final Optional<Uptime> uptime;
     private final RequestCounts counts = new RequestCounts();
 
@@ -140,6 +141,19 @@ public final class Enrollment implements Reloadable, AutoCloseable {
                     clock);
             return new Issuing(enroller, endpoint, rollout);
         });
+        chainGuard = issuing.map(parts -> new ServerChainGuard(store, state, parts.endpoint(), clock));
+        acceptServerCertificate(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY));
+    }
+
+    /**
+     * Must be called before the ports present a certificate. Blocks on the store if its CA has changed.
+     *
+     * @throws IllegalArgumentException if enrolled nodes could not verify the certificate
+     */
+    public void acceptServerCertificate(Path certificate, Path key) throws IOException {
+        if (chainGuard.isPresent()) {
+            chainGuard.get().accept(certificate, key, config);
+        }
     }
 
     /** Loads the master key as a start would, without reading the store. */

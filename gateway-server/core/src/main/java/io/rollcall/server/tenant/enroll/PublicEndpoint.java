@@ -27,8 +27,13 @@ public final class PublicEndpoint {
     private static final WatchedFiles.AlarmText NOT_RELOADED = new WatchedFiles.AlarmText(
             "the changed tls-ca file cannot be used", "nodes and join tokens receive the previous CA certificates");
 
+    /** Bounds the length of a digest, which every identity stores. */
+    private static final int MAX_TRACKED_CAS = 8;
+
     private final Supplier<GatewayConfig> config;
+    private final Path path;
     private final WatchedFiles file;
+    private volatile X509Certificate presented;
     private volatile List<X509Certificate> authorities;
     private volatile int nodePort;
     private volatile int enrollPort;
@@ -36,19 +41,33 @@ public final class PublicEndpoint {
     /** @throws IllegalArgumentException if {@code tls-ca} cannot be used; the message names the file */
     PublicEndpoint(Supplier<GatewayConfig> config, ReloadReports reports) {
         this.config = config;
-        Path path = config.get().get(Setting.TLS_CA).orElseThrow();
+        path = config.get().get(Setting.TLS_CA).orElseThrow();
         file = new WatchedFiles(
                 FileWatch.loaded(List.of(path)), reports, Subject.of(AlarmType.TLS_CA), () -> NOT_RELOADED, () -> {
                     authorities = read(path);
                     return WatchedFiles.Outcome.APPLIED;
                 });
         authorities = read(path);
+        presented = authorities.get(0);
         nodePort = config.get().get(Setting.PORT);
         enrollPort = config.get().get(Setting.ENROLL_PORT);
     }
 
     private static List<X509Certificate> read(Path file) {
         return PemFile.certificates(Setting.TLS_CA.name(), file);
+    }
+
+    Path caFile() {
+        return path;
+    }
+
+    /** Sets the CA of the active server certificate, which nodes must keep even if it has left the file. */
+    void presenting(X509Certificate ca) {
+        presented = ca;
+    }
+
+    private Stream<X509Certificate> distributed() {
+        return Stream.concat(Stream.of(presented), authorities.stream()).distinct();
     }
 
     WatchedFiles file() {
@@ -63,7 +82,7 @@ public final class PublicEndpoint {
 
     /** Returns the certificates of {@code tls-ca} in PEM format, without anything else that the file contains. */
     public String gatewayCa() {
-        return authorities.stream().map(PemText::of).collect(Collectors.joining());
+        return distributed().map(PemText::of).collect(Collectors.joining());
     }
 
     /** Returns the addresses of the node ports. */
@@ -90,7 +109,7 @@ public final class PublicEndpoint {
         String content = Stream.of(
                         targets(),
                         enrollAddresses(),
-                        authorities.stream().map(PemText::of).toList())
+                        distributed().map(PemText::of).toList())
                 .map(part -> part.stream()
                         .map(Object::toString)
                         .distinct()
@@ -98,15 +117,23 @@ public final class PublicEndpoint {
                         .toList()
                         .toString())
                 .collect(Collectors.joining());
-        return Long.toHexString(Hashing.sha256().hashUnencodedChars(content).asLong());
+        return Long.toHexString(Hashing.sha256().hashUnencodedChars(content).asLong())
+                + distributed()
+                        .limit(MAX_TRACKED_CAS)
+                        .map(PublicEndpoint::idOf)
+                        .sorted()
+                        .collect(Collectors.joining());
     }
 
-    /** Returns a join token that pins the first certificate in {@code tls-ca}. */
+    /** Returns the text by which a {@link #digest} names a CA. Clients find a CA by its subject as well as its key. */
+    static String idOf(X509Certificate ca) {
+        String content = ca.getSubjectX500Principal().getName() + KeyFingerprint.of(ca.getPublicKey());
+        return "ca-"
+                + Long.toHexString(Hashing.sha256().hashUnencodedChars(content).asLong());
+    }
+
+    /** Returns a join token that pins the CA of the active server certificate. */
     public JoinToken joinToken(String namespace, Optional<JoinToken.Secret> secret) {
-        return new JoinToken(
-                enrollAddresses(),
-                namespace,
-                KeyFingerprint.of(authorities.get(0).getPublicKey()),
-                secret);
+        return new JoinToken(enrollAddresses(), namespace, KeyFingerprint.of(presented.getPublicKey()), secret);
     }
 }

@@ -1,0 +1,91 @@
+package io.rollcall.server.tenant.enroll;
+
+import com.google.common.collect.Iterables;
+import io.rollcall.server.access.cert.ServerCertificate;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.PublicAddress;
+import io.rollcall.server.base.config.Setting;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.store.records.RecordStore.Change;
+import io.rollcall.server.store.records.RecordStore.Kind;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.EnrollmentState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.eclipse.jetty.util.ssl.X509;
+
+/**
+ * Refuses a server certificate that enrolled nodes could not verify. Nodes receive a new CA in {@code tls-ca} while the
+ * previous certificate stays active, and a refused reload is retried, so a change of the CA completes by itself. The
+ * store records the accepted CA, so that a node that has missed a change cannot prevent a later restart. Used by one
+ * thread at a time.
+ */
+final class ServerChainGuard {
+    private static final String KEY = "accepted";
+
+    private final RecordStore store;
+    private final EnrollmentState state;
+    private final PublicEndpoint endpoint;
+    private final Clock clock;
+    private String acceptedCa = "";
+    private Optional<X509> previous = Optional.empty();
+
+    ServerChainGuard(RecordStore store, EnrollmentState state, PublicEndpoint endpoint, Clock clock) {
+        this.store = store;
+        this.state = state;
+        this.endpoint = endpoint;
+        this.clock = clock;
+    }
+
+    /** See {@link Enrollment#acceptServerCertificate}. */
+    void accept(Path certificate, Path key, GatewayConfig config) throws IOException {
+        X509 names = new X509(
+                KEY,
+                ServerCertificate.load(certificate, key, clock.instant())
+                        .chain()
+                        .get(0));
+        X509Certificate ca = ServerCertificate.requireIssuedBy(endpoint.caFile(), certificate, key);
+        for (PublicAddress address :
+                Iterables.concat(config.get(Setting.PUBLIC_ADDRESSES), config.get(Setting.ENROLL_ADDRESSES))) {
+            if (previous.filter(old -> old.matches(address.host())).isPresent() && !names.matches(address.host())) {
+                throw new IllegalArgumentException("tls-certificate: " + certificate + " is not valid for "
+                        + address.host() + ", to which enrolled nodes connect; add that name to the certificate");
+            }
+        }
+        String id = PublicEndpoint.idOf(ca);
+        // An ordinary renewal must succeed while the store is unavailable.
+        String stored = id.equals(acceptedCa) ? id : store.get(Kind.GATEWAY_CA, KEY);
+        if (!id.equals(stored)) {
+            if (!config.get(Setting.FORCE_TLS_CA).equals(Optional.of(id))) {
+                requireDistributed(id);
+            }
+            // After a conflict, another gateway has recorded its own decision.
+            store.commit(List.of(new Change(Kind.GATEWAY_CA, KEY, stored, id)));
+        }
+        acceptedCa = id;
+        previous = Optional.of(names);
+        endpoint.presenting(ca);
+    }
+
+    private void requireDistributed(String id) {
+        List<String> lacking = state.namespaces().all().stream()
+                .flatMap(namespace -> state.identities().all(namespace.ref()).stream())
+                .filter(identity -> identity.state(clock.instant()) == EnrolledIdentity.State.ENROLLED)
+                .filter(identity -> !identity.version().contains(id))
+                .map(identity -> identity.namespace().name() + "/" + identity.name())
+                .toList();
+        if (!lacking.isEmpty()) {
+            throw new IllegalArgumentException("tls-ca: " + lacking.size() + " of the enrolled identities, such as "
+                    + Collections.min(lacking)
+                    + ", would be locked out, because they lack the CA of the new server certificate."
+                    + " If that certificate is meant for browsers, undo the change, and set console-certificate."
+                    + " Otherwise, let the gateway run with its previous certificate until they have received the CA,"
+                    + " or set force-tls-ca to " + id);
+        }
+    }
+}
