@@ -6,8 +6,9 @@
 @param EventsModel model
 !{var query = model.query();}
 !{var events = model.page().events();}
+!{var path = model.isTab() ? "/namespaces/" + query.namespace().get() + "/events" : "/events";}
 <div class="page">
-<h1>Events</h1>
+@if(!model.isTab())<h1>Events</h1>@endif
 <section class="card" aria-label="Events">
     <div class="tools">
         <form class="filter" method="get" data-filter>
@@ -18,24 +19,24 @@
                 <option value="${Parameters.enumValue(kind)}" selected="${query.kind().filter(kind::equals).isPresent()}">${Formats.capitalized(kind.name())}</option>
                 @endfor
             </select>
-            <input class="capability" type="search" id="events-namespace" name="namespace" value="${query.namespace().orElse("")}" maxlength="63" placeholder="Namespace" aria-label="Namespace (enter gateway for events without one)" hx-preserve="true">
+            @if(!model.isTab())<input class="capability" type="search" id="events-namespace" name="namespace" value="${query.namespace().orElse("")}" maxlength="63" placeholder="Namespace" aria-label="Namespace (enter gateway for events without one)" hx-preserve="true">@endif
             @if(query.node().isPresent())<input type="hidden" name="node" value="${query.node().getAsInt()}">@endif
             @if(!query.reason().isEmpty())<input type="hidden" name="reason" value="${query.reason()}">@endif
             <noscript><button class="button" type="submit">Filter</button></noscript>
         </form>
-        @if(query.node().isPresent() || !query.reason().isEmpty())<a class="button copy" href="/events">@if(query.node().isPresent())node ${query.node().getAsInt()}@else${query.reason()}@endif <span aria-hidden="true">×</span><span class="sr">: clear filter</span></a>@endif
+        @if(query.node().isPresent() || !query.reason().isEmpty())<a class="button copy" href="${path}">@if(query.node().isPresent())node ${query.node().getAsInt()}@else${query.reason()}@endif <span aria-hidden="true">×</span><span class="sr">: clear filter</span></a>@endif
     </div>
     @if(events.isEmpty())
         <p class="muted">No events match this filter.</p>
     @else
     <table class="table stack events">
-        <thead><tr><th scope="col">Time</th><th scope="col">Event</th><th scope="col">Namespace</th><th scope="col">Caller</th><th scope="col">Address</th></tr></thead>
+        <thead><tr><th scope="col">Time</th><th scope="col">Event</th>@if(!model.isTab())<th scope="col">Namespace</th>@endif<th scope="col">Caller</th><th scope="col">Address</th></tr></thead>
         <tbody>
         @for(var event : events)
             <tr data-event="${event.id().toString()}" data-kind="${Parameters.enumValue(event.kind())}">
 <td data-label="Time" class="num nowrap"><a id="event-${event.id().toString()}" href="${event.path()}"><time datetime="${event.time().toString()}" title="${Formats.timestamp(event.time())}">${Formats.dayAndTime(event.time())}</time></a></td>
 <th scope="row">@if(!event.reason().isEmpty())<span class="sign warning" aria-hidden="true">△</span> @endif${event.summary()}@if(event.origin() == EventOrigin.LOCAL) <span class="tag" title="Other gateways do not list this event">local</span>@endif@if(!event.reason().isEmpty())<span class="detail"><code>${event.reason()}</code> ${event.message()}</span>@if(!event.remedy().isEmpty())<span class="detail remedy">${event.remedy()}</span>@endif@endif</th>
-<td data-label="Namespace">@if(event.namespace().isEmpty())<span class="muted">none</span>@else<a href="/namespaces/${event.namespace()}">${event.namespace()}</a>@endif</td>
+@if(!model.isTab())<td data-label="Namespace">@if(event.namespace().isEmpty())<span class="muted">none</span>@else<a href="/namespaces/${event.namespace()}">${event.namespace()}</a>@endif</td>@endif
 <td data-label="Caller" class="wrap">@if(event.origin() == EventOrigin.REPLICATED && event.kind() == EventKind.CHANGE)<span class="muted">not recorded here</span>@elseif(event.caller().isEmpty())<span class="muted">${event.address().isEmpty() ? "gateway" : "unknown"}</span>@else@if(event.isCallerUnverified())<span class="muted">claims to be</span> @endif<span class="mono">${EventsModel.caller(event)}</span>@endif@if(!event.certificate().isEmpty()) <span class="muted clip serial" title="Certificate serial number ${event.certificate()}">${event.certificate()}</span>@endif</td>
 <td data-label="Address" class="mono wrap">${event.address()}</td>
             </tr>
@@ -44,8 +45,8 @@
     </table>
     @if(!model.isNewest() || model.page().hasOlder())
     <nav class="pager" aria-label="Pagination">
-        @if(!model.isNewest())<a class="button" href="/events${model.newestQueryString()}">Newest</a>@endif
-        @if(model.page().hasOlder())<a class="button" id="older" rel="next" href="/events${model.olderQueryString()}">Older</a>@endif
+        @if(!model.isNewest())<a class="button" href="${path}${model.newestQueryString()}">Newest</a>@endif
+        @if(model.page().hasOlder())<a class="button" id="older" rel="next" href="${path}${model.olderQueryString()}">Older</a>@endif
     </nav>
     @endif
     @endif

@@ -17,6 +17,7 @@
         <script src="${layout.assets().path("htmx.js")}" defer></script>
         <script type="module" src="${layout.assets().path("live.js")}"></script>
         <script type="module" src="${layout.assets().path("filter.js")}"></script>
+        <script type="module" src="${layout.assets().path("select.js")}"></script>
     @endif
     @if(layout.active().equals("overview") || layout.active().startsWith("ns:"))
         <script type="module" src="${layout.assets().path("fleet.js")}"></script>
@@ -32,8 +33,8 @@
 <div class="main">
     <div class="bar">
         <form class="search" role="search" action="/search">
-            <label class="sr" for="search">Search for a namespace or node. To find a node, enter namespace/id.</label>
-            <input id="search" name="q" type="search" placeholder="Namespace or namespace/node" maxlength="100" autocomplete="off" autocapitalize="none" spellcheck="false" aria-keyshortcuts="/">
+            <label class="sr" for="search">Search for a namespace or node. To find a node, enter its name or namespace/id.</label>
+            <input id="search" name="q" type="search" placeholder="Namespace, machine or namespace/node" maxlength="100" autocomplete="off" autocapitalize="none" spellcheck="false" aria-keyshortcuts="/">
             <kbd aria-hidden="true">/</kbd>
         </form>
         @if(layout.live())

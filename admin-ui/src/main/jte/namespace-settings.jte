@@ -46,6 +46,6 @@
         <button class="button primary" type="submit">${model.isNew() ? "Create namespace" : "Save settings"}</button>
     </form>
     @endif
-    <p><a href="${model.isNew() ? "/namespaces" : EnrollmentLinks.page(model.name())}">Cancel</a></p>
+    <p><a href="${model.isNew() ? "/namespaces" : EnrollmentLinks.settings(model.name())}">Cancel</a></p>
 </section>
 </div>

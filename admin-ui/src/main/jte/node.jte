@@ -7,10 +7,15 @@
 <div class="heading">
 <div>
     <p class="small"><a href="/namespaces/${model.namespace()}">${model.namespace()}</a></p>
-    <h1 class="title">Node ${model.id()}@if(report.isPresent()) @template.part.state(state = report.get().node().state())@if(report.get().node().leader()) <span class="leader"><span aria-hidden="true">★</span> leader</span>@endif@if(report.get().node().bootstrapNode()) <span class="tag">bootstrap node</span>@endif@template.part.readiness(readiness = report.get().node().readiness())@endif</h1>
+    <h1 class="title">Node ${model.id()}${model.row().flatMap(row -> row.name()).map(name -> ": " + name).orElse("")}@if(report.isPresent()) @template.part.state(state = report.get().node().state())@if(report.get().node().leader()) <span class="leader"><span aria-hidden="true">★</span> leader</span>@endif@if(report.get().node().bootstrapNode()) <span class="tag">bootstrap node</span>@endif@template.part.readiness(readiness = report.get().node().readiness())@endif</h1>
     <p class="muted reason" data-testid="reason">${model.stateExplanation()}@if(model.likelyCause().isPresent()) <strong>Likely cause: ${model.likelyCause().get()}.</strong>@endif</p>
 </div>
-@if(report.isPresent())@template.part.action(href = "/namespaces/" + model.namespace() + "/nodes/" + model.id() + "/remove", name = "Remove node…", isAllowed = model.mayRemove(), namespace = model.namespace())@endif
+@if(model.row().isPresent())
+<div class="actions">
+    @template.part.action(href = "/namespaces/" + model.namespace() + "/remove-nodes?node=" + model.id(), name = "Remove…", isAllowed = model.mayRemove(), namespace = model.namespace(), role = model.enrollment().isPresent() ? "administrator" : "operator")
+    @if(model.mayAdminister() && !model.row().get().isRevoked())<a class="button" id="revoke" href="/namespaces/${model.namespace()}/revoke-nodes?node=${model.id()}">Revoke…</a>@endif
+</div>
+@endif
 </div>
 @if(model.problem().isPresent())
 <section class="card" aria-labelledby="h-problem">
@@ -87,7 +92,6 @@
             <dt>Token</dt><dd class="muted">none accepted on this connection yet</dd>
             @endif
         </dl>
-        @if(!model.isManaged())@template.part.action(href = model.blockUrl(certificate), name = "Block certificate…", isAllowed = model.mayAdminister(), namespace = model.namespace(), role = "administrator")@endif
         @endif
     </section>
 </div>
@@ -104,7 +108,7 @@
         <p class="muted">No events since the gateway started.</p>
     @else
         @template.part.eventlist(events = model.events(), now = model.now())
-        <p class="small"><a href="/events?namespace=${model.namespace()}&node=${model.id()}">View all events</a></p>
+        <p class="small"><a href="/namespaces/${model.namespace()}/events?node=${model.id()}">View all events</a></p>
     @endif
 </section>
 </div>

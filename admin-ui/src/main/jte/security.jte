@@ -30,7 +30,7 @@
     @else
         @template.part.blocks(blocks = model.blocks(), access = model.access())
     @endif
-    <p class="small">In a managed namespace, the next renewal would undo a block. Revoke the identity on the namespace's Enrollment page instead.</p>
+    <p class="small">In a managed namespace, the next renewal would undo a block. Revoke the identity on the namespace's Nodes tab instead.</p>
     @if(model.mayBlock())<p class="actions"><a class="button" href="/certificates/block">Block a certificate…</a></p>@endif
 </section>
 <section class="card" aria-labelledby="h-refused" data-testid="refused">

@@ -20,7 +20,7 @@
         @elseif(!model.isComplete())
             <p class="small">This list updates automatically. If the node does not connect, run <code>rollcall doctor --credentials ${directory}</code> on it.</p>
         @endif
-        <p class="actions"><a class="button" id="another" href="/connect?namespace=${namespace}">Connect another node</a> <a class="button" id="enrollment" href="${EnrollmentLinks.page(namespace)}">Enrollment</a></p>
+        <p class="actions"><a class="button" id="another" href="/connect?namespace=${namespace}">Connect another node</a> <a class="button" id="join-tokens" href="${EnrollmentLinks.tokens(namespace)}">Join tokens</a></p>
     </section>
     <section class="card" aria-labelledby="h-use" data-testid="use">
         @if(JoinTokenModel.enrollsNodes(token))

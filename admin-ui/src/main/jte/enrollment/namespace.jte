@@ -1,20 +1,12 @@
 @import io.rollcall.server.admin.enrollment.EnrollmentModel
 @import io.rollcall.server.admin.page.Formats
-@import io.rollcall.server.tenant.state.KubernetesRule
+@import io.rollcall.server.admin.nodes.NodeFilter.State
 @param EnrollmentModel model
 !{var name = model.name();}
 !{var namespace = model.namespace();}
 !{var settings = namespace.settings();}
 !{var rule = settings.kubernetes();}
-<div class="page">
-<div class="heading">
-    <div>
-        <p class="small"><a href="/namespaces/${name}">${name}</a></p>
-        <h1>Enrollment</h1>
-    </div>
-    @template.part.action(href = "/connect?namespace=" + name, name = "Connect a node", isAllowed = model.mayAdminister(), namespace = name, role = "administrator")
-</div>
-<div class="halves">
+!{long onOldCa = model.nodes().stream().filter(State.OUTDATED::includes).count();}
     <section class="card" aria-labelledby="h-cas" data-testid="cas">
         <h2 id="h-cas">Certificate authorities</h2>
         <dl class="facts">
@@ -26,7 +18,7 @@
             </dd>
             @endfor
         </dl>
-        @if(model.identities().onOldCa() > 0)<p><a id="old-ca" href="/namespaces/${name}/enrollment?show=old_ca">${Formats.count(model.identities().onOldCa(), "identity still uses", "identities still use")} an old CA</a></p>@endif
+        @if(onOldCa > 0)<p><a id="old-ca" href="/namespaces/${name}?state=outdated">${Formats.count(onOldCa, "identity still uses", "identities still use")} an old CA</a></p>@endif
         @if(model.isRotating())
             <p class="small">A rotation is in progress, and completes automatically.</p>
         @else
@@ -34,25 +26,16 @@
         @endif
     </section>
     <section class="card" aria-labelledby="h-settings" data-testid="settings">
-        <h2 id="h-settings">Settings</h2>
+        <h2 id="h-settings">Credentials</h2>
         <dl class="facts">
             <dt>Credential lifetime</dt><dd>${Formats.duration(settings.credentialLifetime())}</dd>
             <dt>Discovery</dt><dd>Requires ${settings.certificateOnlyDiscovery() ? "only a certificate" : "a certificate and a token"}</dd>
             <dt>Kubernetes rule</dt>
             <dd>@if(rule == null)<span class="muted">none</span>@else Nodes ${rule.nodeIds().toString()} for StatefulSet <code>${rule.namespace()}/${rule.statefulSet()}</code> with service account <code>${rule.serviceAccount()}</code>@if(!rule.issuer().isEmpty()) of <code>${rule.issuer()}</code>@endif@endif</dd>
         </dl>
-        @if(model.podCommand().isPresent())
-        <details class="options" id="pod-command">
-            <summary id="pod-command-summary">Command for pods</summary>
-            <p class="small">This join token is not secret. <code>FILE</code> is a projected service account token with the audience <code>${KubernetesRule.audience(name)}</code>.</p>
-            @template.part.command(text = model.podCommand().get())
-        </details>
-        @endif
         @if(model.mayConfigure())
-            <p class="actions"><a class="button" id="configure" href="/namespaces/${name}/configure">Configure…</a> <a class="button" id="delete" href="/namespaces/${name}/delete">Delete namespace…</a></p>
+            <p class="actions"><a class="button" id="configure" href="/namespaces/${name}/configure">Configure…</a></p>
         @else
             <p class="small">Only an administrator of all namespaces can change these settings.</p>
         @endif
     </section>
-</div>
-</div>

@@ -1,5 +1,5 @@
-@import io.rollcall.server.admin.enrollment.IdentityRow
+@import io.rollcall.server.admin.view.IdentityRow
 @import java.time.Instant
 @param IdentityRow row
 @param Instant now
-<span class="nowrap">@template.part.ago(time = row.identity().renewedAt(), now = now)@if(!row.isRenewalExact()) <span class="muted">or later</span>@endif</span>
+<span class="nowrap">@template.part.ago(time = row.identity().renewedAt(), now = now)@if(!row.isRenewalExact()) <span class="muted" title="Renewals are stored only once a day, so the last one can be up to a day more recent">or later</span>@endif</span>

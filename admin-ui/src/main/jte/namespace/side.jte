@@ -21,12 +21,12 @@
             <p class="muted">No changes since the gateway started.</p>
         @else
             @template.part.eventlist(events = model.changes().events(), now = model.now())
-            <p class="small"><a href="/events?namespace=${summary.name()}">View all events</a></p>
+            <p class="small"><a href="/namespaces/${summary.name()}/events">View all events</a></p>
         @endif
     </section>
     <details class="card" id="quotas" open="${model.nearlyFullQuotas() > 0}" data-testid="quotas">
         <summary id="quotas-summary"><h2>Quotas</h2>@if(model.nearlyFullQuotas() > 0)<span class="sign warning">${model.nearlyFullQuotas()} nearly full</span>@else<span class="muted">within limits</span>@endif</summary>
         @template.part.quotas(quotas = model.quotas())
-        <p class="small"><a href="/namespaces/${summary.name()}/quotas">View all quotas</a></p>
+        <p class="small"><a href="/namespaces/${summary.name()}/settings">View all quotas</a></p>
     </details>
 </div>

@@ -3,7 +3,10 @@
 @import io.rollcall.server.admin.page.Parameters
 @param NamespacesHeading model
 !{var query = model.query();}
-<h1>Namespaces</h1>
+<div class="heading">
+    <h1>Namespaces</h1>
+    @if(model.mayCreate())<a class="button primary" id="create-namespace" href="/create-namespace">Create namespace</a>@endif
+</div>
 <form class="filter" action="/namespaces">
     <label class="sr" for="q">Filter by name</label>
     <input id="q" name="q" type="search" value="${query.text()}" placeholder="Filter by name" maxlength="100" autocomplete="off" autocapitalize="none" spellcheck="false">
@@ -16,4 +19,3 @@
         <a class="button" href="/namespaces${query.with(show).queryString()}" aria-current="${String.valueOf(query.show() == show)}">${show.label()}</a>
     @endfor
 </p>
-@if(model.mayCreate())<a class="button" id="create-namespace" href="/create-namespace">Create namespace…</a>@endif

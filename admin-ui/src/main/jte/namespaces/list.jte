@@ -19,7 +19,7 @@
         <tbody>
         @for(var namespace : model.rows())
             <tr data-namespace="${namespace.name()}" data-revision="${namespace.revision()}">
-                <th scope="row"><a id="ns-${namespace.name()}" href="/namespaces/${namespace.name()}">${namespace.name()}</a>@if(model.managed().contains(namespace.name())) <a class="tag" id="enrollment-${namespace.name()}" href="/namespaces/${namespace.name()}/enrollment">managed<span class="sr">: enrollment of ${namespace.name()}</span></a>@endif</th>
+                <th scope="row"><a id="ns-${namespace.name()}" href="/namespaces/${namespace.name()}">${namespace.name()}</a>@if(model.managed().contains(namespace.name())) <span class="tag">managed</span>@endif</th>
                 <td data-label="Issues" class="${namespace.issues().isEmpty() ? "no-issues" : "wrap"}">@if(namespace.issues().isEmpty())<span class="muted">none</span>@endif@for(var issue : namespace.issues())<p>@template.part.severity(severity = issue.severity()) ${issue.summary()}</p>@endfor</td>
                 <td data-label="Leader" data-testid="leader">@if(namespace.leader().isPresent())!{var leader = namespace.leader().get();}<span class="leader"><span aria-hidden="true">★</span> ${"node " + leader.nodeId()}</span> <span class="muted mono address">${leader.address()}</span>@else<span class="muted">none</span>@endif</td>
                 <td data-label="Term" class="right num minor">@if(namespace.term() == 0)<span class="muted">none</span>@else${Formats.number(namespace.term())}@endif</td>

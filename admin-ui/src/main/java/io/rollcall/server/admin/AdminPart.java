@@ -131,7 +131,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 registry,
                 gateways.forwarding(),
                 gateways.forwarding().noOwnerRetry(),
-                access.policies()::lacksEnrollment,
+                access.policies()::hasNoEnrolledKey,
                 clock);
         facades = new AdminFacade.Factory(new Backend(
                 registry,

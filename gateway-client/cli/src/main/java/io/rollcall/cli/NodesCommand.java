@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         description = {
             "Lists the namespace's nodes, except those whose lease has expired.",
             "If a node is joining, the column PROGRESS shows what it waits for.",
-            "To list the nodes that are enrolled, whether or not they are running, use 'rollcall node list'."
+            "For names, credentials and offline nodes, an administrator can use 'rollcall node list'."
         },
         footer = {
             "  rollcall nodes --target HOST:8090 --credentials alpha/node-1",

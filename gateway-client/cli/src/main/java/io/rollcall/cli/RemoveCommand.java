@@ -10,7 +10,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Removes a node and ends its session.",
             "An operator can remove any node in the namespace, and a node can remove only itself."
-                    + " A removed node does not register again automatically."
+                    + " A removed node does not register again automatically.",
+            "The node keeps its credentials. To retire an enrolled node, use 'rollcall node remove'."
         },
         footer = "  rollcall remove 7")
 final class RemoveCommand extends GatewayCommand {

@@ -44,6 +44,15 @@ public final class ActionPage {
     /** Checks the user's role, the reason and the version of a submitted form, and performs the operation. */
     void execute(Context ctx, ActionForm form, Operation<?> operation) {
         actions.requireRole(ctx, operation);
+        submit(ctx, form, reason -> actions.perform(ctx, operation, reason));
+    }
+
+    interface Change {
+        void apply(String reason) throws ActionRefusedException;
+    }
+
+    /** Like {@link #execute}, for a change that consists of several operations. */
+    void submit(Context ctx, ActionForm form, Change change) {
         String reason = Parameters.formValue(ctx, "reason");
         Optional<String> problem = Reasons.problem(reason);
         if (problem.isPresent()) {
@@ -56,7 +65,7 @@ public final class ActionPage {
             return;
         }
         try {
-            actions.perform(ctx, operation, reason);
+            change.apply(reason);
             ctx.redirect(form.returnPath(), HttpStatus.SEE_OTHER);
         } catch (ActionRefusedException e) {
             ctx.status(HttpStatus.CONFLICT);

@@ -2,17 +2,13 @@ package io.rollcall.server.admin.actions;
 
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
-import io.rollcall.server.admin.nodes.NodePage;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.view.NamespaceSummary;
-import io.rollcall.server.admin.view.NodeReport;
-import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.viewer.Viewer;
-import io.rollcall.server.registry.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Serves the pages that remove a node, clear a namespace's leader, and reset its bootstrap state. */
+/** Serves the pages that clear a namespace's leader and reset its bootstrap state. */
 public final class ActionPages {
     private final ActionPage page;
 
@@ -21,11 +17,6 @@ public final class ActionPages {
     }
 
     public void register(RoutesConfig routes) {
-        routes.get("/namespaces/{name}/nodes/{id}/remove", ctx -> page.show(ctx, removeForm(ctx)));
-        routes.post(
-                "/namespaces/{name}/nodes/{id}/remove",
-                ctx -> page.execute(
-                        ctx, removeForm(ctx), RegistryOperations.removeNode(ctx.pathParam("name"), NodePage.id(ctx))));
         routes.get("/namespaces/{name}/clear-leader", ctx -> page.show(ctx, clearLeaderForm(namespace(ctx))));
         routes.post("/namespaces/{name}/clear-leader", ctx -> {
             NamespaceSummary namespace = namespace(ctx);
@@ -40,37 +31,6 @@ public final class ActionPages {
                     resetForm(namespace),
                     RegistryOperations.resetBootstrap(namespace.name(), namespace.epoch(), force));
         });
-    }
-
-    private static ActionForm removeForm(Context ctx) {
-        String namespace = ctx.pathParam("name");
-        NodeReport report = Viewer.of(ctx)
-                .facade()
-                .reports()
-                .node(namespace, NodePage.id(ctx))
-                .orElseThrow(NodePage::noSuchNode);
-        NodeView node = report.node();
-        boolean hasFailed = node.state() == NodeStatus.FAILED;
-        List<String> consequences = new ArrayList<>();
-        if (hasFailed) {
-            consequences.add("The node has already failed. Removing it only hides it from the console.");
-        } else {
-            consequences.add(
-                    "The node is deregistered immediately: other nodes no longer see it, and its session ends.");
-        }
-        if (node.leader()) {
-            consequences.add("This node is the leader. No leader is listed until the cluster reports a new one.");
-        }
-        boolean isManaged =
-                Viewer.of(ctx).facade().enrollment().namespace(namespace).isPresent();
-        consequences.add("The node can register again if it is restarted. To prevent that, "
-                + (isManaged ? "revoke it instead." : "block its certificate."));
-        return new ActionForm(
-                        "Remove node " + node.id() + " of " + namespace + "?",
-                        consequences,
-                        "Remove node",
-                        "/namespaces/" + namespace)
-                .withVersion(report.incarnation() + (hasFailed ? "-failed" : "-live"));
     }
 
     private static ActionForm clearLeaderForm(NamespaceSummary namespace) {

@@ -34,7 +34,7 @@ public final class AdmissionOperations {
         if (gateway.enrollment().namespace(namespace).isPresent()) {
             throw new ActionRefusedException("Nothing was changed: " + namespace + " is a managed namespace, where the"
                     + " next renewal would replace a blocked certificate. Revoke the identity instead, on the"
-                    + " namespace's Enrollment page or with 'rollcall node revoke " + namespace + " "
+                    + " namespace's Nodes tab or with 'rollcall node revoke " + namespace + " "
                     + certificate.member().substring(namespace.length() + 1) + "'.");
         }
     }

@@ -63,7 +63,7 @@ public final class BlockPages {
                                         + " that the CA issues no more certificates for that key.",
                                 "A blocked node stays listed until its lease expires, unless you also remove it.",
                                 "You can unblock the certificate on the Security page.",
-                                "In a managed namespace, revoke the identity on the namespace's Enrollment page instead."),
+                                "In a managed namespace, revoke the identity on the namespace's Nodes tab instead."),
                         "Block certificate",
                         "/security")
                 .withFields(

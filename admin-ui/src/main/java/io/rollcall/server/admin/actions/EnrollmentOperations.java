@@ -1,8 +1,6 @@
 package io.rollcall.server.admin.actions;
 
 import com.google.common.collect.Maps;
-import io.javalin.http.BadRequestResponse;
-import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.page.Formats;
@@ -14,7 +12,6 @@ import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.base.config.NamespaceSettings;
 import io.rollcall.server.base.identity.NamespaceName;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
@@ -27,10 +24,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The operations of {@link EnrollmentFacade}, which manage namespaces, join tokens and identities. */
+/** The operations of {@link EnrollmentFacade}, which manage namespaces and join tokens. */
 public final class EnrollmentOperations {
 
     private EnrollmentOperations() {}
@@ -92,23 +88,6 @@ public final class EnrollmentOperations {
                 (gateway, actor, reason) -> gateway.enrollment().revokeJoinToken(actor, namespace, token.id(), reason));
     }
 
-    /** See {@link EnrollmentFacade#revoke}. */
-    public static Operation<Optional<String>> revokeIdentity(String namespace, IdentityName name) {
-        return new Operation<>(
-                new UserAction("revoke-identity", namespace, node(name), name + " of " + namespace),
-                Role.ADMINISTRATOR,
-                namespace,
-                (gateway, actor, reason) -> gateway.enrollment().revoke(actor, namespace, name, reason));
-    }
-
-    public static Operation<Done> forgetIdentity(String namespace, IdentityName name) {
-        return Operation.withoutResult(
-                new UserAction("forget-identity", namespace, node(name), name + " of " + namespace),
-                Role.ADMINISTRATOR,
-                namespace,
-                (gateway, actor, reason) -> gateway.enrollment().forget(actor, namespace, name));
-    }
-
     /** Returns a stored join token. Responds with 404 if there is none that the viewer may see. */
     public static JoinTokenRecord joinToken(Viewer viewer, String namespace, String id) {
         return viewer
@@ -121,23 +100,7 @@ public final class EnrollmentOperations {
                 .orElseThrow(() -> new NotFoundResponse("The namespace has no join token with this id."));
     }
 
-    /** Returns the identity in the request's path. Responds with 404 if there is none that the viewer may see. */
-    public static EnrolledIdentity requestedIdentity(Context ctx) {
-        Viewer viewer = Viewer.of(ctx);
-        String namespace = viewer.managedNamespace(ctx.pathParam("name")).name();
-        IdentityName name;
-        try {
-            name = IdentityName.parse(ctx.pathParam("kind") + "/" + ctx.pathParam("id"));
-        } catch (IllegalArgumentException e) {
-            throw new BadRequestResponse(String.valueOf(e.getMessage()));
-        }
-        return viewer.facade()
-                .enrollment()
-                .identity(namespace, name)
-                .orElseThrow(() -> new NotFoundResponse(name + " is not enrolled in " + namespace + "."));
-    }
-
-    private static String node(@Nullable IdentityName identity) {
+    static String node(@Nullable IdentityName identity) {
         return identity != null && identity.nodeId().isPresent() ? identity.name() : "";
     }
 

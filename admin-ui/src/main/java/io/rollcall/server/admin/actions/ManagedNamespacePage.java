@@ -69,7 +69,7 @@ public final class ManagedNamespacePage {
                 namespace.name(),
                 version(namespace),
                 settings -> EnrollmentOperations.configureNamespace(record, NamespaceSettings.NONE, settings),
-                EnrollmentLinks.page(namespace.name()));
+                EnrollmentLinks.settings(namespace.name()));
     }
 
     private static String version(ManagedNamespace namespace) {

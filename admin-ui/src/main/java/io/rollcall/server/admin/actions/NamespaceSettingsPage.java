@@ -3,12 +3,22 @@ package io.rollcall.server.admin.actions;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.enrollment.EnrollmentModel;
+import io.rollcall.server.admin.page.ApiEquivalent;
 import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.page.EnrollmentLinks;
 import io.rollcall.server.admin.page.FormVersion;
+import io.rollcall.server.admin.page.NamespaceTabs;
 import io.rollcall.server.admin.page.PageUser;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.page.Part;
+import io.rollcall.server.admin.page.View;
 import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.admin.view.NamespaceDetail;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.view.QuotaReport;
+import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
@@ -17,15 +27,19 @@ import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.state.NamespaceRecord;
+import java.time.Clock;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Serves the form for a namespace's timeouts, bootstrap policy and quotas, which has one field for each setting. */
+/** Serves a namespace's Settings tab, whose form has one field for each timeout, policy and quota. */
 public final class NamespaceSettingsPage {
     private static final String PATH = "/namespaces/{name}/settings";
 
     private final Pages pages;
     private final AuditedActions actions;
+    private final Clock clock;
 
     /**
      * @param values the text of each field, by its name
@@ -35,6 +49,7 @@ public final class NamespaceSettingsPage {
             NamespaceRecord namespace,
             Map<String, String> values,
             Settings defaults,
+            List<QuotaReport> quotas,
             RoleBindings access,
             String csrf,
             String refusal) {
@@ -48,9 +63,13 @@ public final class NamespaceSettingsPage {
         }
     }
 
-    public NamespaceSettingsPage(Pages pages, AuditedActions actions) {
+    /** The cards beside the form, which are refreshed. */
+    public record Cards(NamespaceSummary summary, Optional<EnrollmentModel> enrollment, boolean mayReset) {}
+
+    public NamespaceSettingsPage(Pages pages, AuditedActions actions, Clock clock) {
         this.pages = pages;
         this.actions = actions;
+        this.clock = clock;
     }
 
     public void register(RoutesConfig routes) {
@@ -70,7 +89,7 @@ public final class NamespaceSettingsPage {
         try {
             NamespaceSettings changes = submitted(ctx, namespace.settings().values());
             actions.perform(ctx, EnrollmentOperations.configureNamespace(namespace, changes, null), "");
-            ctx.redirect("/namespaces/" + namespace.name(), HttpStatus.SEE_OTHER);
+            ctx.redirect(EnrollmentLinks.settings(namespace.name()), HttpStatus.SEE_OTHER);
         } catch (IllegalArgumentException e) {
             show(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), "Nothing was changed: " + e.getMessage() + ".");
         } catch (ActionRefusedException e) {
@@ -108,9 +127,21 @@ public final class NamespaceSettingsPage {
                         Setting::field,
                         setting -> value(ctx, setting, namespace.settings().values())));
         String csrf = PageUser.of(ctx).orElseThrow().csrf();
-        Model model =
-                new Model(namespace, values, viewer.facade().enrollment().defaults(), viewer.access(), csrf, refusal);
-        pages.renderStatic(
-                ctx, "Settings of " + namespace.name(), "ns:" + namespace.name(), "namespace/settings.jte", model);
+        Settings defaults = viewer.facade().enrollment().defaults();
+        List<QuotaReport> quotas = viewer.facade().reports().quotas(namespace.name());
+        Model form = new Model(namespace, values, defaults, quotas, viewer.access(), csrf, refusal);
+        pages.renderLive(ctx, () -> view(viewer, namespace.name()), "namespace/settings.jte", form);
+    }
+
+    private View view(Viewer viewer, String name) {
+        NamespaceDetail detail = viewer.namespace(name);
+        AdminFacade facade = viewer.facade();
+        Optional<EnrollmentModel> enrollment = facade.enrollment()
+                .namespace(name)
+                .map(managed -> new EnrollmentModel(managed, facade.rows(detail), viewer.access(), clock.instant()));
+        Cards cards = new Cards(detail.summary(), enrollment, viewer.access().allows(Role.OPERATOR, name));
+        ApiEquivalent api = new ApiEquivalent("/api/v1/namespaces/" + name, "rollcall namespace show " + name);
+        return NamespaceTabs.view(
+                viewer, detail.summary(), "Settings", api, new Part("settings-cards", "namespace/cards.jte", cards));
     }
 }

@@ -19,14 +19,6 @@ public final class RegistryOperations {
 
     private RegistryOperations() {}
 
-    public static Operation<Done> removeNode(String namespace, int node) {
-        return Operation.withoutResult(
-                new UserAction("remove-node", namespace, Integer.toString(node), "node " + node + " of " + namespace),
-                Role.OPERATOR,
-                namespace,
-                (gateway, actor, reason) -> gateway.actions().removeNode(actor, namespace, node));
-    }
-
     /** See {@link RegistryFacade#resetBootstrap}. */
     public static Operation<Done> resetBootstrap(String namespace, long epoch, boolean force) {
         return Operation.withoutResult(

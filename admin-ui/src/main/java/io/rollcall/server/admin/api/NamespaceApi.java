@@ -14,6 +14,7 @@ import io.rollcall.server.admin.nodes.NodeSelection;
 import io.rollcall.server.admin.nodes.NodeTableQuery;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.view.NamespaceDetail;
+import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.view.XdsReport;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * request has a {@code page} parameter.
  */
 public final class NamespaceApi {
-    // The approximate sizes of a node and of a string in memory, without their text.
+    // The approximate sizes of a row, a node and a string in memory, without their text.
+    private static final long ROW_BYTES = 400;
     private static final int NODE_BYTES = 200;
     private static final int STRING_BYTES = 32;
 
@@ -82,8 +84,8 @@ public final class NamespaceApi {
                     detail.summary().revision(),
                     selection.found().size(),
                     List.of());
-            List<NodeView> nodes = nodes(ctx, selection);
-            JsonLists.respond(ctx, envelope, nodes, NodeApi::json, bytes(nodes));
+            List<NodeRow> nodes = nodes(ctx, selection);
+            JsonLists.respond(ctx, envelope, nodes, NodeApi::json, rowBytes(nodes));
         });
         routes.get("/api/v1/namespaces/{name}/nodes.csv", ctx -> {
             NamespaceDetail detail = requestedNamespace(ctx);
@@ -91,8 +93,8 @@ public final class NamespaceApi {
             ctx.header(
                     "Content-Disposition",
                     "attachment; filename=\"" + detail.summary().name() + "-nodes.csv\"");
-            List<NodeView> nodes = nodes(ctx, selectNodes(ctx, detail));
-            StreamedBody.respond(ctx, NodeCsv.lines(nodes), bytes(nodes));
+            List<NodeRow> nodes = nodes(ctx, selectNodes(ctx, detail));
+            StreamedBody.respond(ctx, NodeCsv.lines(nodes), rowBytes(nodes));
         });
         routes.get("/api/v1/namespaces/{name}/targets", NamespaceApi::targets);
     }
@@ -118,15 +120,22 @@ public final class NamespaceApi {
     }
 
     private static NodeSelection selectNodes(Context ctx, NamespaceDetail detail) {
-        return NodeSelection.of(detail.nodes(), NodeTableQuery.of(new Parameters(ctx)));
+        return NodeSelection.of(Viewer.of(ctx).facade().rows(detail), NodeTableQuery.of(new Parameters(ctx)));
     }
 
     /**
      * Returns the requested page of the matching nodes, or all matching nodes if the request does not specify a page.
      */
-    private static List<NodeView> nodes(Context ctx, NodeSelection selection) {
+    private static List<NodeRow> nodes(Context ctx, NodeSelection selection) {
         // The rows are copied because they are a view that would keep all matching nodes in memory.
         return ctx.queryParam("page") == null ? selection.found() : List.copyOf(selection.rows());
+    }
+
+    private static long rowBytes(List<NodeRow> rows) {
+        return ROW_BYTES * rows.size()
+                + bytes(rows.stream()
+                        .flatMap(row -> row.registration().stream())
+                        .toList());
     }
 
     /** Returns the approximate size of the nodes in memory. */

@@ -6,7 +6,6 @@ import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.actions.AdmissionOperations;
 import io.rollcall.server.admin.actions.RegistryOperations;
-import io.rollcall.server.admin.nodes.NodePage;
 import io.rollcall.server.admin.page.AuditedActions;
 import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.page.Operation.Done;
@@ -16,7 +15,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Serves the routes that remove nodes, clear the leader, reset the bootstrap state, block certificates
+ * Serves the routes that clear the leader, reset the bootstrap state, block certificates
  * and dismiss gateways. Each has the path of its confirmation page, and requires a reason as that page does.
  */
 public final class OperationApi {
@@ -30,7 +29,6 @@ public final class OperationApi {
     }
 
     public void register(RoutesConfig routes) {
-        post(routes, "/api/v1/namespaces/{name}/nodes/{id}/remove", OperationApi::removeNode);
         post(routes, "/api/v1/namespaces/{name}/reset", OperationApi::resetBootstrap, "epoch", "force");
         post(
                 routes,
@@ -66,15 +64,6 @@ public final class OperationApi {
             actions.perform(ctx, operation.apply(ctx, body), body.reason());
             ctx.status(HttpStatus.NO_CONTENT);
         });
-    }
-
-    private static Operation<Done> removeNode(Context ctx, JsonBody body) {
-        String namespace = ctx.pathParam("name");
-        int node = NodePage.id(ctx);
-        if (Viewer.of(ctx).facade().reports().node(namespace, node).isEmpty()) {
-            throw NodePage.noSuchNode();
-        }
-        return RegistryOperations.removeNode(namespace, node);
     }
 
     /**

@@ -11,6 +11,7 @@ import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.base.config.LeaseSettings;
 import io.rollcall.server.base.identity.Caller.NodeCaller;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.cluster.membership.LocalNetwork;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.LeaderClaims;
@@ -21,6 +22,7 @@ import io.rollcall.server.registry.liveness.Leases;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -74,6 +76,13 @@ public record NodeViews(
                 node.timing().nodeTimeout(),
                 connections.of(new NodeCaller(namespace, node.id())),
                 heartbeats.of(namespace, node.id()));
+    }
+
+    /** Returns the latest expiry among the certificates with which the node is connected to this gateway. */
+    public Optional<Instant> certificateExpiry(NamespaceName namespace, NodeId node) {
+        return connections.credentialsOf(new NodeCaller(namespace, node)).stream()
+                .map(use -> use.certificate().end())
+                .max(Comparator.naturalOrder());
     }
 
     /** Returns the first of the nodes that is connected to this gateway from another machine. */

@@ -42,7 +42,7 @@ public final class RegistryActions {
     /**
      * @param remote forwards actions for namespaces that another gateway owns
      * @param noOwnerRetry the retry policy for namespaces that currently have no owner
-     * @param lacksEnrollment tests whether a node is revoked or forgotten
+     * @param lacksEnrollment tests whether a node is revoked, is forgotten or has an external CA
      */
     public RegistryActions(
             Registry registry,

@@ -1,4 +1,4 @@
-/** The page that shows a managed namespace's settings, CAs, join tokens and enrolled identities. */
+/** The join tokens and the CAs of a managed namespace. */
 @NullMarked
 package io.rollcall.server.admin.enrollment;
 

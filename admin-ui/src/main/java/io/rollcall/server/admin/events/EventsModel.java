@@ -13,8 +13,9 @@ import java.util.Optional;
  * The model of the event list.
  *
  * @param auditHead the head of the audit log's latest checkpoint, or empty if the user may not see it
+ * @param isTab whether the list is the Events tab of the query's namespace
  */
-public record EventsModel(EventQuery query, EventPage page, Optional<String> auditHead) {
+public record EventsModel(EventQuery query, EventPage page, Optional<String> auditHead, boolean isTab) {
 
     /**
      * Returns whether this is the first page, which shows the newest events. Only the first page is updated as new

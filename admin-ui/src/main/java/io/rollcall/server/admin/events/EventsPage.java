@@ -2,13 +2,17 @@ package io.rollcall.server.admin.events;
 
 import io.javalin.config.RoutesConfig;
 import io.rollcall.server.admin.page.ApiEquivalent;
+import io.rollcall.server.admin.page.NamespaceTabs;
 import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.Part;
 import io.rollcall.server.admin.page.View;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.GatewayEvent;
+import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.time.Clock;
+import java.util.Optional;
 
 /**
  * Serves {@code /events}, the event list filtered by query parameters, and {@code /events/{event}}, a single event.
@@ -30,6 +34,10 @@ public final class EventsPage {
             EventQuery query = EventRequests.query(ctx, PAGE_SIZE, MAX_PAGE_SIZE);
             pages.renderLive(ctx, () -> listView(Viewer.of(ctx).facade(), query));
         });
+        routes.get("/namespaces/{name}/events", ctx -> {
+            EventQuery query = EventRequests.query(ctx, PAGE_SIZE, MAX_PAGE_SIZE);
+            pages.renderLive(ctx, () -> tabView(Viewer.of(ctx), ctx.pathParam("name"), query));
+        });
         routes.get(
                 "/events/{event}",
                 ctx -> pages.renderLive(ctx, () -> detailView(Viewer.of(ctx).facade(), EventRequests.event(ctx))));
@@ -37,7 +45,7 @@ public final class EventsPage {
 
     private View listView(AdminFacade facade, EventQuery query) {
         EventsModel model = new EventsModel(
-                query, facade.reports().events(query), facade.reports().auditHead());
+                query, facade.reports().events(query), facade.reports().auditHead(), false);
         return new View(
                 "Events",
                 "events",
@@ -46,6 +54,14 @@ public final class EventsPage {
                 new ApiEquivalent("/api/v1/audit" + model.queryString()),
                 "events.jte",
                 model);
+    }
+
+    private static View tabView(Viewer viewer, String name, EventQuery filter) {
+        NamespaceSummary summary = viewer.summary(name);
+        EventQuery query = filter.inNamespace(name);
+        EventsModel model = new EventsModel(query, viewer.facade().reports().events(query), Optional.empty(), true);
+        ApiEquivalent api = new ApiEquivalent("/api/v1/audit" + model.queryString());
+        return NamespaceTabs.view(viewer, summary, "Events", api, new Part("page", "events.jte", model));
     }
 
     private View detailView(AdminFacade facade, GatewayEvent event) {

@@ -3,13 +3,14 @@ package io.rollcall.server.admin.namespaces;
 import io.rollcall.server.admin.fleet.FleetMap;
 import io.rollcall.server.admin.nodes.NodeSelection;
 import io.rollcall.server.admin.page.ApiEquivalent;
-import io.rollcall.server.admin.page.ShellCommand;
 import io.rollcall.server.admin.view.EventPage;
 import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NamespaceSummary;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.view.QuotaReport;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.registry.NodeStatus;
 import java.time.Instant;
 import java.util.List;
@@ -24,7 +25,7 @@ import java.util.Optional;
  *     because the page then draws the nodes in a circle instead (see {@link #ring}).
  * @param hour the charts of the last hour, or empty if the namespace has no history
  * @param isManaged whether the gateway issues the namespace's credentials
- * @param mayReset whether the signed-in user may reset the namespace's bootstrap state
+ * @param access the signed-in user's roles
  * @param now the time of rendering
  */
 public record NamespaceModel(
@@ -35,7 +36,7 @@ public record NamespaceModel(
         FleetMap map,
         Optional<HourCharts> hour,
         boolean isManaged,
-        boolean mayReset,
+        RoleBindings access,
         GatewayView gateway,
         Instant now) {
 
@@ -43,6 +44,16 @@ public record NamespaceModel(
         return detail.summary();
     }
 
+    public boolean mayRevoke() {
+        return access.allows(Role.ADMINISTRATOR, summary().name());
+    }
+
+    public boolean mayRemove() {
+        return access.allows(
+                isManaged ? Role.ADMINISTRATOR : Role.OPERATOR, summary().name());
+    }
+
+    /** Returns the number of registered nodes. */
     public int total() {
         return summary().nodes();
     }
@@ -102,8 +113,6 @@ public record NamespaceModel(
     }
 
     ApiEquivalent api() {
-        return new ApiEquivalent(
-                jsonPath(),
-                ShellCommand.of("nodes", gateway.address(), summary().name()));
+        return new ApiEquivalent(jsonPath(), "rollcall node list " + summary().name());
     }
 }

@@ -4,6 +4,7 @@ import io.javalin.config.RoutesConfig;
 import io.rollcall.server.admin.fleet.FleetMap;
 import io.rollcall.server.admin.nodes.NodeSelection;
 import io.rollcall.server.admin.nodes.NodeTableQuery;
+import io.rollcall.server.admin.page.NamespaceTabs;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.page.Part;
@@ -14,7 +15,6 @@ import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.OverviewFacade;
-import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.time.Clock;
 import java.time.Instant;
@@ -46,13 +46,12 @@ public final class NamespacePage {
     private View view(Viewer viewer, String name, NodeTableQuery query) {
         AdminFacade facade = viewer.facade();
         NamespaceDetail detail = viewer.namespace(name);
-        String events = "/api/v1/namespaces/" + name + "/events";
         OverviewFacade overview = facade.overview();
         GatewayView gateway = facade.gateway();
         Instant now = clock.instant();
         NamespaceModel model = new NamespaceModel(
                 detail,
-                NodeSelection.of(detail.nodes(), query),
+                NodeSelection.of(facade.rows(detail), query),
                 facade.reports().quotas(name),
                 facade.reports()
                         .events(EventQuery.newest(MAX_CHANGES).inNamespace(name).ofKind(EventKind.CHANGE)),
@@ -61,27 +60,22 @@ public final class NamespacePage {
                         .map(hour ->
                                 HourCharts.of(hour, overview.gatewayHistory().interval(), detail, gateway, now)),
                 facade.enrollment().namespace(name).isPresent(),
-                viewer.access().allows(Role.OPERATOR, name),
+                viewer.access(),
                 gateway,
                 now);
-        return new View(
-                name,
-                "ns:" + name,
-                events,
-                detail.summary().revision(),
+        return NamespaceTabs.view(
+                viewer,
+                detail.summary(),
+                "Nodes",
                 model.api(),
-                List.of(
-                        new Part("namespace-state", "namespace/state.jte", model),
-                        new Part("namespace-hour", "namespace/hour.jte", model),
-                        new Part("namespace-nodes", "namespace/nodes.jte", model),
-                        new Part("namespace-picture", "namespace/picture.jte", model),
-                        // The node grid's data is a separate part of the page, so that a refresh can update the data
-                        // without replacing the canvas element on which the grid is drawn.
-                        new Part("namespace-cells", "fleet/cells.jte", model.map()),
-                        new Part("namespace-side", "namespace/side.jte", model),
-                        new Part(
-                                "namespace-xds",
-                                "namespace/xds.jte",
-                                facade.reports().xds(name))));
+                new Part("namespace-state", "namespace/state.jte", model),
+                new Part("namespace-nodes", "namespace/nodes.jte", model),
+                new Part("namespace-picture", "namespace/picture.jte", model),
+                // The node grid's data is a separate part of the page, so that a refresh can update the data
+                // without replacing the canvas element on which the grid is drawn.
+                new Part("namespace-cells", "fleet/cells.jte", model.map()),
+                new Part("namespace-hour", "namespace/hour.jte", model),
+                new Part("namespace-side", "namespace/side.jte", model),
+                new Part("namespace-xds", "namespace/xds.jte", facade.reports().xds(name)));
     }
 }

@@ -3,6 +3,7 @@ package io.rollcall.server.admin.namespaces;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
+import io.rollcall.server.admin.page.QueryString;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import java.net.URLEncoder;
@@ -12,11 +13,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Serves {@code /search?q=…} by redirecting: {@code alpha} goes to that namespace, {@code alpha/17} to that node, and
+ * Serves {@code /search?q=…} by redirecting: {@code alpha} goes to that namespace, {@code alpha/17} to that node,
+ * {@code alpha/gpu} or a machine's whole name to the filtered node list, and
  * any other text to the namespace list filtered by the text.
  */
 public final class SearchPage {
-    private static final Pattern NODE = Pattern.compile("([a-z0-9-]+)\\s*[/ :]\\s*([0-9]{1,10})");
+    private static final Pattern NODE = Pattern.compile("([a-z0-9-]+)\\s*[/ :]\\s*(.+)");
 
     public void register(RoutesConfig routes) {
         routes.get("/search", ctx -> ctx.redirect(target(ctx), HttpStatus.SEE_OTHER));
@@ -33,8 +35,17 @@ public final class SearchPage {
         }
         Matcher node = NODE.matcher(text);
         if (node.matches() && facade.summary(node.group(1)).isPresent()) {
-            return "/namespaces/" + node.group(1) + "/nodes/" + node.group(2);
+            return node.group(2).matches("[0-9]{1,10}")
+                    ? "/namespaces/" + node.group(1) + "/nodes/" + node.group(2)
+                    : nodeList(node.group(1), node.group(2));
         }
-        return "/namespaces?q=" + URLEncoder.encode(text, StandardCharsets.UTF_8);
+        return facade.enrollment()
+                .namespaceOfMachine(text)
+                .map(namespace -> nodeList(namespace, text))
+                .orElse("/namespaces?q=" + URLEncoder.encode(text, StandardCharsets.UTF_8));
+    }
+
+    private static String nodeList(String namespace, String text) {
+        return "/namespaces/" + namespace + new QueryString().with("text", text);
     }
 }

@@ -3,7 +3,10 @@ package io.rollcall.server.admin.nodes;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
@@ -28,32 +31,30 @@ public final class NodeCsv {
     private static final Pattern EMBEDDED_FORMULA =
             Pattern.compile("([,;\\t\\v][\\p{Zs}\"]*+)([-=+@\\uFF0D\\uFF1D\\uFF0B\\uFF20])");
 
+    private static final String HEADER = "node_id,status,leader,bootstrap_node,ip_address,port,capabilities,metadata,"
+            + "last_seen,join_timestamp,revision,ready,leader_ineligible,waiting,identity,name,credentials\r\n";
+    private static final List<String> NO_REGISTRATION = Collections.nCopies(12, "");
+
     private NodeCsv() {}
 
     /** Returns the header and one line per node. Each line is formatted only when the stream is consumed. */
-    public static Stream<String> lines(List<NodeView> nodes) {
-        Stream<String> header = Stream.of(line(Stream.of(
-                "node_id",
-                "status",
-                "leader",
-                "bootstrap_node",
-                "ip_address",
-                "port",
-                "capabilities",
-                "metadata",
-                "last_seen",
-                "join_timestamp",
-                "revision",
-                "ready",
-                "leader_ineligible",
-                "waiting")));
-        return Stream.concat(header, nodes.stream().map(NodeCsv::line));
+    public static Stream<String> lines(List<NodeRow> nodes) {
+        return Stream.concat(Stream.of(HEADER), nodes.stream().map(NodeCsv::line));
     }
 
-    private static String line(NodeView node) {
-        return line(Stream.of(
-                Integer.toString(node.id()),
-                Parameters.enumValue(node.state()),
+    private static String line(NodeRow row) {
+        List<String> cells = new ArrayList<>();
+        cells.add(row.identity().nodeId().isPresent() ? row.identity().name() : "");
+        cells.add(row.status());
+        cells.addAll(row.registration().map(NodeCsv::cells).orElse(NO_REGISTRATION));
+        cells.add(row.identity().toString());
+        cells.add(row.name().orElse(""));
+        cells.add(row.enrollment().map(it -> it.state().label()).orElse(""));
+        return cells.stream().map(NodeCsv::cell).collect(Collectors.joining(",", "", "\r\n"));
+    }
+
+    private static List<String> cells(NodeView node) {
+        return List.of(
                 Boolean.toString(node.leader()),
                 Boolean.toString(node.bootstrapNode()),
                 node.details().host(),
@@ -68,11 +69,7 @@ public final class NodeCsv {
                 node.readiness()
                         .waiting()
                         .map(wait -> Parameters.enumValue(wait.reason()))
-                        .orElse("")));
-    }
-
-    private static String line(Stream<String> cells) {
-        return cells.map(NodeCsv::cell).collect(Collectors.joining(",", "", "\r\n"));
+                        .orElse(""));
     }
 
     private static String cell(String text) {

@@ -1,7 +1,11 @@
 package io.rollcall.server.admin.nodes;
 
+import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.view.IdentityRow;
+import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
-import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.NodeDetails;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -9,13 +13,44 @@ import java.util.Optional;
 /**
  * A filter for node lists. A criterion that is empty matches all nodes.
  *
- * @param state the state to match
  * @param capability a capability that must match exactly
  * @param text the search text. A node matches if its id starts with this text, or if the text occurs (ignoring case) in
- *     the node's address, a capability, or a metadata entry such as {@code zone=north}.
+ *     the node's name, its address, a capability, or a metadata entry such as {@code zone=north}. An identity such as
+ *     {@code node/3} and the id of a join token must match exactly.
  */
-public record NodeFilter(Optional<NodeStatus> state, String capability, String text) {
+public record NodeFilter(Optional<State> state, String capability, String text) {
+
     public static final NodeFilter ALL = new NodeFilter(Optional.empty(), "", "");
+
+    /** A state of a node or of its credentials. URLs use the constant's name in lower case. */
+    public enum State {
+        ACTIVE,
+        SUSPECTED,
+        FAILED,
+        OFFLINE,
+        EPHEMERAL,
+        OUTDATED,
+        EXPIRED,
+        REVOKED;
+
+        public String label() {
+            return Parameters.enumValue(this);
+        }
+
+        public boolean needsEnrollment() {
+            return compareTo(OFFLINE) >= 0;
+        }
+
+        public boolean includes(NodeRow row) {
+            return switch (this) {
+                case ACTIVE, SUSPECTED, FAILED, OFFLINE -> row.status().equalsIgnoreCase(name());
+                case EPHEMERAL -> row.hasEnrollment(it -> it.identity().ephemeral());
+                case OUTDATED -> row.hasEnrollment(IdentityRow::usesOldCa);
+                case EXPIRED -> row.hasEnrollment(it -> it.state() == EnrolledIdentity.State.EXPIRED);
+                case REVOKED -> row.isRevoked();
+            };
+        }
+    }
 
     public NodeFilter {
         text = text.strip();
@@ -26,17 +61,28 @@ public record NodeFilter(Optional<NodeStatus> state, String capability, String t
         return equals(ALL);
     }
 
-    boolean matches(NodeView node) {
-        return (state.isEmpty() || state.get() == node.state())
-                && (capability.isEmpty() || node.details().capabilities().contains(capability))
-                && (text.isEmpty() || hasText(node));
+    boolean matches(NodeRow row) {
+        Optional<NodeDetails> details = row.registration().map(NodeView::details);
+        return (state.isEmpty() || state.get().includes(row))
+                && (capability.isEmpty()
+                        || details.filter(it -> it.capabilities().contains(capability))
+                                .isPresent())
+                && (text.isEmpty()
+                        || hasText(row)
+                        || details.filter(this::hasText).isPresent());
     }
 
-    private boolean hasText(NodeView node) {
-        return Integer.toString(node.id()).startsWith(text)
-                || containsText(node.details().address())
-                || node.details().capabilities().stream().anyMatch(this::containsText)
-                || node.details().metadata().entrySet().stream().anyMatch(this::containsText);
+    private boolean hasText(NodeRow row) {
+        return row.identity().name().startsWith(text)
+                || row.identity().toString().equals(text)
+                || row.name().filter(this::containsText).isPresent()
+                || row.hasEnrollment(it -> text.equals(it.identity().joinToken()));
+    }
+
+    private boolean hasText(NodeDetails details) {
+        return containsText(details.address())
+                || details.capabilities().stream().anyMatch(this::containsText)
+                || details.metadata().entrySet().stream().anyMatch(this::containsText);
     }
 
     private boolean containsText(Map.Entry<String, String> entry) {

@@ -1,17 +1,16 @@
 package io.rollcall.server.admin.nodes;
 
-import io.rollcall.server.access.cert.CertificateInfo;
 import io.rollcall.server.access.expiry.LikelyCause;
-import io.rollcall.server.admin.enrollment.IdentityRow;
 import io.rollcall.server.admin.page.ApiEquivalent;
-import io.rollcall.server.admin.page.CertificateLinks;
 import io.rollcall.server.admin.page.Formats;
 import io.rollcall.server.admin.page.ShellCommand;
 import io.rollcall.server.admin.view.Diagnosis.Problem;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.view.GatewayView;
+import io.rollcall.server.admin.view.IdentityRow;
 import io.rollcall.server.admin.view.NodeReadiness;
 import io.rollcall.server.admin.view.NodeReport;
+import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
@@ -28,7 +27,7 @@ import java.util.TreeMap;
  *
  * @param report the node's details, or empty if the node appears in events but is not in the registry
  * @param isManaged whether the gateway issues the namespace's credentials
- * @param enrollment the node's identity, or empty if it is not enrolled
+ * @param row the node's entry in the node list, or empty if the node is neither registered nor enrolled
  * @param problem the reason why the node is not working, if any
  * @param isClustered whether other gateways may have refused the node
  * @param events the node's events, newest first
@@ -41,7 +40,7 @@ public record NodeModel(
         int id,
         Optional<NodeReport> report,
         boolean isManaged,
-        Optional<IdentityRow> enrollment,
+        Optional<NodeRow> row,
         Optional<Problem> problem,
         boolean isClustered,
         List<GatewayEvent> events,
@@ -50,13 +49,12 @@ public record NodeModel(
         GatewayView gateway,
         Instant now) {
 
-    /** Returns the URL of the page on which an administrator can block one of this node's certificates. */
-    public String blockUrl(CertificateInfo certificate) {
-        return CertificateLinks.block(member(namespace, id), certificate.serial());
+    public Optional<IdentityRow> enrollment() {
+        return row.flatMap(NodeRow::enrollment);
     }
 
     public boolean mayRemove() {
-        return access.allows(Role.OPERATOR, namespace);
+        return access.allows(enrollment().isPresent() ? Role.ADMINISTRATOR : Role.OPERATOR, namespace);
     }
 
     public boolean mayAdminister() {
@@ -71,7 +69,7 @@ public record NodeModel(
     /** Returns a short explanation of the node's state and of what happens next. */
     public String stateExplanation() {
         if (report.isEmpty()) {
-            return "This node is not registered. It never registered, or it has been removed.";
+            return "This node is not registered. It has not started yet, has stopped, or was removed.";
         }
         NodeReport details = report.get();
         NodeView node = details.node();
@@ -93,7 +91,7 @@ public record NodeModel(
                         + " after its last heartbeat. If a heartbeat arrives first, the node becomes active again.";
             case FAILED ->
                 "This node sent no heartbeat for " + timeout + ", so its lease expired. Other nodes no longer see it."
-                        + " Unless it registers again, it will be removed automatically.";
+                        + " Unless it registers again, its registration will be deleted automatically.";
         };
     }
 

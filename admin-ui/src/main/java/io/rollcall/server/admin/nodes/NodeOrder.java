@@ -1,13 +1,17 @@
 package io.rollcall.server.admin.nodes;
 
+import com.google.common.collect.Comparators;
+import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import java.util.Comparator;
+import java.util.function.Function;
 
 /**
  * The columns by which nodes can be sorted. Ties are broken by id. URLs use the constant's name in lower case.
  */
 public enum NodeOrder {
     NODE,
+    NAME,
     /** Active nodes first, then suspected nodes, then failed nodes. */
     STATE,
     ADDRESS,
@@ -16,19 +20,25 @@ public enum NodeOrder {
     /** The oldest registration first. */
     JOINED;
 
-    private Comparator<NodeView> ascending() {
+    /** Rows that have no value in the column come last. */
+    private Comparator<NodeRow> ascending() {
         return switch (this) {
-            case NODE -> Comparator.comparingInt(NodeView::id);
-            case STATE -> Comparator.comparing(NodeView::state);
+            case NODE -> Comparator.comparing(NodeRow::identity);
+            case NAME -> Comparator.comparing(NodeRow::name, Comparators.emptiesLast(String.CASE_INSENSITIVE_ORDER));
+            case STATE -> by(NodeView::state);
             case ADDRESS ->
-                Comparator.comparing((NodeView node) -> node.details().host())
-                        .thenComparingInt(node -> node.details().port());
-            case HEARTBEAT -> Comparator.comparing(NodeView::heartbeatAge);
-            case JOINED -> Comparator.comparing(node -> node.entry().joinedAt());
+                by(node -> node.details().host())
+                        .thenComparing(by(node -> node.details().port()));
+            case HEARTBEAT -> by(NodeView::heartbeatAge);
+            case JOINED -> by(node -> node.entry().joinedAt());
         };
     }
 
-    Comparator<NodeView> comparator(boolean descending) {
-        return (descending ? ascending().reversed() : ascending()).thenComparingInt(NodeView::id);
+    private static <T extends Comparable<T>> Comparator<NodeRow> by(Function<NodeView, T> key) {
+        return Comparator.comparing(NodeRow::registration, Comparators.emptiesLast(Comparator.comparing(key)));
+    }
+
+    Comparator<NodeRow> comparator(boolean descending) {
+        return (descending ? ascending().reversed() : ascending()).thenComparing(NodeRow::identity);
     }
 }

@@ -3,12 +3,12 @@ package io.rollcall.server.admin.nodes;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
-import io.rollcall.server.admin.enrollment.IdentityRow;
 import io.rollcall.server.admin.page.Pages;
 import io.rollcall.server.admin.page.View;
 import io.rollcall.server.admin.view.EventQuery;
 import io.rollcall.server.admin.view.GatewayEvent;
 import io.rollcall.server.admin.view.NodeReport;
+import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Viewer;
 import io.rollcall.server.tenant.state.IdentityName;
@@ -62,10 +62,8 @@ public final class NodePage {
         List<GatewayEvent> events = facade.reports().events(nodeEvents).events();
         Optional<NodeReport> report = facade.reports().node(namespace, id);
         Optional<ManagedNamespace> managed = facade.enrollment().namespace(namespace);
-        Optional<IdentityRow> enrollment = managed.flatMap(found -> facade.enrollment()
-                .identity(namespace, IdentityName.node(id))
-                .map(identity -> IdentityRow.of(identity, found, facade.gateway(), isClustered, clock.instant())));
-        if (report.isEmpty() && events.isEmpty() && enrollment.isEmpty()) {
+        Optional<NodeRow> row = facade.row(namespace, IdentityName.node(id));
+        if (row.isEmpty() && events.isEmpty()) {
             throw noSuchNode();
         }
         NodeModel model = new NodeModel(
@@ -73,7 +71,7 @@ public final class NodePage {
                 id,
                 report,
                 managed.isPresent(),
-                enrollment,
+                row,
                 facade.reports().diagnosis(namespace, id).problem(),
                 isClustered,
                 events,

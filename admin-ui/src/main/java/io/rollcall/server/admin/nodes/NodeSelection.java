@@ -1,6 +1,6 @@
 package io.rollcall.server.admin.nodes;
 
-import io.rollcall.server.admin.view.NodeView;
+import io.rollcall.server.admin.view.NodeRow;
 import java.util.List;
 
 /**
@@ -8,27 +8,31 @@ import java.util.List;
  *
  * @param query the query, with its page number clamped to the last page
  * @param found all matching nodes before pagination, in the query's order
- * @param total the total number of nodes in the namespace
+ * @param all the namespace's unfiltered list
  */
-public record NodeSelection(NodeTableQuery query, List<NodeView> found, int total) {
+public record NodeSelection(NodeTableQuery query, List<NodeRow> found, List<NodeRow> all) {
 
-    public static NodeSelection of(List<NodeView> nodes, NodeTableQuery query) {
+    public static NodeSelection of(List<NodeRow> nodes, NodeTableQuery query) {
         // The input is already ordered by id, so the default order needs no sorting.
         boolean isAlreadySorted = query.order() == NodeOrder.NODE && !query.descending();
-        List<NodeView> found = query.filter().isAll()
+        List<NodeRow> found = query.filter().isAll()
                 ? nodes
                 : nodes.stream().filter(query.filter()::matches).toList();
-        List<NodeView> ordered = isAlreadySorted
+        List<NodeRow> ordered = isAlreadySorted
                 ? found
                 : found.stream()
                         .sorted(query.order().comparator(query.descending()))
                         .toList();
         int pages = pages(ordered.size(), query.size());
-        return new NodeSelection(query.page() > pages ? query.onPage(pages) : query, ordered, nodes.size());
+        return new NodeSelection(query.page() > pages ? query.onPage(pages) : query, ordered, nodes);
     }
 
     private static int pages(int found, int size) {
         return Math.max(1, (found + size - 1) / size);
+    }
+
+    public long count(NodeFilter.State state) {
+        return all.stream().filter(state::includes).count();
     }
 
     public int pages() {
@@ -36,7 +40,7 @@ public record NodeSelection(NodeTableQuery query, List<NodeView> found, int tota
     }
 
     /** Returns the matching nodes on the page that the query selects. */
-    public List<NodeView> rows() {
+    public List<NodeRow> rows() {
         return found.subList(offset(), Math.min(found.size(), offset() + query.size()));
     }
 

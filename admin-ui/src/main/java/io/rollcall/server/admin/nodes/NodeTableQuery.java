@@ -3,7 +3,6 @@ package io.rollcall.server.admin.nodes;
 import io.javalin.http.BadRequestResponse;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.page.QueryString;
-import io.rollcall.server.registry.NodeStatus;
 
 /**
  * The filter, sort order and page of a node list, as given in a query string.
@@ -23,7 +22,7 @@ public record NodeTableQuery(NodeFilter filter, NodeOrder order, boolean descend
     public static NodeTableQuery of(Parameters parameters) {
         return new NodeTableQuery(
                 new NodeFilter(
-                        parameters.enumValue("state", NodeStatus.class),
+                        parameters.enumValue("state", NodeFilter.State.class),
                         parameters.text("capability"),
                         parameters.text("text")),
                 parameters.enumValue("order", NodeOrder.class).orElse(NodeOrder.NODE),

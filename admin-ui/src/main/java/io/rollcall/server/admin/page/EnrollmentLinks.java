@@ -8,16 +8,16 @@ public final class EnrollmentLinks {
 
     private EnrollmentLinks() {}
 
-    public static String page(String namespace) {
-        return "/namespaces/" + namespace + "/enrollment";
+    public static String settings(String namespace) {
+        return "/namespaces/" + namespace + "/settings";
+    }
+
+    public static String tokens(String namespace) {
+        return "/namespaces/" + namespace + "/join-tokens";
     }
 
     public static String revoke(EnrolledIdentity identity) {
-        return path(identity) + "/revoke";
-    }
-
-    public static String forget(EnrolledIdentity identity) {
-        return path(identity) + "/forget";
+        return "/namespaces/" + identity.namespace().name() + "/revoke-nodes?node=" + identity.name();
     }
 
     public static String revoke(JoinTokenRecord token) {
@@ -27,9 +27,5 @@ public final class EnrollmentLinks {
     /** Returns the URL of the page that follows the progress of a token's node. The token's id is not secret. */
     public static String progress(JoinTokenRecord token) {
         return "/connect?namespace=" + token.namespace().name() + "&token=" + token.id();
-    }
-
-    private static String path(EnrolledIdentity identity) {
-        return "/namespaces/" + identity.namespace().name() + "/identities/" + identity.name();
     }
 }

@@ -9,19 +9,9 @@ import io.rollcall.server.admin.view.GatewayView;
 public final class ShellCommand {
     private ShellCommand() {}
 
-    /**
-     * Returns a command that runs with the credentials of the namespace's operator.
-     *
-     * @param subcommand the subcommand and its arguments
-     * @param gateway the address to which nodes connect, as {@code host:port}
-     */
-    public static String of(String subcommand, String gateway, String namespace) {
-        return format(subcommand, gateway, namespace + "/operator-admin");
-    }
-
     /** Returns a {@code rollcall} command line that authenticates with the credentials of node {@code id}. */
     public static String ofNode(String subcommand, String gateway, String namespace, int id) {
-        return format(subcommand, gateway, namespace + "/node-" + id);
+        return "rollcall " + subcommand + " --target " + gateway + " --credentials " + namespace + "/node-" + id;
     }
 
     /**
@@ -32,9 +22,5 @@ public final class ShellCommand {
     public static String curl(String path, GatewayView gateway) {
         return "curl --cacert gateway/ca.pem -H \"Authorization: Bearer $TOKEN\" 'https://" + gateway.consoleAddress()
                 + path + "'";
-    }
-
-    private static String format(String subcommand, String gateway, String member) {
-        return "rollcall " + subcommand + " --target " + gateway + " --credentials " + member;
     }
 }

@@ -5,22 +5,31 @@ import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.view.BootstrapPhase;
 import io.rollcall.server.admin.view.GatewayView;
+import io.rollcall.server.admin.view.IdentityRow;
 import io.rollcall.server.admin.view.Issue;
 import io.rollcall.server.admin.view.LeaderView;
 import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.view.NodeRow;
+import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.base.system.Version;
 import io.rollcall.server.registry.Bootstrap;
 import io.rollcall.server.registry.NamespaceRegistry;
 import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.ManagedNamespace;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -134,6 +143,53 @@ public final class AdminFacade {
     /** Returns a namespace and its nodes, which are ordered by id. Returns empty if the namespace does not exist. */
     public Optional<NamespaceDetail> namespace(String name) {
         return find(name).map(this::detail);
+    }
+
+    /** Returns the namespace's registered nodes and enrolled identities as one list, ordered by identity. */
+    public List<NodeRow> rows(NamespaceDetail detail) {
+        String name = detail.summary().name();
+        return rows(name, detail.nodes(), enrollment().identities(name));
+    }
+
+    private List<NodeRow> rows(String name, List<NodeView> nodes, List<EnrolledIdentity> identities) {
+        NamespaceName namespace = new NamespaceName(name);
+        Optional<ManagedNamespace> managed = enrollment().namespace(name);
+        Map<IdentityName, NodeRow> rows = new TreeMap<>();
+        for (NodeView node : nodes) {
+            IdentityName id = IdentityName.node(node.id());
+            Optional<Instant> expiry = managed.isPresent()
+                    ? Optional.empty()
+                    : backend.views().certificateExpiry(namespace, node.entry().id());
+            rows.put(id, new NodeRow(id, Optional.of(node), Optional.empty(), expiry));
+        }
+        boolean isClustered = backend.cluster().status().isPresent();
+        Instant now = backend.clock().instant();
+        for (EnrolledIdentity identity : identities) {
+            Optional<NodeView> node =
+                    Optional.ofNullable(rows.get(identity.name())).flatMap(NodeRow::registration);
+            Optional<IdentityRow> enrolled =
+                    managed.map(owner -> IdentityRow.of(identity, owner, backend.startedAt(), isClustered, now));
+            rows.put(identity.name(), new NodeRow(identity.name(), node, enrolled, Optional.empty()));
+        }
+        return List.copyOf(rows.values());
+    }
+
+    /** Returns one entry of the node list, or empty if the identity is neither registered nor enrolled. */
+    public Optional<NodeRow> row(String name, IdentityName identity) {
+        return find(name).flatMap(found -> {
+            NamespaceState state = found.state();
+            List<NodeView> node = identity.nodeId().stream()
+                    .mapToObj(id -> state.node(NodeId.of(id)))
+                    .flatMap(Optional::stream)
+                    .map(backend.views().in(found.name(), state))
+                    .toList();
+            return rows(
+                            name,
+                            node,
+                            enrollment().identity(name, identity).stream().toList())
+                    .stream()
+                    .findFirst();
+        });
     }
 
     /**

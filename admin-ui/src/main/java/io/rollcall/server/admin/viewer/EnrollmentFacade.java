@@ -272,6 +272,16 @@ public final class EnrollmentFacade {
                 .toList();
     }
 
+    /** Returns the first of the user's namespaces in which a machine has this name, ignoring case. */
+    public Optional<String> namespaceOfMachine(String machine) {
+        return enrollment.state().identities().named(machine).stream()
+                .map(EnrolledIdentity::namespace)
+                .filter(ref ->
+                        namespace(ref.name()).filter(it -> it.ref().equals(ref)).isPresent())
+                .map(ManagedNamespace.Ref::name)
+                .min(Comparator.naturalOrder());
+    }
+
     public Optional<EnrolledIdentity> identity(String namespace, IdentityName name) {
         return access.canView(namespace) ? enrollment.state().identity(namespace, name) : Optional.empty();
     }

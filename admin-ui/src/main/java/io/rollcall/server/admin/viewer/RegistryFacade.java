@@ -31,7 +31,7 @@ public final class RegistryFacade {
     }
 
     /** Removes a node that has just been revoked or forgotten. Also succeeds if the node is not listed. */
-    void removeRevokedNode(Actor actor, String namespace, int node) throws ActionRefusedException {
+    public void removeRevokedNode(Actor actor, String namespace, int node) throws ActionRefusedException {
         actions.submit(permittedAction(actor, namespace)
                 .setRemoveRevokedNode(NodeRemoval.newBuilder().setNodeId(node)));
     }

@@ -137,14 +137,6 @@ public record RoleBindings(@Nullable Role everywhere, SortedMap<String, Role> na
         return everywhere == Role.ADMINISTRATOR || namespaces.containsValue(Role.ADMINISTRATOR);
     }
 
-    /**
-     * Returns whether quotas may be changed. This requires the administrator role in all namespaces, because quotas
-     * divide the gateway's capacity among tenants.
-     */
-    public boolean canChangeQuotas() {
-        return allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
-    }
-
     /** Returns whether accounts and API tokens may be managed. */
     public boolean canManageAccounts() {
         return everywhere == Role.ADMINISTRATOR;

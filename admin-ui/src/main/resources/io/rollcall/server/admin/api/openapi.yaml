@@ -181,58 +181,6 @@ paths:
         "204": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Error"}
 
-  /namespaces/{name}/identities:
-    parameters:
-      - $ref: "#/components/parameters/namespace"
-    get:
-      operationId: listIdentities
-      tags: [enrollment]
-      summary: List the enrolled and revoked identities
-      responses:
-        "200":
-          description: OK
-          content: {application/json: {schema: {$ref: "#/components/schemas/IdentityList"}}}
-        default: {$ref: "#/components/responses/Error"}
-
-  /namespaces/{name}/identities/{kind}/{id}:
-    parameters:
-      - $ref: "#/components/parameters/namespace"
-      - $ref: "#/components/parameters/identityKind"
-      - $ref: "#/components/parameters/identityId"
-    delete:
-      operationId: forgetIdentity
-      tags: [enrollment]
-      summary: Delete an identity
-      description: >-
-        The identity's credentials stop working, and its name can be enrolled again, even if it was revoked. Requires
-        an administrator of the namespace.
-      requestBody:
-        content: {application/json: {schema: {$ref: "#/components/schemas/OptionalReason"}}}
-      responses:
-        "204": {$ref: "#/components/responses/Done"}
-        default: {$ref: "#/components/responses/Error"}
-
-  /namespaces/{name}/identities/{kind}/{id}/revoke:
-    parameters:
-      - $ref: "#/components/parameters/namespace"
-      - $ref: "#/components/parameters/identityKind"
-      - $ref: "#/components/parameters/identityId"
-    post:
-      operationId: revokeIdentity
-      tags: [enrollment]
-      summary: Revoke an identity
-      description: >-
-        Closes the identity's connections within five seconds, and blocks its name until it is deleted. Requires an
-        administrator of the namespace.
-      requestBody:
-        required: true
-        content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
-      responses:
-        "200":
-          description: OK
-          content: {application/json: {schema: {$ref: "#/components/schemas/RevokedIdentity"}}}
-        default: {$ref: "#/components/responses/Error"}
-
   /namespaces/{name}/history:
     parameters:
       - $ref: "#/components/parameters/namespace"
@@ -312,12 +260,12 @@ paths:
     get:
       operationId: listNodes
       tags: [nodes]
-      summary: List the registered nodes
+      summary: List the registered and enrolled nodes, and the enrolled operators and readers
       parameters:
-        - {name: state, in: query, schema: {type: string, enum: [active, suspected, failed]}}
+        - $ref: "#/components/parameters/nodeState"
         - {name: capability, in: query, schema: {type: string}}
         - {name: text, in: query, schema: {type: string}, description: Text to search for.}
-        - {name: order, in: query, schema: {type: string, enum: [node, state, address, heartbeat, joined]}}
+        - {name: order, in: query, schema: {type: string, enum: [node, name, state, address, heartbeat, joined]}}
         - {name: descending, in: query, schema: {type: boolean}}
         - {name: page, in: query, schema: {type: integer, minimum: 1}, description: Omit this to get all nodes.}
         - {name: size, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
@@ -333,12 +281,12 @@ paths:
     get:
       operationId: exportNodes
       tags: [nodes]
-      summary: List the registered nodes as CSV
+      summary: Export the node list as CSV
       parameters:
-        - {name: state, in: query, schema: {type: string, enum: [active, suspected, failed]}}
+        - $ref: "#/components/parameters/nodeState"
         - {name: capability, in: query, schema: {type: string}}
         - {name: text, in: query, schema: {type: string}, description: Text to search for.}
-        - {name: order, in: query, schema: {type: string, enum: [node, state, address, heartbeat, joined]}}
+        - {name: order, in: query, schema: {type: string, enum: [node, name, state, address, heartbeat, joined]}}
         - {name: descending, in: query, schema: {type: boolean}}
         - {name: page, in: query, schema: {type: integer, minimum: 1}, description: Omit this to get all nodes.}
         - {name: size, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
@@ -399,20 +347,45 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/JoinProgress"}}}
         default: {$ref: "#/components/responses/Error"}
 
-  /namespaces/{name}/nodes/{id}/remove:
+  /namespaces/{name}/remove-nodes:
     parameters:
       - $ref: "#/components/parameters/namespace"
-      - $ref: "#/components/parameters/nodeId"
     post:
-      operationId: removeNode
+      operationId: removeNodes
       tags: [nodes]
-      summary: Remove a node and end its session
-      description: The node can register again if it is restarted. Requires an operator of the namespace.
+      summary: Remove nodes and free their ids
+      description: >-
+        An enrolled node loses its key, and its id can be enrolled again, even if it was revoked. If it is running, it
+        may stay in its cluster. This requires an administrator of the namespace. A node with an external CA leaves its
+        cluster, and can register again if it is restarted. This requires an operator.
       requestBody:
         required: true
-        content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+        content: {application/json: {schema: {$ref: "#/components/schemas/NodeSelection"}}}
       responses:
-        "204": {$ref: "#/components/responses/Done"}
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/ChangedNodes"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/revoke-nodes:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    post:
+      operationId: revokeNodes
+      tags: [nodes]
+      summary: Lock out nodes
+      description: >-
+        Closes each node's connections within five seconds, so that a running member leaves its cluster. An enrolled
+        node's id stays blocked until it is removed. With an external CA, only the certificates with which the node is
+        connected to this gateway are blocked, and a node without a connection gets status 409. Requires an
+        administrator of the namespace.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NodeSelection"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/ChangedNodes"}}}
         default: {$ref: "#/components/responses/Error"}
 
   /security:
@@ -654,9 +627,11 @@ components:
   parameters:
     namespace: {name: name, in: path, required: true, schema: {type: string}}
     nodeId: {name: id, in: path, required: true, schema: {type: integer, minimum: 0}}
+    nodeState:
+      name: state
+      in: query
+      schema: {type: string, enum: [active, suspected, failed, offline, ephemeral, outdated, expired, revoked]}
     joinTokenId: {name: id, in: path, required: true, schema: {type: string}}
-    identityKind: {name: kind, in: path, required: true, schema: {type: string, enum: [node, operator, reader]}}
-    identityId: {name: id, in: path, required: true, schema: {type: string}, description: A node id or a name.}
     event: {name: event, in: path, required: true, schema: {type: string}}
     gatewayId: {name: id, in: path, required: true, schema: {type: string}}
     user: {name: user, in: path, required: true, schema: {type: string}}
@@ -685,11 +660,6 @@ components:
       required: [reason]
       properties:
         reason: {type: string, minLength: 1, maxLength: 200, description: The reason for the audit log.}
-    OptionalReason:
-      type: object
-      additionalProperties: false
-      properties:
-        reason: {type: string, minLength: 1, maxLength: 200}
     BootstrapPolicy:
       type: string
       enum: [once, when-empty]
@@ -1051,19 +1021,12 @@ components:
       required: [token]
       properties:
         token: {type: string, description: "The argument for rollcall enroll, which cannot be retrieved again."}
-    IdentityList:
+    NodeEnrollment:
       type: object
-      required: [identities]
+      required: [state, ephemeral, key_fingerprint, join_token_id, pod, enrolled_at, renewed_at, ca_generation,
+        outdated, revocation]
       properties:
-        identities: {type: array, items: {$ref: "#/components/schemas/Identity"}}
-    Identity:
-      type: object
-      required: [identity, state, key_fingerprint, join_token_id, pod, enrolled_at, renewed_at, ca_generation,
-        on_old_ca, revocation, name, ephemeral]
-      properties:
-        name: {type: [string, "null"], description: The unverified name that the machine reported when it enrolled.}
         ephemeral: {type: boolean}
-        identity: {type: string, description: "A name such as node/3, operator/ana or reader/prometheus."}
         state:
           type: string
           enum: [enrolled, expired, revoked]
@@ -1079,7 +1042,9 @@ components:
             The last renewal. After a restart, or if another gateway renewed the identity, this time can be up to a
             day behind.
         ca_generation: {type: integer, description: The CA that issued the last certificate.}
-        on_old_ca: {type: boolean}
+        outdated:
+          type: boolean
+          description: Whether the identity can renew, but has not installed the current gateway addresses and CAs.
         revocation: {oneOf: [{$ref: "#/components/schemas/Revocation"}, {type: "null"}]}
     Revocation:
       type: object
@@ -1088,7 +1053,26 @@ components:
         by: {type: string}
         at: {type: string, format: date-time}
         reason: {type: string}
-    RevokedIdentity:
+    NodeSelection:
+      type: object
+      additionalProperties: false
+      required: [nodes, reason]
+      description: >-
+        Nothing is changed unless all nodes are listed and the caller may change them. The nodes are then changed in
+        order, until one fails or 20 seconds have passed. The error then names the nodes that were changed.
+      properties:
+        nodes:
+          type: array
+          minItems: 1
+          maxItems: 100
+          items: {type: string, description: "A node id, node/ID, operator/NAME or reader/NAME."}
+        reason: {type: string, minLength: 1, maxLength: 200, description: The reason for the audit log.}
+    ChangedNodes:
+      type: object
+      required: [nodes]
+      properties:
+        nodes: {type: array, items: {$ref: "#/components/schemas/ChangedNode"}}
+    ChangedNode:
       type: object
       required: [identity, revoked_join_token_id]
       properties:
@@ -1096,7 +1080,7 @@ components:
         revoked_join_token_id:
           type: [string, "null"]
           description: >-
-            The identity's join token, if it was still usable. It is revoked too, because the node could use it to
+            A revoked node's join token, if it was still usable. It is revoked too, because the node could use it to
             enroll under another id.
     History:
       type: object
@@ -1151,14 +1135,26 @@ components:
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
     Node:
       type: object
-      required: [node_id, ip_address, port, capabilities, status, last_seen, join_timestamp, metadata, leader,
-        bootstrap_node, heartbeat_age, revision, leader_claim, likely_cause, ready, joining, leader_ineligible, waiting]
+      description: The optional fields are present while the node is registered. An offline node also has node_id.
+      required: [identity, name, status, enrollment, certificate_expires_at]
       properties:
+        identity: {type: string, description: "For example, node/3, operator/ana or reader/prometheus."}
+        name:
+          type: [string, "null"]
+          description: The pod's name, or the unverified name that the machine reported when it enrolled.
+        enrollment: {oneOf: [{$ref: "#/components/schemas/NodeEnrollment"}, {type: "null"}]}
+        certificate_expires_at:
+          type: [string, "null"]
+          format: date-time
+          description: Null unless the node has an external CA and is connected to this gateway.
         node_id: {type: integer}
         ip_address: {type: string}
         port: {type: integer}
         capabilities: {type: array, items: {type: string}}
-        status: {type: string, enum: [active, suspected, failed]}
+        status:
+          type: string
+          enum: [active, suspected, failed, offline, operator, reader]
+          description: An offline node is enrolled but not registered. Operators and readers never register.
         last_seen: {type: string, format: date-time}
         join_timestamp: {type: string, format: date-time}
         metadata: {type: object, additionalProperties: {type: string}}
@@ -1200,7 +1196,7 @@ components:
     NodeDetails:
       allOf: [{$ref: "#/components/schemas/Node"}]
       type: object
-      required: [namespace, status_since, epoch, incarnation, connections, heartbeats]
+      required: [namespace]
       properties:
         namespace: {type: string}
         status_since: {type: string, format: date-time}

@@ -9,7 +9,7 @@ const help = document.getElementById('help');
 const showHelp = document.getElementById('show-help');
 let sequenceStartedAt = -SEQUENCE_TIMEOUT_MS;
 
-const isTyping = (element) => element.matches('input, textarea, select, [contenteditable]');
+const isTyping = (element) => element.matches('input:not([type=checkbox]), textarea, select, [contenteditable]');
 
 // Returns the first link of each visible table row or list item.
 function rows() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.rollcall.server.admin.view.NodeReadiness;
+import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.view.NodeView;
 import io.rollcall.server.base.config.TestSettings;
 import io.rollcall.server.base.identity.Incarnation;
@@ -13,6 +14,7 @@ import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeDetails;
 import io.rollcall.server.registry.NodeRole;
 import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.tenant.state.IdentityName;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,20 +30,20 @@ class NodeSelectionTest {
     private static final NodeTableQuery DEFAULT_QUERY =
             new NodeTableQuery(NodeFilter.ALL, NodeOrder.NODE, false, 1, NodeTableQuery.DEFAULT_PAGE_SIZE);
     private static final Instant NOW = Instant.parse("2026-01-31T12:00:00Z");
-    private static final List<NodeView> NODES = List.of(
+    private static final List<NodeRow> NODES = List.of(
             node(3, "10.0.0.9", NodeStatus.ACTIVE, 4, List.of("voter"), Map.of("zone", "North")),
             node(7, "10.0.0.8", NodeStatus.FAILED, 90, List.of("voter", "gpu"), Map.of("zone", "south")),
             node(30, "10.0.0.7", NodeStatus.SUSPECTED, 12, List.of("gpu"), Map.of()));
 
     @Test
     void filter_combinesStateCapabilityAndText() {
-        assertThat(ids(filter(NodeStatus.FAILED, "", ""))).containsExactly(7);
+        assertThat(ids(filter(NodeFilter.State.FAILED, "", ""))).containsExactly(7);
         assertThat(ids(filter(null, "gpu", ""))).containsExactly(7, 30);
         assertThat(ids(filter(null, "gp", ""))).isEmpty();
         assertThat(ids(filter(null, "", "ZONE=north"))).containsExactly(3);
         assertThat(ids(filter(null, "", "10.0.0.8"))).containsExactly(7);
         assertThat(ids(filter(null, "", "3"))).containsExactly(3, 30);
-        assertThat(ids(filter(NodeStatus.FAILED, "gpu", "north"))).isEmpty();
+        assertThat(ids(filter(NodeFilter.State.FAILED, "gpu", "north"))).isEmpty();
     }
 
     @Test
@@ -56,20 +58,20 @@ class NodeSelectionTest {
 
     @Test
     void pageBeyondTheEnd_isClampedToTheLastPage() {
-        List<NodeView> many = IntStream.rangeClosed(1, 250)
+        List<NodeRow> many = IntStream.rangeClosed(1, 250)
                 .mapToObj(id -> node(id, "10.0.0.1", NodeStatus.ACTIVE, 1, List.of(), Map.of()))
                 .toList();
         NodeSelection last = NodeSelection.of(many, DEFAULT_QUERY.onPage(9));
         assertThat(last.query().page()).isEqualTo(3);
         assertThat(last.rows()).hasSize(50);
-        assertThat(last.rows().get(0).id()).isEqualTo(201);
+        assertThat(last.rows().get(0).identity()).hasToString("node/201");
         assertThat(NodeSelection.of(List.of(), DEFAULT_QUERY.onPage(9)).rows()).isEmpty();
     }
 
     @Test
     void queryString_containsOnlyNonDefaultValues() {
         assertThat(DEFAULT_QUERY.queryString()).isEmpty();
-        assertThat(filter(NodeStatus.FAILED, "a b", "zone=x").onPage(2).queryString())
+        assertThat(filter(NodeFilter.State.FAILED, "a b", "zone=x").onPage(2).queryString())
                 .isEqualTo("?state=failed&capability=a+b&text=zone%3Dx&page=2");
         assertThat(DEFAULT_QUERY
                         .sortedBy(NodeOrder.HEARTBEAT)
@@ -108,14 +110,16 @@ class NodeSelectionTest {
     }
 
     private static List<Integer> ids(NodeTableQuery query) {
-        return NodeSelection.of(NODES, query).rows().stream().map(NodeView::id).toList();
+        return NodeSelection.of(NODES, query).rows().stream()
+                .map(row -> row.identity().nodeId().orElseThrow())
+                .toList();
     }
 
     private static NodeTableQuery by(NodeOrder order, boolean descending) {
         return new NodeTableQuery(NodeFilter.ALL, order, descending, 1, NodeTableQuery.DEFAULT_PAGE_SIZE);
     }
 
-    private static NodeTableQuery filter(@Nullable NodeStatus state, String capability, String text) {
+    private static NodeTableQuery filter(NodeFilter.@Nullable State state, String capability, String text) {
         return new NodeTableQuery(
                 new NodeFilter(Optional.ofNullable(state), capability, text),
                 NodeOrder.NODE,
@@ -124,7 +128,7 @@ class NodeSelectionTest {
                 NodeTableQuery.DEFAULT_PAGE_SIZE);
     }
 
-    private static NodeView node(
+    private static NodeRow node(
             int id,
             String host,
             NodeStatus state,
@@ -142,7 +146,7 @@ class NodeSelectionTest {
                 id,
                 NodeRole.MEMBER,
                 TestSettings.TIMING);
-        return new NodeView(
+        NodeView view = new NodeView(
                 node,
                 false,
                 false,
@@ -151,5 +155,6 @@ class NodeSelectionTest {
                 Optional.empty(),
                 Optional.empty(),
                 NodeReadiness.READY_MEMBER);
+        return new NodeRow(IdentityName.node(id), Optional.of(view), Optional.empty(), Optional.empty());
     }
 }

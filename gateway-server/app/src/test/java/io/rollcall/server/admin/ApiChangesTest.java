@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 /** Tests that a change through the API is parsed strictly, and has the roles, limits and audit of the pages. */
 class ApiChangesTest extends GatewayConsoleTest {
 
-    private static final String REMOVE = "/namespaces/alpha/nodes/1/remove";
-    private static final String REASON = "{'reason': '100% broken'}";
+    private static final String REMOVE = "/namespaces/alpha/remove-nodes";
+    private static final String REASON = "{'nodes': ['1'], 'reason': '100% broken'}";
     private static final String NEW_TOKEN = "{'name': 'more', 'role': 'administrator', 'all_namespaces': true}";
 
     private Browser client;
@@ -49,6 +49,9 @@ class ApiChangesTest extends GatewayConsoleTest {
             {REMOVE, "{'reason': 'a', 'reason': 'b'}", "has a duplicate field (line 1"},
             {REMOVE, "{'reason': 'a'} {}", "not valid JSON"},
             {REMOVE, "[".repeat(5_000), "not valid JSON"},
+            {REMOVE, "{'reason': 'a'}", "Select 1 to 100 nodes"},
+            {REMOVE, "{'reason': 'a', 'nodes': [1]}", "nodes: invalid value"},
+            {REMOVE, "{'reason': 'a', 'nodes': ['1', 'x']}", "invalid node id"},
             {REMOVE, "[]", "must be a JSON object"},
             {"/certificates/block", "{'member': 'x', 'serial': '1', 'reason': 'x'}", "member: "},
             {"/tokens", "{'name': 'a', 'role': 'root', 'all_namespaces': true}", "role: unknown role"},
@@ -79,12 +82,12 @@ class ApiChangesTest extends GatewayConsoleTest {
                 client.sendJson("DELETE", "/api/v1/accounts/admin", "", "Authorization", "Bearer " + admin),
                 409,
                 "The last account");
-        assertThat(post(operator, REMOVE, REASON).statusCode()).isEqualTo(204);
+        assertThat(post(operator, REMOVE, REASON).statusCode()).isEqualTo(200);
         assertRefused(post(operator, REMOVE, REASON), 404, "");
         assertThat(fixture.audit.entries())
                 .contains(
                         "action refused: token/look from 127.0.0.1: remove-node: FORBIDDEN",
-                        "action: token/ops from 127.0.0.1: remove-node node 1 of alpha: 100% broken");
+                        "action: token/ops from 127.0.0.1: remove-node node/1 of alpha: 100% broken");
 
         String reset = "{'epoch': 1, 'reason': 'x'}";
         for (int i = 0; i < 100; i++) {

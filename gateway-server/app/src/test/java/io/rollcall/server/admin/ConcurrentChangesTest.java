@@ -168,7 +168,7 @@ class ConcurrentChangesTest extends GatewayConsoleTest {
 
     @Test
     void formForAFailedNode_doesNotRemoveTheNodeAfterItHasRegisteredAgain() {
-        String path = "/namespaces/alpha/nodes/1/remove";
+        String path = "/namespaces/alpha/remove-nodes?node=1";
         fixture.register("alpha", 1, List.of(TestNode.failed(1)));
         String form = version(path);
         fixture.join("alpha", TestNode.node(1));

@@ -98,7 +98,7 @@ class ConsoleAuditTest extends GatewayConsoleTest {
         for (String path : List.of(
                 "/certificates/block",
                 "/certificates/unblock?member=alpha/node/2&serial=2e",
-                "/namespaces/alpha/nodes/1/remove",
+                "/namespaces/alpha/remove-nodes?node=1",
                 "/namespaces/alpha/reset",
                 "/namespaces/alpha/settings",
                 "/accounts/admin/password",

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the pages of managed namespaces. The namespace alpha is managed, and the namespace files is not. */
 class EnrollmentPagesTest extends GatewayConsoleTest {
-    private static final String PAGE = "/namespaces/alpha/enrollment";
+    private static final String PAGE = "/namespaces/alpha";
+    private static final String TOKENS = PAGE + "/join-tokens";
+    private static final String SETTINGS = PAGE + "/settings";
     private static final String TOKEN = "token0000001";
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
@@ -134,8 +136,12 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                 "value=\"0-7\"",
                 "/keys\"");
         assertResponse(admin.get("/create-namespace"), 200, "Do not choose it for a cluster with disks");
-        assertResponse(admin.get(PAGE), 200, "--kubernetes-token FILE", "rollcall/alpha");
-        assertThat(admin.get("/namespaces").body()).contains("href=\"" + PAGE).doesNotContain("/files/enrollment");
+        assertResponse(admin.get(TOKENS), 200, "--kubernetes-token FILE", "rollcall/alpha");
+        assertThat(admin.get("/namespaces").body()).contains("alpha</a> <span class=\"tag\">managed", "files</a></th>");
+        assertResponse(admin.get(PAGE), 200, TOKENS, SETTINGS, PAGE + "/events");
+        assertThat(admin.get("/namespaces/files").body())
+                .contains("/files/settings")
+                .doesNotContain("Join tokens");
 
         try (GatewayFixture plain =
                 GatewayFixture.with(Files.createDirectory(directory.resolve("plain")), namespaces(), Map.of())) {
@@ -169,7 +175,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                 .id();
         assertThat(created.headers().firstValue("Cache-Control")).hasValue("no-store");
         assertThat(fixture.audit.entries()).noneMatch(entry -> entry.contains(secret));
-        for (String path : List.of("/connect", "/connect?namespace=alpha&token=" + id, PAGE)) {
+        for (String path : List.of("/connect", "/connect?namespace=alpha&token=" + id, TOKENS)) {
             assertThat(admin.get(path).body()).contains("alpha").doesNotContain(secret);
             assertThat(admin.get(path, "HX-Request", "true").body())
                     .contains("alpha")
@@ -223,16 +229,22 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                 enrollment.enroll(token, "node/8", MINUTE).revoked(new Revocation("ana", Instant.now(), "lost")));
         enrollment.startRotation("alpha");
 
-        assertThat(admin.get(PAGE).body())
-                .contains("8 identities still use an old CA", "Retires", "?page=2")
-                .doesNotContain("Rotate CA")
-                .hasSizeLessThan(100_000);
-        assertThat(listed("")).hasSize(50).startsWith("node/0");
-        assertThat(listed("?page=999")).hasSize(50).endsWith("node/9999");
-        assertThat(listed("?show=old_ca")).hasSize(8).endsWith("node/7");
-        assertThat(listed("?show=revoked")).containsExactly("node/8");
-        assertThat(listed("?show=expired")).containsExactly("node/9");
+        assertThat(admin.get(SETTINGS).body())
+                .contains("8 identities still use an old CA", "Retires")
+                .doesNotContain("Rotate CA");
+        assertThat(admin.get(PAGE).body()).contains("?page=2").hasSizeLessThan(150_000);
+        assertThat(listed("")).hasSize(100).startsWith("node/0");
+        assertThat(listed("?page=999")).hasSize(100).endsWith("node/9999");
+        assertThat(listed("?state=outdated")).hasSize(8).endsWith("node/7");
+        assertThat(listed("?state=revoked")).containsExactly("node/8");
+        assertThat(listed("?state=expired")).containsExactly("node/9");
         assertThat(listed("?text=4321")).containsExactly("node/4321");
+    }
+
+    private static String tabs(Browser user) {
+        return user.get(PAGE).body()
+                + user.get(TOKENS).body()
+                + user.get(SETTINGS).body();
     }
 
     private List<String> listed(String query) {
@@ -245,8 +257,8 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
 
     @Test
     void aRenewalTime_isExactOnlyIfThisSingleGatewayHasServedIt() {
-        enrollment.enroll(token, "node/1", Duration.ZERO);
-        assertThat(admin.get(PAGE).body()).contains("node/1").doesNotContain(">or later<");
+        enrollment.enroll(token, "node/3", Duration.ZERO);
+        assertThat(admin.get(PAGE).body()).contains("renewed").doesNotContain(">or later<");
 
         enrollment.enroll(token, "node/2", Duration.ofHours(2));
         assertResponse(admin.get(PAGE), 200, ">or later<", "up to a day");
@@ -256,7 +268,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
     @Test
     void aRevocation_warnsAboutAUsableJoinToken_andReplacesBlocking() throws IOException {
         fixture.connect("files", 1);
-        String revoke = "/namespaces/alpha/identities/node/1/revoke";
+        String revoke = "/namespaces/alpha/revoke-nodes?node=1";
         enrollment.enroll(token, "node/1", MINUTE);
         assertResponse(admin.get(revoke), 200, TOKEN + " is still usable and is revoked too");
         enrollment.enroll(token, "operator/ana", MINUTE);
@@ -266,7 +278,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                 .contains(revoke)
                 .doesNotContain("/certificates/block");
         assertThat(admin.get("/namespaces/files/nodes/1").body())
-                .contains("/certificates/block")
+                .contains("/files/revoke-nodes?node=1")
                 .doesNotContain("Enrollment");
         assertResponse(
                 submit(admin, "/certificates/block", "member", "alpha/node/1", "serial", "1f"),
@@ -282,10 +294,10 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
 
         assertResponse(submit(admin, revoke, "version", "the previous key"), 409);
         assertResponse(submit(admin, revoke), 303);
-        assertResponse(submit(admin, "/namespaces/alpha/identities/operator/ana/forget"), 303);
+        assertResponse(submit(admin, "/namespaces/alpha/remove-nodes?node=operator/ana"), 303);
         assertResponse(submit(admin, "/namespaces/alpha/join-tokens/" + TOKEN + "/revoke"), 303);
         assertResponse(submit(admin, "/namespaces/alpha/rotate-ca"), 303);
-        assertThat(listed("")).containsExactly("node/1").isEqualTo(listed("?show=revoked"));
+        assertThat(listed("")).containsExactly("node/1").isEqualTo(listed("?state=revoked"));
         assertThat(enrollment.tokens().get(0).revocation().reason()).isEqualTo("stolen");
         assertThat(enrollment.namespace("alpha").authorities()).hasSize(2);
     }
@@ -300,11 +312,9 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
         assertThat(operator.get("/connect").body())
                 .contains("requires the administrator role in alpha")
                 .doesNotContain("Create join token");
-        assertThat(operator.get(PAGE).body())
-                .contains("node/1", TOKEN)
-                .doesNotContain("/revoke", "/forget", "/rotate-ca");
-        assertThat(tenant.get(PAGE).body())
-                .contains("/revoke", "/forget", "/rotate-ca")
+        assertThat(tabs(operator)).contains("node/1", TOKEN).doesNotContain("/revoke", "/remove", "/rotate-ca");
+        assertThat(tabs(tenant))
+                .contains(TOKEN + "/revoke", "/revoke-nodes", "/remove-nodes", "/rotate-ca")
                 .doesNotContain("/configure", "/delete");
         assertResponse(tenant.get("/create-namespace"), 200, "Only an administrator of all namespaces");
         assertResponse(submit(tenant, "/create-namespace", "name", "beta"), 403);
@@ -313,8 +323,8 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
                 "/connect",
                 "/namespaces/alpha/rotate-ca",
                 "/namespaces/alpha/join-tokens/" + TOKEN + "/revoke",
-                "/namespaces/alpha/identities/node/1/revoke",
-                "/namespaces/alpha/identities/node/1/forget");
+                "/namespaces/alpha/revoke-nodes?node=1",
+                "/namespaces/alpha/remove-nodes?node=1");
         actions.forEach(path -> assertResponse(submit(operator, path), 403));
         assertThat(enrollment.snapshot()).isEqualTo(before);
 

@@ -139,9 +139,7 @@ class NamespaceChangesTest extends GatewayConsoleTest {
         put("shop");
         Browser tenant = fixture.signedIn("anna", "administrator", "shop");
         fixture.submit(FORM, Map.of("quota_nodes", "500"));
-        assertThat(tenant.get("/namespaces/shop/quotas").body())
-                .contains(">500</strong>", "Only administrators of all namespaces")
-                .doesNotContain("Change…");
+        assertThat(tenant.get(FORM).body()).contains("0 of 500.</strong>", "only administrators of all namespaces");
         assertThat(tenant.get(FORM).body()).contains("value=\"500\" disabled", "value=\"once\" maxlength");
         assertThat(submit(tenant, "quota_nodes", "501")).startsWith("403").contains("role in all namespaces");
         assertThat(submit(tenant, "node_timeout", "soon"))
@@ -150,7 +148,7 @@ class NamespaceChangesTest extends GatewayConsoleTest {
         assertThat(submit(tenant, "node_timeout", "1m")).startsWith("303");
         fixture.submit(FORM, Map.of("quota_nodes", ""));
         assertThat(send(admin, "GET", "shop", "")).contains("'node_timeout':60.0", "'quota_nodes':'10000'");
-        assertThat(tenant.get("/namespaces/beta/quotas").statusCode()).isEqualTo(404);
+        assertThat(tenant.get("/namespaces/beta/settings").statusCode()).isEqualTo(404);
         assertThat(tenant.get("/api/v1/namespaces/beta/quotas").statusCode()).isEqualTo(404);
     }
 

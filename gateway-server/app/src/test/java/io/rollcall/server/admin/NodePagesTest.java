@@ -126,7 +126,7 @@ class NodePagesTest extends GatewayConsoleTest {
         fixture.register("alpha", 7, nodes(3));
         HttpResponse<String> state = browser.get("/api/v1/namespaces/alpha/nodes?state=dead");
         assertThat(state.statusCode()).isEqualTo(400);
-        assertThat(state.body()).contains("state: dead (expected: active, suspected, failed)");
+        assertThat(state.body()).contains("state: dead (expected: active, suspected, failed, offline,");
         assertThat(browser.get("/namespaces/alpha?page=0").body()).contains("page: 0 (expected: 1..");
         assertThat(browser.get("/events?kind=x").statusCode()).isEqualTo(400);
     }
@@ -162,7 +162,7 @@ class NodePagesTest extends GatewayConsoleTest {
                 .containsPattern("class=\"unrecorded\" width=\"[23]\\d\\.\\d%\"");
 
         for (int id = 1; id <= 3; id++) {
-            fixture.submit("/namespaces/alpha/nodes/" + id + "/remove", Map.of("reason", "retired"));
+            fixture.submit("/namespaces/alpha/remove-nodes?node=" + id, Map.of("reason", "retired"));
         }
         fixture.register("alpha", 92, List.of(TestNode.leader(11)));
         recordMinutes(25);
@@ -360,7 +360,7 @@ class NodePagesTest extends GatewayConsoleTest {
     @Test
     void removingANode_requiresAReason_andIsAuditedFirst() {
         fixture.register("alpha", 7, nodes(3));
-        String path = "/namespaces/alpha/nodes/2/remove";
+        String path = "/namespaces/alpha/remove-nodes?node=2";
         assertThat(browser.get(path).body()).contains("other nodes no longer see it");
         assertThat(act(path, " ").statusCode()).isEqualTo(422);
         fixture.audit.setFailing(true);
@@ -370,13 +370,13 @@ class NodePagesTest extends GatewayConsoleTest {
 
         assertThat(act(path, "broken disk").headers().firstValue("Location")).hasValue("/namespaces/alpha");
         assertThat(fixture.state("alpha").node(NodeId.of(2))).isEmpty();
-        assertThat(fixture.audit.entries()).last().asString().endsWith("node 2 of alpha: broken disk");
+        assertThat(fixture.audit.entries()).last().asString().endsWith("node/2 of alpha: broken disk");
     }
 
     @Test
     void aReasonWithControlCharacters_isRefused() {
         fixture.register("alpha", 7, nodes(3));
-        String path = "/namespaces/alpha/nodes/2/remove";
+        String path = "/namespaces/alpha/remove-nodes?node=2";
         for (int control : new int[] {0x1B, '\n', 0x7F, 0x9B, 0x2028, 0x202E, 0x2066}) {
             HttpResponse<String> refused = act(path, "a" + Character.toString(control) + "b");
             assertThat(refused.statusCode()).as("U+%04X", control).isEqualTo(422);
@@ -436,9 +436,9 @@ class NodePagesTest extends GatewayConsoleTest {
     }
 
     @Test
-    void theNamespacePage_leadsToTheFormThatClearsTheLeader() {
+    void theSettingsTab_leadsToTheFormThatClearsTheLeader() {
         fixture.register("alpha", 3, List.of(TestNode.leader(1)));
-        assertThat(browser.get("/namespaces/alpha").body()).contains("/namespaces/alpha/clear-leader");
+        assertThat(browser.get("/namespaces/alpha/settings").body()).contains("/namespaces/alpha/clear-leader");
         assertThat(act("/namespaces/alpha/clear-leader", "").statusCode()).isEqualTo(422);
         assertThat(act("/namespaces/alpha/clear-leader", "wrong term").statusCode())
                 .isEqualTo(303);

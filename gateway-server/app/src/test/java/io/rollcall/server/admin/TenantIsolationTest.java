@@ -104,7 +104,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
             for (String namespace : List.of(OTHER, "alpha")) {
                 String path = route.replaceAll("\\{name}", namespace)
                         .replaceAll("\\{event}", events.get(namespace))
-                        .replace("{kind}", "node")
+                        .replace("-nodes", "-nodes?node={id}")
                         .replaceAll("\\{\\w+}", Integer.toString(NODE));
                 for (String[] headers : new String[][] {{"Accept", "text/html"}, {"HX-Request", "true"}}) {
                     // Fill the page cache as the global administrator first. The tenant must not be served that cached
@@ -113,7 +113,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
                     // An error may repeat what the tenant has requested.
                     String content = fetch(tenantAdmin, path, headers)
                             .replace(path, "")
-                            .replace("node/" + NODE + " is not enrolled in alpha.", "");
+                            .replace("node/" + NODE + " is not listed in alpha.", "");
                     assertThat(content).as(path).doesNotContain(MARKER, ADMIN_ADDRESS, Integer.toString(NODE));
                 }
             }
@@ -143,7 +143,10 @@ class TenantIsolationTest extends GatewayConsoleTest {
         fixture.gateway.passSeconds(16); // The memory store lists targets only after the node timeout.
         for (String path : List.of(
                 "/namespaces/%s",
-                "/namespaces/%s/enrollment",
+                "/namespaces/%s/join-tokens",
+                "/namespaces/%s/events",
+                "/namespaces/%s/remove-nodes?node=" + NODE,
+                "/namespaces/%s/revoke-nodes?node=" + NODE,
                 "/namespaces/%s/settings",
                 "/connect?namespace=%s",
                 "/connect?namespace=%s&token=" + NODE,
@@ -173,8 +176,8 @@ class TenantIsolationTest extends GatewayConsoleTest {
                 "/namespaces/%s/rotate-ca",
                 "/namespaces/%s/clear-leader",
                 "/namespaces/%s/join-tokens/" + NODE + "/revoke",
-                "/namespaces/%s/identities/node/" + NODE + "/revoke",
-                "/namespaces/%s/identities/node/" + NODE + "/forget")) {
+                "/namespaces/%s/revoke-nodes?node=" + NODE,
+                "/namespaces/%s/remove-nodes?node=" + NODE)) {
             List<String> responses = Stream.of(OTHER, "nobody")
                     .map(name -> withoutTimes(tenantAdmin.post(
                             path.replace("%s", name),
@@ -233,7 +236,7 @@ class TenantIsolationTest extends GatewayConsoleTest {
                 .filter(route -> !SKIPPED_ROUTES.contains(route) && !route.matches(".*\\*.*|/api/.*/events"))
                 .flatMap(route -> Stream.of("alpha", "third").map(name -> route.replace("{name}", name)
                         .replace("{event}", name + "-1")
-                        .replace("{kind}", "node")
+                        .replace("-nodes", "-nodes?node={id}")
                         .replaceAll("\\{\\w+}", "1")))
                 .distinct()
                 .toList();
@@ -264,6 +267,20 @@ class TenantIsolationTest extends GatewayConsoleTest {
         String search = "/api/v1/audit?namespace=alpha&text=" + ADMIN_ADDRESS;
         assertThat(globalAdmin.get(search).body()).contains("configure-namespace");
         assertThat(tenantAdmin.get(search).body()).contains("\"events\":[]");
+    }
+
+    @Test
+    void i1_theSearchAndTheEventsTab_findNothingOfAnotherTenant() throws IOException {
+        String search = "/search?q=host-" + NODE;
+        assertThat(globalAdmin.get(search).headers().firstValue("Location"))
+                .hasValue("/namespaces/" + OTHER + "?text=host-" + NODE);
+        assertThat(tenantAdmin.get(search).headers().firstValue("Location")).hasValue("/namespaces?q=host-" + NODE);
+        String own = fixture.eventId("namespace=alpha");
+        for (Browser user : List.of(tenantAdmin, globalAdmin)) {
+            assertThat(user.get("/namespaces/alpha/events?namespace=" + OTHER).body())
+                    .contains(own)
+                    .doesNotContain(MARKER);
+        }
     }
 
     @Test

@@ -59,8 +59,7 @@ class GatewaysPageIT {
         TestEnrollment enrollment = new TestEnrollment(fixture);
         enrollment.create("managed");
         enrollment.enroll(enrollment.addToken("managed", "1", 1, Duration.ZERO), "node/1", Duration.ZERO);
-        assertThat(fixture.signedIn().get("/namespaces/managed/enrollment").body())
-                .contains(">or later<");
+        assertThat(fixture.signedIn().get("/namespaces/managed").body()).contains(">or later<");
     }
 
     @Test

@@ -50,10 +50,10 @@ class AccountRemovalIT {
                             .identity())
                     .isEqualTo(identity);
         }
-        api.ok("POST " + path + "/identities/operator/revoked/revoke", REASON);
+        api.ok("POST " + path + "/revoke-nodes", "{'nodes': ['operator/revoked'], 'reason': 'a test'}");
 
         assertThat(console.page("/accounts/admin"))
-                .contains(path + "/identities/operator/kept/revoke", path + "/identities/reader/kept/revoke")
+                .contains(path + "/revoke-nodes?node=operator/kept", path + "/revoke-nodes?node=reader/kept")
                 .containsSubsequence("Join token " + usable, "API token second", "API token first")
                 .containsOnlyOnce("Join token ")
                 .doesNotContain("operator/revoked");
@@ -88,6 +88,11 @@ class AccountRemovalIT {
     @Test
     void theAccountsPage_statesThatAdministratorsCanIssueCredentials() throws Exception {
         assertThat(console.page("/accounts"))
-                .contains("join tokens", "forget identities", "rotate the CA", "delete namespaces", "clear the leader");
+                .contains(
+                        "join tokens",
+                        "remove enrolled nodes",
+                        "rotate the CA",
+                        "delete namespaces",
+                        "clear the leader");
     }
 }

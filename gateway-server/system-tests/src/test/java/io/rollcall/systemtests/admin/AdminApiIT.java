@@ -39,6 +39,7 @@ class AdminApiIT {
 
     private static final String TOKEN = "rollcall_the-token-of-this-test";
     private static final String REASON = "{'reason': 'a test'}";
+    private static final String SELECTION = "{'nodes': ['%d'], 'reason': 'a test'}";
     private static final String CERTIFICATE = "{'member': '{name}/node/1', 'serial': '1f', 'reason': 'a test'}";
     private static final String ACCESS = "'role': 'administrator', 'namespaces': ['{name}']}";
 
@@ -103,13 +104,13 @@ class AdminApiIT {
                 .asText();
         api.ok("POST /namespaces/schemas/join-tokens/" + unused + "/revoke", REASON);
         api.ok("POST /namespaces/schemas/rotate-ca", "{'immediately': false, 'reason': 'a test'}");
-        api.ok("POST /namespaces/schemas/identities/node/7/revoke", REASON);
+        api.ok("POST /namespaces/schemas/revoke-nodes", SELECTION.formatted(7));
 
         StringBuilder visible = new StringBuilder();
-        for (String path : List.of("", "/join-tokens", "/identities")) {
+        for (String path : List.of("", "/join-tokens", "/nodes", "/nodes/7")) {
             visible.append(api.ok("GET /namespaces/schemas" + path));
         }
-        api.ok("DELETE /namespaces/schemas/identities/node/7", REASON);
+        api.ok("POST /namespaces/schemas/remove-nodes", SELECTION.formatted(7));
 
         assertThat(api.succeeded).containsAll(OpenApi.enrollmentRoutes());
         String audit = new AuditLines(gateway.dataDir()).text();
@@ -120,8 +121,8 @@ class AdminApiIT {
                         "rotate-ca",
                         "create-join-token",
                         "revoke-join-token",
-                        "revoke-identity",
-                        "forget-identity",
+                        "revoke-node",
+                        "remove-node",
                         "node/7 of schemas: a test");
         assertThat(visible + audit + gateway.log())
                 .doesNotContain(
@@ -179,10 +180,9 @@ class AdminApiIT {
                         "PATCH /namespaces/{name}",
                         "POST /namespaces/{name}/join-tokens",
                         "POST /namespaces/{name}/join-tokens/{id}/revoke",
-                        "POST /namespaces/{name}/identities/{kind}/{id}/revoke",
-                        "DELETE /namespaces/{name}/identities/{kind}/{id}",
+                        "POST /namespaces/{name}/revoke-nodes",
                         "POST /namespaces/{name}/rotate-ca",
-                        "POST /namespaces/{name}/nodes/{id}/remove",
+                        "POST /namespaces/{name}/remove-nodes",
                         "POST /namespaces/{name}/clear-leader",
                         "POST /namespaces/{name}/reset",
                         "POST /certificates/block",
@@ -238,11 +238,13 @@ class AdminApiIT {
                 : "1";
         String request = route.replace("{name}", namespace)
                 .replace("{id}", id)
-                .replace("{kind}", "node")
                 .replace("{user}", "admin")
                 .replace("{token}", "viewer");
         boolean hasReason = OpenApi.properties(OpenApi.requestSchema(route)).containsKey("reason");
         String body = BODIES.getOrDefault(route, hasReason ? REASON : "").replace("{name}", namespace);
+        if (route.endsWith("-nodes")) {
+            body = SELECTION.formatted(1);
+        }
         if (body.contains("{epoch}")) {
             body = body.replace(
                     "{epoch}", api.ok("GET /namespaces/" + source).get("epoch").asText());
@@ -296,13 +298,19 @@ class AdminApiIT {
                 .containsPattern("identities +2 enrolled, 2 on an old CA")
                 .containsPattern("CA 1 +signs since \\S+, retires at ")
                 .containsPattern("CA 2 +trusted, signs from ");
-        assertThat(cli.ok("node list shop").out()).containsPattern("node/0 +enrolled +\\S+Z +1 \\(old\\) +token " + id);
-        assertThat(cli.ok("node revoke shop 0 --reason stolen").err())
+        assertThat(cli.ok("node list shop").out()).containsPattern("node/0 +- +offline +- +enrolled,outdated +\\S+Z");
+        assertThat(cli.ok("node list shop --state offline").out())
+                .contains("node/0")
+                .doesNotContain("prom");
+        assertThat(cli.ok("node list shop --search prom").out())
+                .contains("reader/prom")
+                .doesNotContain("node/0");
+        assertThat(cli.ok("node revoke shop 0 reader/prom --reason stolen").err())
                 .contains("Join token " + id + " was revoked too");
-        cli.ok("node forget shop reader/prom");
+        cli.ok("node remove shop reader/prom");
         assertThat(cli.ok("node list shop --json").json()).singleElement().satisfies(node -> {
-            assertThat(node.at("/revocation/reason").asText()).isEqualTo("stolen");
-            assertThat(node.get("on_old_ca").asBoolean()).isFalse();
+            assertThat(node.at("/enrollment/revocation/reason").asText()).isEqualTo("stolen");
+            assertThat(node.requiredAt("/enrollment/outdated").asBoolean()).isFalse();
         });
         JoinToken leaked =
                 JoinToken.parse(cli.ok("token create shop --node-id 5").out());
@@ -379,8 +387,8 @@ class AdminApiIT {
         cli.assertFails("namespace create pods --kubernetes sts=db", 2, "'sts=db' is unknown");
         cli.assertFails("token create " + name + " --node-id 1 --reader a", 2, "only one of");
         cli.assertFails("token create " + name + " --node-id 1 --uses 2", 2, "can be used only once");
-        cli.assertFails("node revoke " + name + " 9 --json", 5, "{\"error\":\"node/9 is not enrolled");
-        cli.assertFails("node forget " + name + " node/..", 2, "'..' is not a valid name");
+        cli.assertFails("node revoke " + name + " 9 --json", 5, "{\"error\":\"node/9 is not listed");
+        cli.assertFails("node remove " + name + " node/..", 2, "invalid node id");
 
         Path otherCa = Files.writeString(
                 dir.resolve("other.pem"),

@@ -103,9 +103,9 @@ class JoiningNodesIT {
             assertThat(api.ok("GET /namespaces/alpha/nodes/1").get("ready").asBoolean())
                     .isFalse();
 
-            api.ok("POST /namespaces/alpha/nodes/1/remove", "{'reason': 'a test'}");
+            api.ok("POST /namespaces/alpha/remove-nodes", "{'nodes': ['1'], 'reason': 'a test'}");
             assertLeaderMissing(1);
-            api.ok("POST /namespaces/alpha/nodes/3/remove", "{'reason': 'a test'}");
+            api.ok("POST /namespaces/alpha/remove-nodes", "{'nodes': ['3'], 'reason': 'a test'}");
             assertWaits("no_ready_member", "");
             assertLeaderMissing(0); // Neither a waiting node nor a listed one needs a leader.
             assertThat(List.of(cli("nodes"), issues()))

@@ -40,9 +40,6 @@ class OpenApiIT {
             Map.entry("/namespaces/{name}/settings", "PATCH /namespaces/{name}"),
             Map.entry("/create-namespace", "POST /namespaces"),
             Map.entry("/namespaces/{name}/configure", "PATCH /namespaces/{name}"),
-            Map.entry(
-                    "/namespaces/{name}/identities/{kind}/{id}/forget",
-                    "DELETE /namespaces/{name}/identities/{kind}/{id}"),
             Map.entry("/namespaces/{name}/delete", "DELETE /namespaces/{name}"),
             Map.entry("/accounts/{user}/remove", "DELETE /accounts/{user}"),
             Map.entry("/tokens/{token}/remove", "DELETE /tokens/{token}"));
@@ -116,8 +113,7 @@ class OpenApiIT {
             new TestEnrollment(fixture).enroll(token, "node/" + node, Duration.ZERO);
         }
 
-        assertThat(api.ok("GET /namespaces/large/identities").get("identities").size())
-                .isEqualTo(10_000);
+        assertThat(api.ok("GET /namespaces/large/nodes").get("nodes").size()).isEqualTo(10_000);
     }
 
     @Test
@@ -156,7 +152,8 @@ class OpenApiIT {
                 "PUT /namespaces/applied",
                 "{'definition': {'trust-bundle': 'ca', 'jwks': 'keys', 'issuer': 'a'}, 'files': {'ca': '" + ca
                         + "', 'keys': '" + keys + "'}}");
-        api.ok("POST /namespaces/alpha/nodes/2/remove", reason);
+        api.ok("POST /namespaces/alpha/remove-nodes", "{'nodes': ['2'], 'reason': 'a test'}");
+        api.ok("POST /namespaces/alpha/revoke-nodes", "{'nodes': ['1'], 'reason': 'a test'}");
         api.ok("POST /namespaces/alpha/clear-leader", "{'reason': 'a test'}");
         api.ok("POST /namespaces/alpha/reset", "{'epoch': 1, 'force': true, 'reason': 'a test'}");
         api.ok("POST /gateways/" + fixture.gatewayId("stopped") + "/dismiss", reason);

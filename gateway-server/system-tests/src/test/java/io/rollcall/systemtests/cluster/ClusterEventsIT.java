@@ -53,7 +53,7 @@ class ClusterEventsIT {
             assertThat(changes(other, console))
                     .containsOnlyOnce("Node 1 registered")
                     .containsOnlyOnce("Node 2 registered");
-            assertThat(console.submit("/namespaces/alpha/nodes/2/remove", Map.of("reason", "a test"))
+            assertThat(console.submit("/namespaces/alpha/remove-nodes?node=2", Map.of("reason", "a test"))
                             .statusCode())
                     .isEqualTo(303);
 

@@ -101,7 +101,7 @@ class StaleGatewayIT {
                 .extracting(LongLivedClient::reason)
                 .isEqualTo("UNAUTHENTICATED CREDENTIAL_REVOKED");
         assertThat(removedUser
-                        .submit("/namespaces/alpha/nodes/2/remove", Map.of("reason", "a test"))
+                        .submit("/namespaces/alpha/remove-nodes?node=2", Map.of("reason", "a test"))
                         .body())
                 .contains("Nothing was changed: your account was removed");
     }

@@ -46,7 +46,7 @@ class AdviceIT {
             assertThatThrownBy(() -> NodeCalls.register(overQuota, 5, 55)).isInstanceOf(StatusRuntimeException.class);
             awaitAdvice(admin, "alpha", 5, "raise quota-nodes");
 
-            submit(admin, "/namespaces/alpha/nodes/3/remove", Map.of());
+            submit(admin, "/namespaces/alpha/remove-nodes?node=3", Map.of());
             awaitAdvice(admin, "alpha", 3, "the node has left or was removed", "restart the node");
 
             String serial = files.alpha
@@ -149,9 +149,9 @@ class AdviceIT {
             node.renew(gateway, "node/7");
             assertThat(admin.page(page)).contains("Node 7").doesNotContain("h-problem");
 
-            submit(admin, "/namespaces/" + name + "/identities/node/7/revoke", Map.of());
-            awaitPage(admin, page, "admin revoked the node: a test", "Forget node");
-            submit(admin, "/namespaces/" + name + "/identities/node/7/forget", Map.of());
+            submit(admin, "/namespaces/" + name + "/revoke-nodes?node=7", Map.of());
+            awaitPage(admin, page, "admin revoked the node: a test", "Remove…");
+            submit(admin, "/namespaces/" + name + "/remove-nodes?node=7", Map.of());
             refuse(current.connect(gateway), 7);
             awaitPage(admin, page, "an administrator has revoked the key");
             refuse(old.connect(gateway), 7);

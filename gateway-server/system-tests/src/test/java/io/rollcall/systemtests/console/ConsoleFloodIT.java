@@ -65,6 +65,14 @@ class ConsoleFloodIT {
                     new Flood(NODES + ".csv", 100),
                     new Flood(NODES + "?page=1&size=5", 150),
                     new Flood("/api/v1/events", 200),
+                    new Flood("/namespaces/alpha/settings", 100),
+                    new Flood("/namespaces/alpha/events", 100),
+                    new Flood(
+                            "/namespaces/alpha/revoke-nodes?"
+                                    + IntStream.rangeClosed(1, 100)
+                                            .mapToObj(id -> "node=" + id)
+                                            .collect(Collectors.joining("&")),
+                            100),
                     new Flood("/namespaces/alpha?size=1000", 100))) {
                 run(flood, gateway, attacker, other);
             }

@@ -65,7 +65,7 @@ class ConsoleIsolationIT {
         admin.signIn("admin", gateway.consolePassword());
         assertThat(admin.page("/namespaces/" + OTHER_NAMESPACE))
                 .contains("canary", "data-node-id=\"" + OTHER_NODE_ID + "\"");
-        assertThat(admin.page("/namespaces/" + MANAGED_NAMESPACE + "/enrollment"))
+        assertThat(admin.page("/namespaces/" + MANAGED_NAMESPACE))
                 .contains("data-identity=\"node/" + OTHER_NODE_ID + "\"");
         Matcher id = await("an event of the other tenant")
                 .until(() -> EVENT_ID.matcher(admin.page("/api/v1/audit?namespace=" + OTHER_NAMESPACE)), Matcher::find);
@@ -81,7 +81,9 @@ class ConsoleIsolationIT {
             for (String namespace : Set.of(OTHER_NAMESPACE, MANAGED_NAMESPACE, "alpha")) {
                 String path = ConsoleRoutes.path(route, namespace, OTHER_NODE_ID, event);
                 for (String[] headers : new String[][] {{"Accept", "text/html"}, {"HX-Request", "true"}}) {
-                    assertThat(content(anna, path, headers).replace(path, ""))
+                    assertThat(content(anna, path, headers)
+                                    .replace(path, "")
+                                    .replace("node/" + OTHER_NODE_ID + " is not listed in alpha.", ""))
                             .as(path)
                             .doesNotContain("canary", Integer.toString(OTHER_NODE_ID));
                 }
@@ -97,7 +99,8 @@ class ConsoleIsolationIT {
 
         // The same requests succeed in the administrator's own namespace.
         assertThat(content(anna, "/namespaces/alpha", "Accept", "text/html")).contains("data-node-id=\"1\"");
-        assertThat(submit(anna, "/namespaces/alpha/nodes/1/remove", "alpha").statusCode())
+        assertThat(submit(anna, "/namespaces/alpha/remove-nodes?node=1", "alpha")
+                        .statusCode())
                 .isEqualTo(303);
         assertThat(submit(anna, "/certificates/block", "alpha").statusCode()).isEqualTo(303);
         assertThat(submit(anna, "/certificates/unblock", "alpha").statusCode()).isEqualTo(303);
@@ -107,7 +110,7 @@ class ConsoleIsolationIT {
     private static HttpResponse<String> submit(ConsoleHttp user, String path, String namespace) throws Exception {
         String member = namespace + "/node/1";
         return user.submit(
-                path + "?serial=1f&member=" + member,
+                path + (path.contains("?") ? "&" : "?") + "serial=1f&member=" + member,
                 Map.ofEntries(
                         Map.entry("reason", "a test"),
                         Map.entry("confirmed", "yes"),

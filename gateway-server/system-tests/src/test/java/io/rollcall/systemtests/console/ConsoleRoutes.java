@@ -46,9 +46,9 @@ final class ConsoleRoutes {
      * @param event the ID of an event, for routes that show a single audit event
      */
     static String path(String route, String namespace, int node, String event) {
-        return route.replace("{name}", namespace)
+        return route.replace("-nodes", "-nodes?node={id}")
+                .replace("{name}", namespace)
                 .replace("{id}", Integer.toString(node))
-                .replace("{kind}", "node")
                 .replace("{event}", event)
                 .replace("{user}", "admin")
                 .replaceAll("\\{\\w+}", "none");

@@ -71,13 +71,15 @@ class EnrollmentBrowserIT {
                 assertThat(page.content()).doesNotContain("rollcall1.");
                 ConsoleBrowser.screenshot(page, "enrollment-flow-refused");
 
-                page.click("#enrollment");
+                page.click("#join-tokens");
                 assertThat(page.locator("tr[data-token]")).hasAttribute("data-state", "used");
+                page.click(".tabs >> text=Settings");
                 confirm("Rotate CA…");
                 assertThat(page.locator("#old-ca")).hasText("1 identity still uses an old CA");
-                page.click("#node-1");
-                confirm("Revoke node…");
-                assertThat(page.locator("tr[data-identity='node/1']")).hasAttribute("data-state", "revoked");
+                page.click(".tabs >> text=Nodes");
+                page.getByLabel("Select node/1").check();
+                confirm("Revoke…");
+                assertThat(page.locator("tr[data-identity='node/1']")).containsText("revoked");
                 page.click("#node-1");
                 assertThat(page.getByTestId("problem")).containsText("admin revoked the node: a test");
                 assertThat(run("rollcall enroll --credentials orders-node", "first"))

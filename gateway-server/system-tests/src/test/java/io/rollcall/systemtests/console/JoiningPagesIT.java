@@ -76,7 +76,7 @@ class JoiningPagesIT {
             page.press("#name", "Enter");
             page.waitForURL("**/connect?*");
             page.navigate(gateway.consoleUrl() + "/namespaces/cache");
-            assertThat(page.getByTestId("revision-tile")).containsText("when-empty");
+            assertThat(page.getByTestId("epoch")).containsText("when-empty");
         }
     }
 
@@ -120,7 +120,7 @@ class JoiningPagesIT {
             assertThat(page.getByTestId("node")).containsText("Each gateway shows only its own refusals");
             check("refusal-node");
 
-            admin.submit("/namespaces/alpha/nodes/1/remove", Map.of("reason", "a test"));
+            admin.submit("/namespaces/alpha/remove-nodes?node=1", Map.of("reason", "a test"));
             NodeCalls.register(two, 2, 3);
             assertThat(page.getByTestId("problem")).hasCount(0);
         }

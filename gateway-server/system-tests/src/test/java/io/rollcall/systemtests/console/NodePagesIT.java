@@ -53,8 +53,7 @@ class NodePagesIT extends ChromiumIT {
         assertThat(page.locator("#node-18")).isVisible();
         assertThat(link).isVisible();
         page.locator("#api [data-copy^=rollcall]").click();
-        String command =
-                "rollcall nodes --target " + fixture.gateway.address() + " --credentials vision-train/operator-admin";
+        String command = "rollcall node list vision-train";
         await().pollInSameThread().until(() -> command.equals(page.evaluate("navigator.clipboard.readText()")));
         PageChecks.check(page, "api-menu");
 
@@ -82,7 +81,7 @@ class NodePagesIT extends ChromiumIT {
 
     @Test
     @Tag("long")
-    void theLeader_theCounts_andSeveralNodes_areOnTheFirstScreen() throws IOException {
+    void theLeader_theCounts_andFifteenNodes_areOnTheFirstScreen() throws IOException {
         fixture.raiseAlarm("The trust bundle is invalid", "vision-train");
         Page page = signedIn(ColorScheme.LIGHT, 1440);
         // The page draws 20 nodes as a circle, and 2,000 nodes as a grid with one cell per node.
@@ -90,7 +89,7 @@ class NodePagesIT extends ChromiumIT {
             fixture.register("vision-train", 68, SampleNodes.mixed(1, count));
             page.navigate(url("/namespaces/vision-train"));
             assertThat(page.getByTestId("hour")).isVisible();
-            for (String selector : List.of("[data-testid=leader]", "[data-testid=members]", "tr[data-node-id='4']")) {
+            for (String selector : List.of("[data-testid=leader]", "[data-testid=members]", "tr[data-node-id='15']")) {
                 assertThat(page.locator(selector)).isInViewport(new IsInViewportOptions().setRatio(0.99));
             }
         }
@@ -129,6 +128,31 @@ class NodePagesIT extends ChromiumIT {
         // may still shift by a few pixels.
         page.locator("canvas").click(new Locator.ClickOptions().setPosition(40, 60));
         assertThat(page).hasURL(Pattern.compile(".*/namespaces/vision-train/nodes/\\d+"));
+    }
+
+    @Test
+    void aSelection_survivesLiveUpdates_omitsHiddenRows_andIsRemovedTogether() throws IOException {
+        fixture.register("alpha", 1, SampleNodes.nodes(1, 5, 3));
+        Page page = open(ColorScheme.LIGHT, 1440, "/namespaces/alpha");
+        assertThat(page.locator("#selection")).isHidden();
+        page.check("#select-all");
+        page.getByLabel("Select node/3").uncheck();
+        fixture.join("alpha", TestNode.node(6));
+        assertThat(page.locator("#node-6")).isVisible();
+        assertThat(page.locator("#selected")).hasText("4 selected");
+        assertThat(page.getByLabel("Select node/3")).isFocused();
+        page.locator("#filter-state").selectOption("failed");
+        assertThat(page.locator("#selected")).hasText("2 selected");
+        if (ALL) {
+            PageChecks.check(page, "selection");
+        }
+
+        page.click("#remove");
+        assertThat(page.locator("h1")).hasText("Remove 2 nodes of alpha?");
+        page.fill("#reason", "retired");
+        page.click("button.danger");
+        assertThat(page.locator("tbody th a")).hasText(new String[] {"1", "2", "3", "6"});
+        assertThat(BROWSER.errors()).isEmpty();
     }
 
     @Test

@@ -46,10 +46,10 @@ class PageWalkIT extends ChromiumIT {
             "/namespaces",
             "/namespaces/vision-train",
             "/namespaces/vision-train/nodes/11",
-            "/namespaces/vision-train/nodes/17/remove",
+            "/namespaces/vision-train/remove-nodes?node=17",
             "/namespaces/vision-train/reset",
             "/namespaces/vision-train/clear-leader",
-            "/namespaces/vision-train/quotas",
+            "/namespaces/vision-train/events",
             "/namespaces/vision-train/settings",
             "/certificates/block?member=vision-train/node/11&serial=1f2e",
             "/certificates/unblock?member=vision-train/node/11&serial=77aa01",
@@ -58,13 +58,14 @@ class PageWalkIT extends ChromiumIT {
             "/gateways",
             "/connect?namespace=vision-train&node=17",
             "/create-namespace",
-            "/namespaces/managed/enrollment",
+            "/namespaces/managed/join-tokens",
+            "/namespaces/managed/settings",
             "/namespaces/managed/configure",
             "/namespaces/managed/delete",
             "/namespaces/managed/rotate-ca",
             "/namespaces/managed/join-tokens/usable000000/revoke",
-            "/namespaces/managed/identities/node/2/revoke",
-            "/namespaces/managed/identities/node/2/forget",
+            "/namespaces/managed/revoke-nodes?node=2",
+            "/namespaces/managed/remove-nodes?node=1&node=2&node=4&node=10",
             "/account",
             "/accounts",
             "/accounts/admin",
@@ -135,7 +136,11 @@ class PageWalkIT extends ChromiumIT {
         visit("empty-", "/", "/namespaces", "/accounts/admin");
         visit("empty-", "/connect");
         new TestEnrollment(fixture).create("managed");
-        visit("empty-", "/namespaces/managed/enrollment", "/connect?namespace=managed");
+        visit(
+                "empty-",
+                "/namespaces/managed/join-tokens",
+                "/namespaces/managed/settings",
+                "/connect?namespace=managed");
         addManaged();
         visit("", "/namespaces/managed", "/namespaces/managed/nodes/2", "/namespaces/managed/nodes/4");
         visit("", "/connect?namespace=managed&identity=3", "/connect?namespace=managed&token=expired00000");

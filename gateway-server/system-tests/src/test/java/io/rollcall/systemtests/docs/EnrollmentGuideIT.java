@@ -32,7 +32,7 @@ class EnrollmentGuideIT extends HostGuideFixture {
         assertThat(run("revoke")).containsPattern("node/1 +revoked");
         assertThatThrownBy(() -> shell.run("rollcall enroll --credentials ~/node"))
                 .hasMessageContaining("was revoked");
-        run("forget");
+        run("remove");
         shell.run("rm -r ~/node");
         run("enroll");
         run("rotate");

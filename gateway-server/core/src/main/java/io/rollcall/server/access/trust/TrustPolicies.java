@@ -97,8 +97,16 @@ public final class TrustPolicies {
         return isBlocked.test(holder, serial);
     }
 
+    /** Returns whether the caller is revoked, is not enrolled, or belongs to a namespace with an external CA. */
+    public boolean hasNoEnrolledKey(Caller caller) {
+        return Optional.ofNullable(find(caller.namespace()))
+                .flatMap(TrustPolicy::enrolledKeys)
+                .flatMap(keys -> keys.fingerprintOf(caller))
+                .isEmpty();
+    }
+
     /** Returns whether the caller's namespace is managed, and the caller is revoked or is not enrolled in it. */
-    public boolean lacksEnrollment(Caller caller) {
+    private boolean lacksEnrollment(Caller caller) {
         return Optional.ofNullable(find(caller.namespace()))
                 .flatMap(TrustPolicy::enrolledKeys)
                 .filter(keys -> keys.fingerprintOf(caller).isEmpty())

@@ -96,6 +96,12 @@ public final class Identities {
         return keys.get(namespace.key(key));
     }
 
+    /** Returns the identities of all namespaces whose machine has this name, ignoring case. */
+    public Collection<EnrolledIdentity> named(String machine) {
+        return records.matching(identity -> machine.equalsIgnoreCase(identity.machineName()))
+                .values();
+    }
+
     /** Returns a namespace's identities, in no particular order. */
     public Collection<EnrolledIdentity> all(Ref namespace) {
         return records.matching(identity -> identity.namespace().equals(namespace))

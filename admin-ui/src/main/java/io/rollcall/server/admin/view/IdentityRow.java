@@ -1,6 +1,5 @@
-package io.rollcall.server.admin.enrollment;
+package io.rollcall.server.admin.view;
 
-import io.rollcall.server.admin.view.GatewayView;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import java.time.Instant;
@@ -21,14 +20,14 @@ public record IdentityRow(
     public static IdentityRow of(
             EnrolledIdentity identity,
             ManagedNamespace namespace,
-            GatewayView gateway,
+            Instant startedAt,
             boolean isClustered,
             Instant now) {
         return new IdentityRow(
                 identity,
                 identity.state(now),
                 identity.usesOldCa(namespace, now),
-                !isClustered && !identity.renewedAt().isBefore(gateway.startedAt()));
+                !isClustered && !identity.renewedAt().isBefore(startedAt));
     }
 
     /** Returns how the identity enrolled, such as "pod raft-0". */

@@ -1,0 +1,105 @@
+package io.rollcall.server.admin.actions;
+
+import io.rollcall.server.admin.ConsoleAudit.UserAction;
+import io.rollcall.server.admin.page.Operation;
+import io.rollcall.server.admin.page.Operation.Effect;
+import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.admin.view.NodeRow;
+import io.rollcall.server.admin.viewer.Actor;
+import io.rollcall.server.admin.viewer.AdminFacade;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.state.MemberCertificate;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What a user can do to the entries of a node list. The pages and the API perform it with {@link NodeActions}. */
+public enum NodeAction {
+    /** Deletes the registration and the enrolled key, which frees the id. */
+    REMOVE,
+    /** Locks out the holder of the credentials. */
+    REVOKE;
+
+    /** Returns the route of the confirmation page, which is also the route below {@code /api/v1}. */
+    public String route() {
+        return "/namespaces/{name}/" + Parameters.enumValue(this) + "-nodes";
+    }
+
+    /** The operation returns the id of the join token that it has revoked along with the node, if any. */
+    Operation<Optional<String>> on(String namespace, NodeRow row) {
+        String node = EnrollmentOperations.node(row.identity());
+        return new Operation<>(
+                new UserAction(Parameters.enumValue(this) + "-node", namespace, node, row.label() + " of " + namespace),
+                this == REMOVE && row.enrollment().isEmpty() ? Role.OPERATOR : Role.ADMINISTRATOR,
+                namespace,
+                this == REMOVE ? removal(namespace, row) : revocation(namespace, row));
+    }
+
+    private static Effect<Optional<String>> removal(String namespace, NodeRow row) {
+        return (gateway, actor, reason) -> {
+            // While the earlier nodes of a selection were processed, another machine may have received this id.
+            String current = gateway.row(namespace, row.identity())
+                    .map(NodeRow::keyVersion)
+                    .orElse("");
+            if (!current.equals(row.keyVersion())) {
+                throw new WriteConflictException();
+            }
+            if (row.enrollment().isPresent()) {
+                gateway.enrollment().forget(actor, namespace, row.identity());
+            } else {
+                gateway.actions()
+                        .removeNode(actor, namespace, row.identity().nodeId().orElseThrow());
+            }
+            return Optional.empty();
+        };
+    }
+
+    /** Repeating a revocation deregisters a node that an interrupted attempt has left registered. */
+    private static Effect<Optional<String>> revocation(String namespace, NodeRow row) {
+        return (gateway, actor, reason) -> {
+            OptionalInt node = row.identity().nodeId();
+            if (gateway.enrollment().namespace(namespace).isEmpty() && node.isPresent()) {
+                blockCertificates(gateway, actor, namespace, node.getAsInt(), reason);
+            } else if (!row.isRevoked()) {
+                return gateway.enrollment().revoke(actor, namespace, row.identity(), reason);
+            }
+            if (row.registration().isPresent()) {
+                deregister(gateway, actor, namespace, node.orElseThrow());
+            }
+            return Optional.empty();
+        };
+    }
+
+    private static void deregister(AdminFacade gateway, Actor actor, String namespace, int node)
+            throws ActionRefusedException {
+        try {
+            gateway.actions().removeRevokedNode(actor, namespace, node);
+        } catch (ActionRefusedException e) {
+            throw new ActionRefusedException("Node " + node + " is revoked, but may stay registered until its lease"
+                    + " expires. Its deregistration failed: " + e.getMessage());
+        }
+    }
+
+    private static void blockCertificates(AdminFacade gateway, Actor actor, String namespace, int node, String reason)
+            throws IOException, ActionRefusedException {
+        Set<MemberCertificate> certificates = gateway.reports().node(namespace, node).stream()
+                .flatMap(report -> report.connections().stream())
+                .map(open -> new MemberCertificate(
+                        namespace + "/node/" + node, open.certificate().serial()))
+                .collect(Collectors.toCollection(HashSet::new));
+        if (certificates.isEmpty()) {
+            throw ActionRefusedException.unchanged("node " + node + " is not connected to this gateway, so its"
+                    + " certificate is unknown; revoke the certificate at its CA, or enter its serial number on the"
+                    + " console's Security page");
+        }
+        gateway.admission().blocks().forEach(block -> certificates.remove(block.certificate()));
+        for (MemberCertificate certificate : certificates) {
+            gateway.admission().block(actor, certificate, reason);
+        }
+    }
+}

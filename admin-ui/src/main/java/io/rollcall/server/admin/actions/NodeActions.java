@@ -1,0 +1,93 @@
+package io.rollcall.server.admin.actions;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.javalin.http.BadRequestResponse;
+import io.javalin.http.Context;
+import io.javalin.http.HttpResponseException;
+import io.javalin.http.HttpStatus;
+import io.javalin.http.NotFoundResponse;
+import io.javalin.http.ServiceUnavailableResponse;
+import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.admin.view.NodeRow;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.tenant.state.IdentityName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Performs a {@link NodeAction} on a selection. Each node has its own audit record, and counts as one action. */
+public record NodeActions(AuditedActions actions, Ticker ticker) {
+
+    /** One page of the node list. */
+    private static final int MAX_NODES = 100;
+
+    /** Each node can wait for a slow store, so the number of nodes alone would not bound a request's duration. */
+    private static final Duration MAX_DURATION = Duration.ofSeconds(20);
+
+    /** @param revokedJoinTokenId see {@link EnrollmentFacade#revoke} */
+    public record Changed(String identity, @Nullable String revokedJoinTokenId) {}
+
+    /**
+     * Looks up a selection in the request's namespace. Responds with 400 or 404 unless all of its nodes are listed.
+     *
+     * @param selection node ids, or identities such as {@code node/3} and {@code reader/prometheus}
+     */
+    public static List<NodeRow> find(Context ctx, List<String> selection) {
+        Viewer viewer = Viewer.of(ctx);
+        String namespace = viewer.summary(ctx.pathParam("name")).name();
+        if (selection.isEmpty() || selection.size() > MAX_NODES) {
+            throw new BadRequestResponse("Select 1 to " + MAX_NODES + " nodes.");
+        }
+        return selection.stream()
+                .map(NodeActions::parse)
+                .distinct()
+                .map(name -> viewer.facade()
+                        .row(namespace, name)
+                        .orElseThrow(() -> new NotFoundResponse(name + " is not listed in " + namespace + ".")))
+                .toList();
+    }
+
+    private static IdentityName parse(String text) {
+        try {
+            return IdentityName.parse(text.contains("/") ? text : "node/" + text);
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestResponse(String.valueOf(e.getMessage()));
+        }
+    }
+
+    void requireRole(Context ctx, NodeAction action, List<NodeRow> rows) {
+        rows.forEach(row -> actions.requireRole(ctx, action.on(ctx.pathParam("name"), row)));
+    }
+
+    /** Changes the nodes in order. Stops at the first failure, whose message then names the changed nodes. */
+    public List<Changed> perform(Context ctx, NodeAction action, List<NodeRow> rows, String reason)
+            throws ActionRefusedException {
+        requireRole(ctx, action, rows);
+        long start = ticker.read();
+        List<Changed> done = new ArrayList<>();
+        for (NodeRow row : rows) {
+            try {
+                if (ticker.read() - start > MAX_DURATION.toNanos()) {
+                    throw new ServiceUnavailableResponse("The request took too long. Repeat it for the other nodes.");
+                }
+                Optional<String> token = actions.perform(ctx, action.on(ctx.pathParam("name"), row), reason);
+                done.add(new Changed(row.identity().toString(), token.orElse(null)));
+            } catch (ActionRefusedException | HttpResponseException e) {
+                if (done.isEmpty()) {
+                    throw e;
+                }
+                throw new HttpResponseException(
+                        e instanceof HttpResponseException http ? http.getStatus() : HttpStatus.CONFLICT.getCode(),
+                        "The action succeeded for "
+                                + done.stream().map(Changed::identity).collect(Collectors.joining(", "))
+                                + ", and stopped at " + row.identity() + ". For that node: " + e.getMessage());
+            }
+        }
+        return done;
+    }
+}

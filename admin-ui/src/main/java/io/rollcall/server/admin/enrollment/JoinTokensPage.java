@@ -1,0 +1,77 @@
+package io.rollcall.server.admin.enrollment;
+
+import io.javalin.config.RoutesConfig;
+import io.rollcall.join.JoinToken;
+import io.rollcall.server.admin.page.ApiEquivalent;
+import io.rollcall.server.admin.page.EnrollmentLinks;
+import io.rollcall.server.admin.page.NamespaceTabs;
+import io.rollcall.server.admin.page.Pages;
+import io.rollcall.server.admin.page.Parameters;
+import io.rollcall.server.admin.page.Part;
+import io.rollcall.server.admin.page.View;
+import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.admin.viewer.EnrollmentFacade;
+import io.rollcall.server.admin.viewer.Role;
+import io.rollcall.server.admin.viewer.Viewer;
+import io.rollcall.server.tenant.state.JoinTokenOptions;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Serves {@code /namespaces/{name}/join-tokens}, which exists only for a managed namespace. */
+public record JoinTokensPage(Pages pages, Clock clock) {
+
+    private static final int MAX_ROWS = 100;
+
+    /**
+     * @param tokens the first matching tokens. Usable tokens come first, because only they can still do harm.
+     * @param found the number of matching tokens
+     * @param podToken the join token for pods, which has no secret, or empty if there is no Kubernetes rule
+     */
+    public record Model(
+            String name,
+            String text,
+            List<JoinTokenRecord> tokens,
+            int found,
+            Optional<JoinToken> podToken,
+            boolean mayAdminister,
+            Instant now) {}
+
+    public void register(RoutesConfig routes) {
+        routes.get("/namespaces/{name}/join-tokens", ctx -> {
+            String text = new Parameters(ctx).text("text");
+            pages.renderLive(ctx, () -> view(Viewer.of(ctx), ctx.pathParam("name"), text));
+        });
+    }
+
+    private View view(Viewer viewer, String name, String text) {
+        NamespaceSummary summary = viewer.summary(viewer.managedNamespace(name).name());
+        EnrollmentFacade enrollment = viewer.facade().enrollment();
+        Instant now = clock.instant();
+        List<JoinTokenRecord> found = enrollment.joinTokens(name).stream()
+                .filter(token -> searchText(token).contains(text.toLowerCase(Locale.ROOT)))
+                .sorted(Comparator.comparing(token -> token.state(now) != JoinTokenRecord.State.USABLE))
+                .toList();
+        Model model = new Model(
+                name,
+                text,
+                found.stream().limit(MAX_ROWS).toList(),
+                found.size(),
+                enrollment.kubernetesJoinToken(name),
+                viewer.access().allows(Role.ADMINISTRATOR, name),
+                now);
+        ApiEquivalent api = new ApiEquivalent("/api/v1" + EnrollmentLinks.tokens(name), "rollcall token list " + name);
+        return NamespaceTabs.view(
+                viewer, summary, "Join tokens", api, new Part("page", "enrollment/tokens.jte", model));
+    }
+
+    private static String searchText(JoinTokenRecord token) {
+        JoinTokenOptions options = token.options();
+        return String.join(" ", token.id(), options.description(), options.describe(), token.createdBy())
+                .toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,11 @@
+@import io.rollcall.server.admin.page.NamespaceTabs
+@import java.util.List
+@import java.util.Map
+@param NamespaceTabs model
+<h1 class="title">${model.name()}@if(model.isManaged()) <span class="tag">managed</span>@endif</h1>
+<nav class="tabs" aria-label="Namespace">
+    @for(var tab : List.of(Map.entry("Nodes", ""), Map.entry("Join tokens", "/join-tokens"), Map.entry("Events", "/events"), Map.entry("Settings", "/settings")))
+    @if(model.isManaged() || !tab.getKey().equals("Join tokens"))<a href="/namespaces/${model.name()}${tab.getValue()}" aria-current="${tab.getKey().equals(model.current()) ? "page" : null}">${tab.getKey()}</a>@endif
+    @endfor
+</nav>
+<a class="button primary" id="connect-node" href="/connect?namespace=${model.name()}">Connect a node</a>

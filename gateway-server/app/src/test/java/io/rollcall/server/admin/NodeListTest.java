@@ -1,0 +1,160 @@
+package io.rollcall.server.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.JoinTokenOptions;
+import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.server.tenant.state.Revocation;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the node list and its actions. The namespace alpha is managed, and the namespace files has an external CA. */
+class NodeListTest extends GatewayConsoleTest {
+
+    private TestEnrollment enrollment;
+    private JoinTokenRecord token;
+    private Browser admin;
+    private String secret;
+
+    @Override
+    Map<String, String> options() throws IOException, GeneralSecurityException {
+        return TestEnrollment.options(directory);
+    }
+
+    @Override
+    List<String> namespaces() {
+        return List.of("files");
+    }
+
+    /** Node 1 is running, nodes 2 and 3 are offline, and node 9 is registered without being enrolled. */
+    @BeforeEach
+    void createNodes() throws IOException {
+        enrollment = new TestEnrollment(fixture);
+        enrollment.create("alpha");
+        token = enrollment.addToken("alpha", "token0000001", 20, Duration.ZERO);
+        List.of("node/1", "node/2", "node/3", "reader/prom")
+                .forEach(name -> enrollment.enroll(token, name, Duration.ZERO));
+        fixture.register("alpha", 1, List.of(TestNode.leader(1), TestNode.node(9)));
+        admin = fixture.signedIn();
+        secret = fixture.createToken("job", "administrator", "alpha", "files");
+    }
+
+    @Test
+    void thePageAndTheExports_listRunningAndOfflineMachines_byName() throws IOException {
+        JoinTokenOptions options =
+                new JoinTokenOptions(null, NodeIdRange.DEFAULT, 5, Duration.ofHours(1), true, "Spot <fleet>");
+        JoinTokenRecord spot = enrollment.put(new JoinTokenRecord(
+                token.namespace(), "spot00000000", token.secretHash(), options, "admin", Instant.now(), 0, null, null));
+        enrollment.enroll(spot, "node/10", Duration.ZERO);
+
+        assertThat(listed("")).containsExactly("node/1", "node/2", "node/3", "node/9", "node/10", "reader/prom");
+        assertThat(listed("?order=name")).startsWith("node/1", "node/10").endsWith("node/9");
+        assertThat(listed("?state=offline")).containsExactly("node/2", "node/3", "node/10");
+        assertThat(listed("?state=ephemeral")).containsExactly("node/10").isEqualTo(listed("?text=spot00000000"));
+        assertThat(listed("?text=HOST-2")).containsExactly("node/2");
+        assertThat(admin.get("/namespaces/alpha").body())
+                .containsSubsequence("3 offline", "host-1", "10.0.0.1:50051", "enrolled", "host-10", "ephemeral");
+        assertThat(admin.get("/api/v1/namespaces/alpha/nodes.csv").body())
+                .contains("\n2,offline,,,,,,,,,,,,,node/2,host-2,enrolled\r");
+        assertThat(admin.get("/search?q=alpha/host").headers().firstValue("Location"))
+                .hasValue("/namespaces/alpha?text=host");
+        assertThat(admin.get("/namespaces/alpha/join-tokens?text=FLEET").body())
+                .contains("Spot &lt;fleet&gt;", "ephemeral")
+                .doesNotContain(token.id());
+    }
+
+    @Test
+    void aSelection_isRevokedAndRemoved_withOneAuditRecordPerNode() throws IOException {
+        assertThat(admin.get("/namespaces/alpha/revoke-nodes?node=1&node=2").body())
+                .contains("Running: node/1 (host-1).", "Without a lease: node/2 (host-2).", "leaves its cluster");
+        assertThat(post("alpha/revoke", "1")).startsWith("200").contains(token.id());
+        assertThat(post("alpha/revoke", "1", "2", "node/2")).startsWith("200").containsOnlyOnce("node/2");
+        assertThat(listed("?state=revoked")).containsExactly("node/1", "node/2");
+        assertThat(listed("?state=active")).containsExactly("node/9");
+
+        assertThat(admin.get("/namespaces/alpha/remove-nodes?node=2&node=3").body())
+                .contains("lifts the revocation of node/2 (host-2).", "may stay in its cluster");
+        assertThat(post("alpha/remove", "2", "3", "9", "reader/prom")).startsWith("200");
+        assertThat(listed("")).containsExactly("node/1");
+        assertThat(fixture.audit.entries())
+                .filteredOn(entry -> entry.contains("remove-node"))
+                .hasSize(4)
+                .anyMatch(entry -> entry.endsWith("node/3 (host-3) of alpha: a test"));
+    }
+
+    @Test
+    void aSelection_changesNothing_unlessItIsSmallListedAndPermitted() throws IOException {
+        secret = fixture.createToken("ops", "operator", "alpha");
+        assertThat(post("alpha/remove", Collections.nCopies(101, "9").toArray(String[]::new)))
+                .startsWith("400")
+                .contains("Select 1 to 100 nodes");
+        assertThat(post("alpha/remove", "9", "8")).startsWith("404").contains("node/8 is not listed");
+        assertThat(post("alpha/remove", "9", "2")).startsWith("403").contains("administrator role");
+        assertThat(listed("")).contains("node/9", "node/2");
+        assertThat(post("alpha/remove", Collections.nCopies(100, "9").toArray(String[]::new)))
+                .startsWith("200");
+    }
+
+    @Test
+    void aSelection_stopsAtAnIdThatHasChanged_andWhenTheStoreIsSlow() throws IOException {
+        EnrolledIdentity third = enrollment.enroll(token, "node/3", Duration.ZERO);
+        store.beforeNextCommit(() -> enrollment.put(third.revoked(new Revocation("ana", Instant.now(), "stolen"))));
+        assertThat(post("alpha/remove", "2", "3", "1"))
+                .startsWith("409")
+                .contains("succeeded for node/2, and stopped at node/3", "another request changed");
+
+        store.beforeNextCommit(() -> fixture.advanceTime(Duration.ofSeconds(21)));
+        assertThat(post("alpha/remove", "3", "1"))
+                .startsWith("503")
+                .contains("succeeded for node/3, and stopped at node/1", "took too long");
+        assertThat(listed("")).containsExactly("node/1", "node/9", "reader/prom");
+    }
+
+    @Test
+    void revokingANodeWithAnExternalCa_blocksItsCertificates_orExplainsWhyItCannot() throws IOException {
+        String[] serials = {fixture.connect("files", 1), fixture.connect("files", 1)};
+        fixture.join("files", TestNode.node(2));
+        assertThat(admin.get("/namespaces/files").body()).containsSubsequence(">expire <time", ">external<");
+
+        assertThat(post("files/revoke", "2")).startsWith("409").contains("not connected to this gateway");
+        assertThat(post("files/revoke", "1")).startsWith("200");
+        assertThat(fixture.records(RecordStore.Kind.CERTIFICATE_BLOCK).keySet().toString())
+                .contains(serials);
+        assertThat(fixture.state("files").nodes().values())
+                .map(node -> node.id().value())
+                .containsExactly(2);
+    }
+
+    /** Returns the identities on the page, which must equal those in the API. */
+    private List<String> listed(String query) throws IOException {
+        List<String> rows = Pattern.compile("data-identity=\"([^\"]+)")
+                .matcher(admin.get("/namespaces/alpha" + query).body())
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+        String json = admin.get("/api/v1/namespaces/alpha/nodes" + query).body();
+        assertThat(new ObjectMapper().readTree(json).findValuesAsText("identity"))
+                .isEqualTo(rows);
+        return rows;
+    }
+
+    private String post(String action, String... nodes) throws IOException {
+        String body = new ObjectMapper().writeValueAsString(Map.of("nodes", nodes, "reason", "a test"));
+        HttpResponse<String> response = fixture.newBrowser()
+                .sendJson("POST", "/api/v1/namespaces/" + action + "-nodes", body, "Authorization", "Bearer " + secret);
+        return response.statusCode() + " " + response.body();
+    }
+}
