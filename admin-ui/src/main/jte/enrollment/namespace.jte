@@ -6,7 +6,7 @@
 !{var namespace = model.namespace();}
 !{var settings = namespace.settings();}
 !{var rule = settings.kubernetes();}
-!{long onOldCa = model.nodes().stream().filter(State.OUTDATED::includes).count();}
+!{long outdated = model.nodes().stream().filter(State.OUTDATED::includes).count();}
     <section class="card" aria-labelledby="h-cas" data-testid="cas">
         <h2 id="h-cas">Certificate authorities</h2>
         <dl class="facts">
@@ -18,9 +18,10 @@
             </dd>
             @endfor
         </dl>
-        @if(onOldCa > 0)<p><a id="old-ca" href="/namespaces/${name}?state=outdated">${Formats.count(onOldCa, "identity still uses", "identities still use")} an old CA</a></p>@endif
+        @if(outdated > 0)<p><a id="outdated" href="/namespaces/${name}?state=outdated">${Formats.count(outdated, "identity lacks", "identities lack")} the current addresses or CAs</a></p>@endif
         @if(model.isRotating())
-            <p class="small">A rotation is in progress, and completes automatically.</p>
+            <p class="small">A rotation is in progress, and takes each step as soon as no running node is outdated.</p>
+            @template.part.action(href = "/namespaces/" + name + "/rotate-ca", name = "Force next step…", isAllowed = model.mayAdminister(), namespace = name, role = "administrator")
         @else
             @template.part.action(href = "/namespaces/" + name + "/rotate-ca", name = "Rotate CA…", isAllowed = model.mayAdminister(), namespace = name, role = "administrator")
         @endif

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NamespaceApi {
     // The approximate sizes of a row, a node and a string in memory, without their text.
-    private static final long ROW_BYTES = 400;
+    private static final long ROW_BYTES = 700;
     private static final int NODE_BYTES = 200;
     private static final int STRING_BYTES = 32;
 

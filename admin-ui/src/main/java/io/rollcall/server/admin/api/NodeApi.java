@@ -116,7 +116,7 @@ public record NodeApi(NodeActions actions) {
                     identity.enrolledAt(),
                     identity.renewedAt(),
                     identity.authority(),
-                    row.usesOldCa(),
+                    row.isOutdated(),
                     identity.revocation());
         }
     }

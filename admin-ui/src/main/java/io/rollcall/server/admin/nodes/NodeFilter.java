@@ -45,7 +45,7 @@ public record NodeFilter(Optional<State> state, String capability, String text) 
             return switch (this) {
                 case ACTIVE, SUSPECTED, FAILED, OFFLINE -> row.status().equalsIgnoreCase(name());
                 case EPHEMERAL -> row.hasEnrollment(it -> it.identity().ephemeral());
-                case OUTDATED -> row.hasEnrollment(IdentityRow::usesOldCa);
+                case OUTDATED -> row.hasEnrollment(IdentityRow::isOutdated);
                 case EXPIRED -> row.hasEnrollment(it -> it.state() == EnrolledIdentity.State.EXPIRED);
                 case REVOKED -> row.isRevoked();
             };

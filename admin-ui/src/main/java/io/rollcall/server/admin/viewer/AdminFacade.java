@@ -21,7 +21,6 @@ import io.rollcall.server.registry.NamespaceState;
 import io.rollcall.server.registry.Node;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.ManagedNamespace;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -153,23 +153,23 @@ public final class AdminFacade {
 
     private List<NodeRow> rows(String name, List<NodeView> nodes, List<EnrolledIdentity> identities) {
         NamespaceName namespace = new NamespaceName(name);
-        Optional<ManagedNamespace> managed = enrollment().namespace(name);
+        boolean isManaged = enrollment().namespace(name).isPresent();
         Map<IdentityName, NodeRow> rows = new TreeMap<>();
         for (NodeView node : nodes) {
             IdentityName id = IdentityName.node(node.id());
-            Optional<Instant> expiry = managed.isPresent()
+            Optional<Instant> expiry = isManaged
                     ? Optional.empty()
                     : backend.views().certificateExpiry(namespace, node.entry().id());
             rows.put(id, new NodeRow(id, Optional.of(node), Optional.empty(), expiry));
         }
         boolean isClustered = backend.cluster().status().isPresent();
         Instant now = backend.clock().instant();
+        Predicate<EnrolledIdentity> outdated = enrollment().outdated(name, now);
         for (EnrolledIdentity identity : identities) {
             Optional<NodeView> node =
                     Optional.ofNullable(rows.get(identity.name())).flatMap(NodeRow::registration);
-            Optional<IdentityRow> enrolled =
-                    managed.map(owner -> IdentityRow.of(identity, owner, backend.startedAt(), isClustered, now));
-            rows.put(identity.name(), new NodeRow(identity.name(), node, enrolled, Optional.empty()));
+            IdentityRow enrolled = IdentityRow.of(identity, outdated, backend.startedAt(), isClustered, now);
+            rows.put(identity.name(), new NodeRow(identity.name(), node, Optional.of(enrolled), Optional.empty()));
         }
         return List.copyOf(rows.values());
     }

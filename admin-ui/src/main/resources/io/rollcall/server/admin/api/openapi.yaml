@@ -126,7 +126,7 @@ paths:
       tags: [enrollment]
       summary: Start the rotation of the CA of a managed namespace
       description: >-
-        The rotation completes automatically, on the schedule in the response. Requires an administrator of the
+        The rotation completes automatically, at the latest on the schedule in the response. Requires an administrator of the
         namespace.
       requestBody:
         required: true
@@ -678,7 +678,7 @@ components:
           type: integer
           minimum: 30
           maximum: 604800
-          description: The lifetime of certificates and tokens. Initially 3600.
+          description: The lifetime of certificates and tokens. Initially 86400. Pods and ephemeral nodes get at most 3600.
         discovery_credentials:
           type: string
           enum: [both, certificate]
@@ -699,7 +699,7 @@ components:
           type: integer
           minimum: 30
           maximum: 604800
-          description: The lifetime of certificates and tokens. Initially 3600.
+          description: The lifetime of certificates and tokens. Initially 86400. Pods and ephemeral nodes get at most 3600.
         discovery_credentials:
           type: string
           enum: [both, certificate]
@@ -731,6 +731,10 @@ components:
       type: object
       additionalProperties: false
       properties:
+        force:
+          type: boolean
+          default: false
+          description: Whether to take the next step of the current rotation now, instead of starting a rotation.
         immediately:
           type: boolean
           default: false
@@ -966,7 +970,7 @@ components:
     ManagedNamespace:
       type: object
       required: [name, created_by, created_at, credential_lifetime, discovery_credentials, settings, kubernetes,
-        kubernetes_join_token, cas, identities, identities_on_old_ca]
+        kubernetes_join_token, cas, identities, outdated_identities]
       properties:
         name: {type: string}
         created_by: {type: string}
@@ -980,9 +984,9 @@ components:
           description: The join token for pods, which contains no secret.
         cas: {type: array, items: {$ref: "#/components/schemas/Ca"}, description: "The trusted CAs, oldest first."}
         identities: {type: integer, description: The number of identities in the state enrolled.}
-        identities_on_old_ca:
+        outdated_identities:
           type: integer
-          description: The number of those identities whose last certificate is not from the newest CA.
+          description: The number of those identities that have not installed the current gateway addresses and CAs.
     Ca:
       type: object
       required: [generation, state, certificate, signs_from, retires_at]

@@ -221,16 +221,17 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
     @Test
     @Tag("long")
     void tenThousandIdentities_arePagedAndFiltered() throws Exception {
+        enrollment.enroll(token, "node/0", MINUTE);
+        enrollment.startRotation("alpha");
         for (int id = 0; id < 10_000; id++) {
             EnrolledIdentity identity = enrollment.enroll(token, "node/" + id, id == 9 ? Duration.ofDays(32) : MINUTE);
-            enrollment.put(id < 10 ? identity : identity.renewed(Instant.now(), 2));
+            enrollment.put(id < 10 ? identity : identity.withVersion(enrollment.version("alpha")));
         }
         enrollment.put(
                 enrollment.enroll(token, "node/8", MINUTE).revoked(new Revocation("ana", Instant.now(), "lost")));
-        enrollment.startRotation("alpha");
 
         assertThat(admin.get(SETTINGS).body())
-                .contains("8 identities still use an old CA", "Retires")
+                .contains("8 identities lack the current addresses or CAs", "Retires")
                 .doesNotContain("Rotate CA");
         assertThat(admin.get(PAGE).body()).contains("?page=2").hasSizeLessThan(150_000);
         assertThat(listed("")).hasSize(100).startsWith("node/0");
@@ -299,7 +300,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
         assertResponse(submit(admin, "/namespaces/alpha/rotate-ca"), 303);
         assertThat(listed("")).containsExactly("node/1").isEqualTo(listed("?state=revoked"));
         assertThat(enrollment.tokens().get(0).revocation().reason()).isEqualTo("stolen");
-        assertThat(enrollment.namespace("alpha").authorities()).hasSize(2);
+        assertThat(enrollment.namespace("alpha").newest().generation()).isEqualTo(2);
     }
 
     @Test

@@ -295,9 +295,9 @@ class AdminApiIT {
 
         assertThat(cli.ok("namespace rotate-ca shop").out())
                 .containsPattern("credential lifetime +10m")
-                .containsPattern("identities +2 enrolled, 2 on an old CA")
-                .containsPattern("CA 1 +signs since \\S+, retires at ")
-                .containsPattern("CA 2 +trusted, signs from ");
+                .containsPattern("identities +2 enrolled, 2 outdated")
+                .containsPattern("CA 1 +signs since \\S+, retires by ")
+                .containsPattern("CA 2 +trusted, signs by ");
         assertThat(cli.ok("node list shop").out()).containsPattern("node/0 +- +offline +- +enrolled,outdated +\\S+Z");
         assertThat(cli.ok("node list shop --state offline").out())
                 .contains("node/0")

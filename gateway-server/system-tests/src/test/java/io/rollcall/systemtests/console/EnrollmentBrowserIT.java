@@ -75,7 +75,7 @@ class EnrollmentBrowserIT {
                 assertThat(page.locator("tr[data-token]")).hasAttribute("data-state", "used");
                 page.click(".tabs >> text=Settings");
                 confirm("Rotate CA…");
-                assertThat(page.locator("#old-ca")).hasText("1 identity still uses an old CA");
+                assertThat(page.locator("#outdated")).hasText("1 identity lacks the current addresses or CAs");
                 page.click(".tabs >> text=Nodes");
                 page.getByLabel("Select node/1").check();
                 confirm("Revoke…");

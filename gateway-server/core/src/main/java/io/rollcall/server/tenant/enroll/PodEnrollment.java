@@ -125,6 +125,7 @@ final class PodEnrollment {
                 now,
                 now,
                 authority,
+                attempt.version(),
                 null);
         audit.enroll(attempt, () -> identities.put(previous, identity));
         return identity;

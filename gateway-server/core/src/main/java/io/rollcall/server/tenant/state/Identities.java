@@ -56,7 +56,7 @@ public final class Identities {
         return new EnrolledKeys() {
             @Override
             public Optional<String> fingerprintOf(Caller caller) {
-                return identity(caller)
+                return find(namespace, caller)
                         .filter(found -> found.revocation() == null)
                         .map(EnrolledIdentity::key);
             }
@@ -64,7 +64,7 @@ public final class Identities {
             @Override
             public boolean isRevoked(Caller caller, PublicKey publicKey) {
                 String key = KeyFingerprint.of(publicKey);
-                return identity(caller)
+                return find(namespace, caller)
                                 .filter(found -> found.revocation() != null
                                         && found.key().equals(key))
                                 .isPresent()
@@ -72,12 +72,12 @@ public final class Identities {
                                 .filter(EnrolledKey::revoked)
                                 .isPresent();
             }
-
-            private Optional<EnrolledIdentity> identity(Caller caller) {
-                return records.get(namespace.key(
-                        caller.toString().substring(namespace.name().length() + 1)));
-            }
         };
+    }
+
+    public Optional<EnrolledIdentity> find(Ref namespace, Caller caller) {
+        return records.get(
+                namespace.key(caller.toString().substring(namespace.name().length() + 1)));
     }
 
     public Optional<EnrolledIdentity> find(Ref namespace, IdentityName name) {
@@ -148,13 +148,18 @@ public final class Identities {
     /**
      * Stores an identity and its key, and counts a use of the token, all in one transaction (E2).
      *
+     * @param known the key's record as the caller has seen it, or null if there was none
      * @param previous the identity whose key is replaced, or null if the name is free
      */
-    public void enroll(JoinTokenRecord token, @Nullable EnrolledIdentity previous, EnrolledIdentity identity)
+    public void enroll(
+            JoinTokenRecord token,
+            @Nullable EnrolledKey known,
+            @Nullable EnrolledIdentity previous,
+            EnrolledIdentity identity)
             throws IOException {
         Ref namespace = identity.namespace();
         EnrolledKey key = new EnrolledKey(namespace, identity.key(), identity.name(), token.id(), false);
-        Change addKey = keys.change(namespace.key(key.key()), null, key);
+        Change addKey = keys.change(namespace.key(key.key()), known, key);
         withToken(token, token.usedBy(identity.name()), previous, identity, List.of(addKey));
         keys.refresh(namespace.key(key.key()));
     }
@@ -210,8 +215,8 @@ public final class Identities {
     }
 
     /**
-     * Deletes an identity. Its key remains unusable for as long as the join token that enrolled it is stored. A revoked
-     * key remains so permanently, because enrolling the same directory again would also readmit a thief's copy (E4).
+     * Deletes an identity. Its key can enroll again with a usable join token, unless it was revoked. A revoked key
+     * stays blocked permanently, because enrolling the same directory again would also readmit a thief's copy (E4).
      */
     public void forget(Administrator by, Ref namespace, IdentityName name) throws IOException, ChangeRefusedException {
         Conflicts.retry(() -> {
