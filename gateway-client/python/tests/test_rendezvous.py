@@ -19,7 +19,7 @@ import rollcall
 from harness import SHORT_LEASES, TIMEOUT, GatewayCase, eventually, long_form
 from rollcall._presence import Peer, Prober, Responder, answer_of
 from rollcall._rendezvous import ClosedError, Job, Rendezvous
-from rollcall._rounds import RUNNING, WAITING, AgentState, holders, queue
+from rollcall._rounds import RUNNING, WAITING, AgentState, holders, incumbents, queue
 
 JOB = Job("job", min_agents=2, max_agents=3, last_call_timeout=0, join_timeout=math.inf)
 
@@ -108,6 +108,31 @@ class RendezvousTest(AgentCase):
             operator.remove(2)
             operator.remove(3)
             self.assertRaisesRegex(TimeoutError, "node 0 is still waiting for", lone.next_round)
+
+    def test_waiting_job_does_not_take_over_between_two_rounds(self):
+        def await_blocked_by(nodes, term):
+            message = f"Node 3 is waiting for the job of nodes {nodes}"
+            eventually(lambda: waiting[0].done() or any(message in each for each in self.messages), message)
+            self.assertEqual(term, operator.leader().term)
+
+        operator = self.operator(self.gateway)
+        first, second = self.agent(0), self.agent(1)
+        self.assert_round(self.enter(first, second), 1, (0, 1))
+        waiting = self.enter(self.agent(3, replace(JOB, id="next", min_agents=1)))
+        second.close()
+        joining = self.enter(first)
+        await_blocked_by([0], term=1)
+        replacement = self.agent(2)
+        self.assert_round(joining + self.enter(replacement), 2, (0, 2))
+
+        spare = self.agent(1)
+        self.enter(spare)
+        self.await_message("Node 1 is waiting for nodes [0, 2] to leave round 2")
+        first.close()
+        replacement.close()
+        await_blocked_by([1], term=2)
+        spare.close()
+        self.assert_round(waiting, 3, (3,))
 
     def test_round_starts_after_the_last_call_and_only_if_every_member_enters(self):
         job = replace(JOB, max_agents=4, last_call_timeout=1e9)
@@ -291,8 +316,14 @@ class RoundsTest(unittest.TestCase):
         self.assertEqual([0], holders(self.view(0, ("active", WAITING, 7), ("active", WAITING, 7))))
         self.assertEqual([], holders(self.view(0, ("active", WAITING, 8))))
 
+    def test_of_two_jobs_that_have_run_only_the_earlier_one_waits(self):
+        view = self.view(None, ("active", WAITING, 8), ("suspected", WAITING, 8))
+        for node, job, last_round in zip(view.nodes.values(), ("earlier", "later"), (6, 7)):
+            node.metadata = AgentState(job, WAITING, 8, last_round=last_round).to_metadata()
+        self.assertEqual([[0, 1], [1], []], [incumbents(view, job) for job in ("new", "earlier", "later")])
+
     def test_large_round_fits_the_metadata_limits(self):
-        state = AgentState("job", RUNNING, 1, tuple(range(2**31 - 1, 2**31 - 1001, -1)), "key", 5000, 1.8e9)
+        state = AgentState("job", RUNNING, 1, tuple(range(2**31 - 1, 2**31 - 1001, -1)), "key", 5000, 1.8e9, 1)
         metadata = state.to_metadata()
         self.assertLessEqual(max(map(len, metadata.values())), 1024)
         self.assertLessEqual(sum(map(len, [*metadata, *metadata.values()])), 15_000)

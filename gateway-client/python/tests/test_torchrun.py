@@ -13,7 +13,7 @@ import unittest
 from contextlib import closing
 from pathlib import Path
 
-from harness import ROOT, TIMEOUT, GatewayCase, eventually, long_form
+from harness import ROOT, TIMEOUT, GatewayCase, code_blocks, eventually, long_form
 from rollcall._rendezvous import Job, Rendezvous
 
 TORCHRUN = ROOT / "target" / "tools" / "torch" / "bin" / "torchrun"
@@ -22,6 +22,21 @@ WITH_SHORT_STORE_TIMEOUT = """
 import datetime, rollcall._torchrun_handler, torch.distributed.run
 rollcall._torchrun_handler._STORE_TIMEOUT = datetime.timedelta(seconds=3)
 torch.distributed.run.main()
+"""
+ON_NAMED_HOST = """
+import os, socket, torch.distributed.run
+socket.gethostname = lambda: os.environ["HOST"]
+torch.distributed.run.main()
+"""
+# Stands in for SLURM: runs torchrun on the hosts a and b, with the test's worker instead of the last argument.
+SRUN = """
+srun() {
+  for host in a b; do
+    HOST=$host timeout 300 "$PYTHON" -c "$ON_NAMED_HOST" "${@:2:$#-2}" "$WORKER" "$HOME" $host &
+    agents+=($!)
+  done
+  wait "${agents[0]}" && wait "${agents[1]}"
+}
 """
 
 
@@ -43,6 +58,9 @@ class TorchrunTest(GatewayCase):
             *("--rdzv-backend", "rollcall", "--rdzv-endpoint", target, "--rdzv-conf", settings),
             *("--log-dir", self.directory / "logs", WORKER, self.directory, name),
         ]
+        return self.launch(name, command, **environment)
+
+    def launch(self, name, command, **environment):
         environment.update(PYTHONPATH=str(self.packages), OMP_NUM_THREADS="1", GLOO_SOCKET_IFNAME="lo")
         with open(self.directory / f"{name}.log", "wb") as log:
             agent = subprocess.Popen(command, env={**os.environ, **environment}, stdout=log, stderr=log)
@@ -179,6 +197,50 @@ class TorchrunTest(GatewayCase):
             for _ in range(3):  # The same number of rounds as a real agent would try.
                 spoil_round(late, rank=2)
         self.await_training("ab")
+
+    def join_token(self, **options):
+        self.managed = f"managed-{self.namespace}"
+        self.shared().administer("", name=self.managed)
+        return self.shared().administer(f"/{self.managed}/join-tokens", **options)["token"]
+
+    @long_form
+    def test_hosts_with_one_home_directory_enroll_separately_and_the_next_job_waits_for_its_turn(self):
+        environment = {"ROLLCALL_JOIN_TOKEN": self.join_token(max_uses=4), "HOME": str(self.directory)}
+
+        def agent(host, job):
+            program = (TORCHRUN.with_name("python"), "-c", ON_NAMED_HOST, "--rdzv-id", job)
+            return self.torchrun(host, "", "last_call_timeout=1", program, HOST=host, **environment)
+
+        running = [agent(host, "first") for host in "ab"]
+        self.await_training("ab")
+        for host in "cd":
+            agent(host, "second")
+        eventually(lambda: all("to leave round" in self.output(host) for host in "cd"), "the second job waits")
+        self.assertEqual(list("abcd"), sorted(os.listdir(self.directory / ".rollcall" / self.managed)))
+
+        running[1].terminate()
+        eventually(lambda: self.steps("c") or "between two rounds" in self.output("c"), "the first job has no round")
+        self.assertEqual([], self.steps("c"))
+        running[1] = agent("b", "first")  # The token is used up, so this host needs its directory.
+        self.await_training("ab")
+        for each in running:
+            each.terminate()
+        self.await_training("cd")
+
+    @long_form
+    def test_slurm_recipe_trains_and_deletes_its_credentials(self):
+        (recipe,) = code_blocks(ROOT / "docs" / "integrations" / "torchrun.md", "Run on SLURM")
+        (self.directory / "join-token.txt").write_text(self.join_token(max_uses=2, ephemeral=True))
+        slurm = {"SLURM_JOB_ID": "17", "SLURM_JOB_NUM_NODES": "2", "HOME": str(self.directory)}
+        programs = {"PYTHON": str(TORCHRUN.with_name("python")), "ON_NAMED_HOST": ON_NAMED_HOST, "WORKER": str(WORKER)}
+        job = self.launch("job", ["bash", "-c", SRUN + recipe], **slurm, **programs)
+        try:
+            self.await_training("ab")
+            self.assertEqual(2, len(list(self.directory.glob(".rollcall-*/*/key.pem"))))
+        finally:
+            (self.directory / "stop").touch()
+        self.assertEqual(0, job.wait(TIMEOUT))
+        self.assertEqual([], list(self.directory.glob(".rollcall-*")))
 
     @long_form
     def test_bad_settings_are_explained(self):

@@ -22,6 +22,8 @@ from ._rounds import (
     announced_round,
     expired_holders,
     holders,
+    incumbents,
+    last_round_of,
     phase_in,
     queue,
 )
@@ -108,6 +110,7 @@ class Rendezvous:
         self._prober = Prober(self._reaches_gateway, lambda: self._session.registration.node_timeout)
         self._last_leader: Optional[pb.GetLeaderResponse] = None
         self._since = 0.0
+        self._last_round = 0
         self._deadline = math.inf
         self._last_call_ends = math.inf
         self._claimed_members: Tuple[int, ...] = ()
@@ -217,6 +220,8 @@ class Rendezvous:
         """Returns None if the round forms without this agent, or is abandoned before it starts."""
         self._last_call_ends, self._claimed_members, self._key = math.inf, (), secrets.token_hex(8)
         self._last_leader = None
+        # A spare agent adopts its job's latest round, so that the job keeps its turn if it loses all members.
+        self._last_round = max(self._last_round, self._repeat(lambda view: last_round_of(view, self._job.id)))
         self._publish(AgentState(self._job.id, WAITING, number))
         announced = self._repeat(lambda view: self._find_round(view, number))
         if announced is None or self.node_id not in announced.members:
@@ -251,6 +256,9 @@ class Rendezvous:
         if cut_off:
             self._extend_deadline()
             return _Pending(f"nodes {cut_off}, whose leases have expired, to stop answering in round {view.term}")
+        if ahead := incumbents(view, job.id):
+            self._extend_deadline()
+            return _Pending(f"the job of nodes {ahead}, which is between two rounds, to end")
         if not has_minimum:
             return _Pending(f"{job.min_agents} agents of job {job.id} (present: nodes {waiting})")
         if len(waiting) < job.max_agents and self._clock() < self._last_call_ends:
@@ -295,9 +303,10 @@ class Rendezvous:
         if state.phase == RUNNING:
             # The lease may expire at any time after the update, so the agent must answer before it.
             self._responder.answer = answer_of(self.node_id, state.round)
+            self._last_round = state.round
         if state != self._published:
             self._published = None  # A call that fails may still have taken effect.
-            self._session.update(metadata=replace(state, since=self._since).to_metadata())
+            self._session.update(metadata=replace(state, since=self._since, last_round=self._last_round).to_metadata())
             self._published = state
 
     def _repeat(self, step: Callable[[ClusterView], Union[T, _Pending]]) -> T:

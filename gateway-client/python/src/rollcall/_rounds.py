@@ -12,6 +12,9 @@ The leader holds a round from step 2, and the other members from step 3, until t
 namespace. Step 4 ensures that there is no gap: every member is a holder before the leader can cease to be one. A member
 whose lease has expired may only have lost the gateway, so it holds the round for as long as it answers probes (see
 ``_presence``). So step 2 waits for every member of round T that may run workers, if it has a lease or is reachable.
+
+Between two rounds, a job has no holder. Its agents therefore also publish the job's latest round, and in step 2, a job
+waits for the agents of any job that has run more recently.
 """
 
 from dataclasses import dataclass
@@ -31,7 +34,8 @@ class AgentState:
     """An agent's node metadata. Only the leader of a round sets ``members``, ``key`` and ``port``; see :class:`Round`.
 
     ``since`` is the gateway's time of the agent's first registration, in seconds since the Unix epoch. Unlike the
-    node's ``joined_at``, it does not change when the agent registers again after an outage.
+    node's ``joined_at``, it does not change when the agent registers again after an outage. ``last_round`` is the
+    latest round of the job that the agent knows of, or 0 if the job has not run yet.
     """
 
     job: str
@@ -41,6 +45,7 @@ class AgentState:
     key: str = ""
     port: int = 0
     since: float = 0.0
+    last_round: int = 0
 
     @classmethod
     def of(cls, node: Optional[Node]) -> Optional["AgentState"]:
@@ -58,6 +63,7 @@ class AgentState:
                 entries.get("torchrun.key", ""),
                 int(entries.get("torchrun.port", 0)),
                 float(entries["torchrun.since"]),
+                int(entries["torchrun.last_round"]),
             )
         except (KeyError, ValueError):
             return None
@@ -65,6 +71,7 @@ class AgentState:
     def to_metadata(self) -> Dict[str, str]:
         entries = {"torchrun.job": self.job, "torchrun.phase": self.phase, "torchrun.round": str(self.round)}
         entries["torchrun.since"] = str(self.since)
+        entries["torchrun.last_round"] = str(self.last_round)
         if self.key:
             entries["torchrun.port"] = str(self.port)
             entries["torchrun.key"] = self.key
@@ -101,6 +108,22 @@ def holders(view: ClusterView) -> List[int]:
         for node_id, node in sorted(view.nodes.items())
         if (state := AgentState.of(node)) is not None
         and (state.phase == RUNNING or (node_id == view.leader_id and state.round == view.term))
+    ]
+
+
+def last_round_of(view: ClusterView, job: str) -> int:
+    """Returns the latest round that an agent of the job has published as ``last_round``, or 0."""
+    states = map(AgentState.of, view.nodes.values())
+    return max((state.last_round for state in states if state is not None and state.job == job), default=0)
+
+
+def incumbents(view: ClusterView, job: str) -> List[int]:
+    """Returns the waiting agents of the jobs that have run more recently than this job, including suspected agents."""
+    own = last_round_of(view, job)
+    return [
+        node_id
+        for node_id, node in sorted(view.nodes.items())
+        if (state := AgentState.of(node)) is not None and state.phase == WAITING and state.last_round > own
     ]
 
 

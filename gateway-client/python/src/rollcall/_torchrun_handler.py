@@ -5,10 +5,12 @@ import contextlib
 import functools
 import logging
 import os
+import socket
 import sys
 import threading
 from concurrent import futures
 from datetime import timedelta
+from pathlib import Path
 from typing import Callable, Iterator, TypeVar
 
 from torch.distributed import DistError, PrefixStore, TCPStore
@@ -22,7 +24,9 @@ from torch.distributed.elastic.rendezvous import (
     RendezvousTimeoutError,
 )
 
+from ._enrollment import enroll
 from ._errors import CredentialsError, GatewayError
+from ._join_token import JoinToken
 from ._rendezvous import ClosedError, Job, Rendezvous, await_local_address
 from ._rounds import Round
 from .client import GatewayClient
@@ -41,7 +45,7 @@ class RollcallHandler(RendezvousHandler):
     def __init__(self, parameters: RendezvousParameters) -> None:
         self._job = _job_of(parameters)
         with _torch_errors(), contextlib.ExitStack() as on_failure:
-            self._client = on_failure.enter_context(_client_of(parameters))
+            self._client = on_failure.enter_context(_client_of(parameters, self._job.join_timeout))
             self._host = parameters.local_addr or await_local_address(self._client, self._job.join_timeout)
             self._server = TCPStore(self._host, 0, is_master=True, wait_for_workers=False, timeout=_STORE_TIMEOUT)
             self._rendezvous = Rendezvous(self._client, (self._host, self._server.port), self._job)
@@ -141,10 +145,17 @@ def _job_of(parameters: RendezvousParameters) -> Job:
     return Job(parameters.run_id, parameters.min_nodes, parameters.max_nodes, last_call_timeout, join_timeout)
 
 
-def _client_of(parameters: RendezvousParameters) -> GatewayClient:
+def _client_of(parameters: RendezvousParameters, timeout: float) -> GatewayClient:
     credentials = parameters.get("credentials") or os.environ.get("ROLLCALL_CREDENTIALS")
+    if token := os.environ.get("ROLLCALL_JOIN_TOKEN", "").strip():
+        # Hosts often share a home directory. With one key, they would be one node, and would end each other's sessions.
+        parent = Path(credentials or Path.home() / ".rollcall" / JoinToken.parse(token).namespace)
+        credentials = enroll(token, parent / socket.gethostname(), timeout=timeout)
     if not credentials:
-        raise ValueError("no credentials were given; pass --rdzv-conf credentials=DIR or set ROLLCALL_CREDENTIALS")
+        raise ValueError(
+            "no credentials were given; set ROLLCALL_JOIN_TOKEN, pass --rdzv-conf credentials=DIR or set"
+            " ROLLCALL_CREDENTIALS"
+        )
     targets = [target.strip() for target in parameters.endpoint.split(",")] if parameters.endpoint else None
     return GatewayClient(targets, credentials, parameters.get("server_name"))
 
