@@ -1,5 +1,8 @@
 """Tests enrollment and renewal at a real gateway. RenewalIT in the system tests runs a Python node for minutes."""
 
+import contextlib
+import itertools
+import json
 import logging
 import os
 import queue
@@ -11,11 +14,47 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
-from fake_enrollment import SECRET, with_addresses
-from harness import ROOT, TIMEOUT, DevCerts, Gateway, GatewayCase, await_heartbeats, eventually, long_form
-from rollcall import GatewayClient, GatewayError, SessionState, enroll
+from fake_enrollment import SECRET, FakeEnrollment, with_addresses
+from harness import (
+    ROOT,
+    TIMEOUT,
+    DevCerts,
+    Gateway,
+    GatewayCase,
+    await_heartbeats,
+    eventually,
+    long_form,
+    untrusted_files,
+)
+from rollcall import CredentialsError, GatewayClient, GatewayError, SessionState, enroll
 from test_renewal import make_due, renew_now
 from test_sessions import RecordingListener
+from test_shared_cases import cases
+
+
+def edit_state(directory, **fields):
+    state = directory / "enrollment.json"
+    state.write_text(json.dumps({**json.loads(state.read_text()), **fields}))
+
+
+def contents(directory):
+    return {path.name: path.read_bytes() for path in directory.glob("[a-z]*.*")}
+
+
+@contextlib.contextmanager
+def crash_at(step):
+    """Lets ``step`` operations on the file system succeed. All later ones fail, so nothing is cleaned up."""
+    steps = itertools.count()
+
+    def crash(*_, **__):
+        if next(steps) >= step:
+            raise KeyboardInterrupt
+        return mock.DEFAULT
+
+    with contextlib.ExitStack() as patches, contextlib.suppress(KeyboardInterrupt):
+        for name in ("mkdir", "fchmod", "fsync", "link", "unlink", "symlink", "replace"):
+            patches.enter_context(mock.patch(f"os.{name}", wraps=getattr(os, name), side_effect=crash))
+        yield
 
 
 class EnrollmentTest(GatewayCase):
@@ -77,6 +116,73 @@ class EnrollmentTest(GatewayCase):
         with GatewayClient(credentials=enroll(token, directory), timeout=TIMEOUT) as client:
             self.assertEqual(issued, os.readlink(directory / "current"))
             self.assertEqual((self.name, 0), (client.namespace, client.register("10.0.0.1", 5000).node_id))
+
+    def uses(self, token):
+        (tokens,) = self.gateway.administer(f"/{self.name}/join-tokens", "GET").values()
+        return next(each["uses"] for each in tokens if each["id"] == token.split(".")[4])
+
+    def enroll_at_earlier_installation(self, node_id, name):
+        with contextlib.closing(FakeEnrollment(untrusted_files())) as old:
+            old.uris = [f"spiffe://example.org/ns/{self.name}/node/{node_id}"]
+            old.fields = {"identity": f"node/{node_id}", "enroll_addresses": [f"localhost:{self.gateway.enroll_port}"]}
+            return self.enroll(old.token.replace(".alpha.", f".{self.name}."), name)
+
+    @cases("enroll-again")
+    def test_enrolling_again(self, history, kind, expected):
+        self.node_id = node_id = getattr(self, "node_id", 10) + 1
+        node, events = f"node/{node_id}", (history or "").split()
+        token = self.token(identity=node)
+        if "reinstalled" in events:
+            directory = self.enroll_at_earlier_installation(node_id, node)
+        else:
+            directory = self.enroll(token, node)
+        actions = {
+            "reinstalled": lambda: None,
+            "revoked": lambda: self.gateway.administer(f"/{self.name}/identities/{node}/revoke", reason="test"),
+            "forgotten": lambda: self.gateway.administer(f"/{self.name}/identities/{node}", "DELETE"),
+            "replaced": lambda: self.enroll(self.token(identity=node), f"{node}-successor"),
+            "moved": lambda: edit_state(directory, enroll_addresses=["localhost:1"], version="earlier"),
+            "due": lambda: make_due(directory),
+        }
+        for event in events:
+            actions[event]()
+        if kind != "own":
+            token = self.token(**{"same-id": {"identity": node}, "other-ids": {"node_ids": "1-2"}}.get(kind, {}))
+        if kind == "unreachable":
+            token = with_addresses(token, "localhost:1")
+        elif kind == "retired-ca":
+            token = token.replace(token.split(".")[3], "A" * 43)
+        elif kind == "other-namespace":
+            token = token.replace(f".{self.name}.", ".other.")
+        before, uses = contents(directory), self.uses(token)
+
+        try:
+            with mock.patch("rollcall._enrollment._log") as log:
+                enroll(token, directory, timeout=TIMEOUT, replace=kind == "replace")
+            self.assertIn(expected, ("unverified",) if log.warning.called else ("kept", "renewed", "enrolled"))
+        except (GatewayError, CredentialsError) as e:
+            self.assertIn(expected, str(e).replace("enrolled", ""))
+
+        self.assertEqual(uses + (expected == "enrolled"), self.uses(token))
+        self.assertEqual(expected in ("renewed", "enrolled"), before != contents(directory))
+        if expected in ("kept", "renewed", "enrolled"):
+            with GatewayClient(credentials=directory, timeout=TIMEOUT) as client:
+                self.assertEqual(node_id, client.register("10.0.0.1", 5000).node_id)
+
+    @long_form
+    def test_a_crash_at_any_step_of_a_replacement_leaves_the_old_or_the_new_files_and_costs_one_use(self):
+        token, outcomes, finished = self.token(max_uses=100), set(), None
+        for step in itertools.takewhile(lambda _: not finished, range(100)):
+            directory = self.enroll_at_earlier_installation(100 + step, str(step))
+            before = contents(directory)
+            with crash_at(step):
+                finished = enroll(token, directory, timeout=TIMEOUT, replace=True)
+            changed = [name for name, content in before.items() if content != contents(directory)[name]]
+            outcomes.add((self.uses(token) - step, len(changed)))
+            with GatewayClient(credentials=enroll(token, directory, replace=True), timeout=TIMEOUT) as client:
+                client.stats()
+                self.assertEqual((100 + step, step + 1), (client.node_id, self.uses(token)))
+        self.assertEqual({(0, 0), (1, 0), (1, 5)}, outcomes, "the token's uses and the changed files after a crash")
 
     def test_each_refusal_has_its_own_message(self):
         expired = self.token(lifetime=1)

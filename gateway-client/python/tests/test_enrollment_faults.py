@@ -176,18 +176,43 @@ class EnrollmentFaultTest(FakeEnrollmentCase):
             (self.directory / name).unlink()
         self.assertEqual([], self.server.paths)
 
-    def test_an_enrolled_key_is_never_sent_with_another_token(self):
-        token = self.server.token
-        enroll(token, self.directory, timeout=TIMEOUT)
-        other = token.replace("abcdefghijkl", "mnopqrstuvwx")
-        with self.assertLogs("rollcall", "WARNING") as logs:
-            enroll(other, self.directory)
-        self.assertIn("the new join token is not used", logs.output[0])
-        self.assert_fails("is enrolled in namespace alpha", token.replace(".alpha.", ".beta."), CredentialsError)
-        self.assert_fails("does not match", other.replace(pin_of(self.server.ca), "A" * 43), CredentialsError)
+    def test_a_key_that_has_lost_its_state_is_never_sent_with_a_token(self):
+        enroll(self.server.token, self.directory, timeout=TIMEOUT)
         (self.directory / "current" / "enrollment.json").unlink()
-        self.assert_fails("use an empty directory", other, CredentialsError)
+        self.assert_fails("use an empty directory", error=CredentialsError)
         self.assertEqual(1, len(self.server.claims))
+
+    def test_only_an_authenticated_refusal_of_an_unknown_or_expired_key_causes_an_enrollment(self):
+        def kept_identities():
+            return [claims["join_token"]["identity"] for claims in self.server.claims[1:] if "join_token" in claims]
+
+        enroll(self.server.token, self.directory, timeout=TIMEOUT)
+        self.server.refuse(503, "not_enrolled")
+        with self.assertLogs("rollcall", "WARNING") as logs:
+            enroll(self.server.token, self.directory, timeout=TIMEOUT)
+        self.assertIn("Cannot verify", logs.output[0])
+        self.server.refuse(403, "identity_revoked")
+        self.assert_fails("identity_revoked", replace=True)
+        self.server.refuse(403, "key_expired")
+        (self.directory / "ca.pem").write_text((shared_files()[0].certs / "gateway" / "ca.pem").read_text())
+        self.assert_fails("was not issued by a CA in")
+        (self.directory / "ca.pem").write_text(self.server.ca)
+        with read_only(self.directory):
+            self.assert_fails("cannot write the credentials", error=CredentialsError)
+        self.assertEqual([], kept_identities())
+
+        refuse, before = self.server.respond, os.readlink(self.directory / "current")
+        self.server.respond = lambda handler: (setattr(self.server, "respond", None), refuse(handler))
+        enroll(self.server.token, self.directory, timeout=TIMEOUT)
+        self.assertEqual(["node/1"], kept_identities())
+        self.assertNotEqual(before, os.readlink(self.directory / "current"))
+
+    def test_the_name_defaults_to_the_host_name_if_that_is_valid(self):
+        self.assert_fails("invalid name", error=ValueError, name="two words")
+        for index, (host, name) in enumerate((("gpu-1", None), ("gpu-1", "rack-2"), ("(none)", None))):
+            with mock.patch("socket.gethostname", return_value=host):
+                enroll(self.server.token, self.directory / str(index), timeout=TIMEOUT, name=name)
+        self.assertEqual(["gpu-1", "rack-2", None], [claims.get("name") for claims in self.server.claims])
 
     def test_a_volume_with_an_fs_group_is_shared_with_that_group(self):
         self.directory.mkdir()

@@ -232,7 +232,9 @@ class RenewalTest(FakeEnrollmentCase):
         enroll(self.server.pod_token, self.directory, path.rename(path.with_name("moved")))
         renew_now(self.directory)
         self.assertEqual(["first", *["second"] * 3], [claims["kubernetes_token"] for claims in self.server.claims])
-        self.assertEqual({"aud", "namespace", "iat", "kubernetes_token", "installed_version"}, set(self.server.claims[1]))
+        self.assertEqual(
+            {"aud", "namespace", "iat", "kubernetes_token", "installed_version"}, set(self.server.claims[1])
+        )
 
     @mock.patch("rollcall._renewal.MAX_REQUEST_TIMEOUT", 86_400)
     def test_close_cancels_a_renewal_that_hangs(self):
@@ -275,7 +277,7 @@ class RenewalTest(FakeEnrollmentCase):
         state = self.directory / "enrollment.json"
         state.write_text(state.read_text().replace("node/1", "node/2"))
         self.assertRaisesRegex(CredentialsError, "now enrolled as node/2", self.client().stats)
-        self.assertRaisesRegex(GatewayError, "cannot change the identity", renew_now, self.directory)
+        self.assertRaisesRegex(GatewayError, "cannot change its identity", renew_now, self.directory)
 
     def test_only_old_credentials_before_the_previous_ones_are_deleted(self):
         self.enroll()

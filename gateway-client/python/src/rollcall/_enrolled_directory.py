@@ -85,9 +85,7 @@ class EnrolledDirectory:
     def prepare(self, generate_key: Callable[[], bytes]) -> None:
         """Creates the directory and the key for an enrollment. Keeps a key from a failed or concurrent enrollment."""
         present = [name for name in _RESERVED_NAMES if self._is_foreign(name)]
-        if self.current() is not None:
-            return
-        if present:
+        if present and self.current() is None:
             raise CredentialsError(
                 f"{self.path} already contains {present[0]}, which enrollment would overwrite or hide; use an"
                 " empty directory"

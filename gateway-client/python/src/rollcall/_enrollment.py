@@ -1,12 +1,14 @@
 """Obtains credentials from a gateway: with a join token at first, and with the enrolled key afterwards."""
 
+import dataclasses
 import logging
 import os
+import re
+import socket
 import threading
 import time
-from dataclasses import replace
 from pathlib import Path
-from typing import Any, Dict, List, Optional, Tuple, Union
+from typing import Any, Dict, List, Optional, Sequence, Tuple, Union
 
 from . import _arguments, _node_key
 from ._backoff import jitter, retry_delay
@@ -21,6 +23,9 @@ from ._join_token import JoinToken
 _log = logging.getLogger("rollcall")
 MAX_REQUEST_TIMEOUT = 10.0
 _MAX_BACKOFF = 5.0
+_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]{0,252}")
+# The refusals after which the join token is tried. A renewal receives them only from a verified gateway.
+_NEEDS_TOKEN = ("not_enrolled", "key_expired")
 
 
 def enroll(
@@ -28,20 +33,33 @@ def enroll(
     directory: Union[str, Path],
     kubernetes_token_file: Optional[Union[str, Path]] = None,
     timeout: float = 30.0,
+    *,
+    name: Optional[str] = None,
+    replace: bool = False,
 ) -> Credentials:
     """Enrolls this node into a directory, and returns credentials that a :class:`GatewayClient` renews automatically.
 
-    If the directory is already enrolled in the token's namespace, it is used without contacting the gateway, so an
-    application can pass the same token at every start. Several processes may enroll into one directory concurrently.
+    An application can pass a token at every start. An enrolled directory uses it only if a gateway responds that the
+    key is unknown or has expired, and then keeps its key and its identity. The gateway refuses that if either was
+    revoked, or another key has the identity. While the gateways are down, an enrolled directory is used with a warning.
+    Credentials from another namespace, or from a gateway with another CA, are replaced only if ``replace`` is true.
+
+    ``name`` labels the machine, and defaults to the host name. Several processes may enroll one directory concurrently.
     A pod passes the namespace's join token for Kubernetes, and the path of its service account token.
 
     Transient failures are retried for up to ``timeout`` seconds. Raises GatewayError if the gateway refuses the token,
     is unreachable or does not match the token's pin. Raises CredentialsError if the token is damaged or the directory
-    cannot be used. A failure leaves only ``key.pem`` in the directory, and the call can be repeated.
+    cannot be used. A failure changes no existing file, and the call can be repeated.
     """
     directory, timeout = _arguments.path("directory", directory), _arguments.seconds("timeout", timeout)
     if kubernetes_token_file is not None:
         _arguments.path("kubernetes_token_file", kubernetes_token_file)
+    if name is not None and not _NAME.fullmatch(_arguments.instance("name", name, str)):
+        raise ValueError(
+            "invalid name (expected: 1 to 253 letters, digits, dots, underscores and hyphens, starting with a letter or"
+            " digit)"
+        )
+    _arguments.instance("replace", replace, bool)
     token = JoinToken.parse(_arguments.instance("join_token", join_token, str))
     if token.secret is None and kubernetes_token_file is None:
         raise CredentialsError(
@@ -52,79 +70,123 @@ def enroll(
         raise CredentialsError("kubernetes_token_file needs the namespace's join token for pods, which has no secret")
     files = EnrolledDirectory(directory.absolute())
     pod_token = None if kubernetes_token_file is None else os.path.abspath(kubernetes_token_file)
-    if files.current() is None:
-        _enroll(files, token, pod_token, timeout)
-    issued = files.require_current()
-    state = EnrollmentState.read(issued)
-    _require_same_namespace(issued, state, token)
-    is_token_moved = pod_token and state.kubernetes_token_file not in (None, pod_token)
-    if is_token_moved and files.is_writable():
-        # The pod now mounts its token elsewhere. A renewal stores the new path.
-        renew(files, replace(state, kubernetes_token_file=pod_token), MAX_REQUEST_TIMEOUT, threading.Event())
+    issued = files.current()
+    if issued is None or _needs_token(files, issued, token, pod_token, replace, timeout):
+        identity = "" if issued is None else EnrollmentState.read(issued).identity
+        state = EnrollmentState(token.namespace, identity, (), token.addresses, 0, token.id, pod_token)
+        _use_token(files, state, token, name or socket.gethostname(), timeout)
     return Credentials.from_directory(files.path)
 
 
-def _enroll(directory: EnrolledDirectory, token: JoinToken, pod_token: Optional[str], timeout: float) -> None:
+def _needs_token(
+    directory: EnrolledDirectory,
+    issued: Path,
+    token: JoinToken,
+    pod_token: Optional[str],
+    replace: bool,
+    timeout: float,
+) -> bool:
+    """Returns whether an enrolled directory must enroll again. Raises if it can neither renew nor use the token."""
+    state = EnrollmentState.read(issued)
+    if state.namespace != token.namespace or _is_for_another_gateway(token, issued, replace, timeout):
+        if replace:
+            return True
+        raise CredentialsError(
+            f"{directory.path} is enrolled as {state.identity} of namespace {state.namespace}, but the join token is"
+            " for another namespace, or for a gateway with another CA, as after a reinstallation; to replace the"
+            " credentials, pass replace=True or run 'rollcall enroll --replace' with this token"
+        )
+    if pod_token and state.kubernetes_token_file:  # The pod may now mount its token elsewhere.
+        state = dataclasses.replace(state, kubernetes_token_file=pod_token)
+    try:
+        share = _share(timeout, state.enroll_addresses)
+        renewed = _request(directory, state, None, share, threading.Event(), fallbacks=token.addresses)
+    except GatewayError as e:
+        if e.is_transient:
+            _log.warning("Cannot verify that %s can still renew: %s", directory.path, e)
+            return False
+        if e.reason not in _NEEDS_TOKEN:
+            raise
+        _log.info("Enrolling %s again, because its renewal was refused (%s)", directory.path, e.reason)
+        return True
+    if directory.is_writable() and renewed.supersedes(issued):
+        directory.install(renewed.files, renewed.state)
+    return False
+
+
+def _is_for_another_gateway(token: JoinToken, issued: Path, replace: bool, timeout: float) -> bool:
+    """An unknown pin is not enough, because an old token that pins a retired CA must not prevent a restart."""
+    is_own_token = token.id is not None and token.id == EnrollmentState.read(issued).join_token_id
+    if is_own_token or pinned_ca(read_certificates(issued / "ca.pem"), token.pin):
+        return False
+    for target in token.addresses:
+        try:
+            EnrollmentPort(target, Deadline(_share(timeout, token.addresses), threading.Event())).fetch_ca(token.pin)
+            return True
+        except GatewayError as e:
+            _log.info("The join token leads to no gateway: %s", e)
+    return replace
+
+
+def _share(timeout: float, addresses: Sequence[str]) -> float:
+    return min(MAX_REQUEST_TIMEOUT, max(1.0, timeout / len(addresses)))
+
+
+def _use_token(
+    directory: EnrolledDirectory, state: EnrollmentState, token: JoinToken, name: str, timeout: float
+) -> None:
+    """The key never changes, so one rename replaces old credentials, and a request can be repeated after a crash."""
     directory.prepare(_node_key.generate_key)
-    state = EnrollmentState(token.namespace, "", (), token.addresses, 0, token.id, pod_token)
     give_up_at = time.monotonic() + timeout
     failures = 0
-    while directory.current() is None:  # Another process may enroll the directory in the meantime.
-        request_timeout = min(MAX_REQUEST_TIMEOUT, max(1.0, (give_up_at - time.monotonic()) / len(token.addresses)))
+    while True:
         try:
-            identity = _obtain(directory, state, token, request_timeout, threading.Event())
-            _log.info("Enrolled as %s in namespace %s", identity, token.namespace)
+            share = _share(give_up_at - time.monotonic(), token.addresses)
+            issued = _request(directory, state, token, share, threading.Event(), name=name)
+            break
         except GatewayError as e:
             delay = retry_delay(e, failures, _MAX_BACKOFF)
             if not e.is_transient or time.monotonic() + delay >= give_up_at:
                 raise
-            _log.info("Cannot enroll; retrying in %.1f s: %s", delay, e)
+            _log.log(logging.INFO if failures else logging.WARNING, "Cannot enroll; retrying in %.1f s: %s", delay, e)
             time.sleep(delay)
             failures += 1
-
-
-def _require_same_namespace(issued: Path, state: EnrollmentState, token: JoinToken) -> None:
-    if state.namespace != token.namespace:
-        raise CredentialsError(
-            f"{issued.parent} is enrolled in namespace {state.namespace}, but the join token is for namespace"
-            f" {token.namespace}; use another directory"
-        )
-    if state.join_token_id == token.id:
-        return
-    if pinned_ca(read_certificates(issued / "ca.pem"), token.pin) is None:
-        raise CredentialsError(
-            f"{issued.parent} is enrolled at a gateway whose CA does not match the join token's pin; use another"
-            " directory"
-        )
-    _log.warning(
-        "%s is already enrolled as %s, so the new join token is not used; to enroll again, delete the directory",
-        issued.parent,
-        state.identity,
-    )
+        if not state.identity and (current := directory.current()):
+            if EnrollmentState.read(current).join_token_id == token.id:
+                return  # Another process has enrolled the directory in the meantime.
+    directory.install(issued.files, issued.state)
+    _log.info("Enrolled as %s in namespace %s", issued.state.identity, token.namespace)
 
 
 def renew(directory: EnrolledDirectory, state: EnrollmentState, timeout: float, canceled: threading.Event) -> None:
     """Renews the credentials, with ``timeout`` seconds for each address. Raises GatewayError or CredentialsError."""
-    _obtain(directory, state, None, timeout, canceled)
+    issued = _request(directory, state, None, timeout, canceled)
+    directory.install(issued.files, issued.state)
 
 
-def _obtain(
+def _request(
     directory: EnrolledDirectory,
     state: EnrollmentState,
     token: Optional[JoinToken],
     request_timeout: float,
     canceled: threading.Event,
-) -> str:
-    """Installs credentials from the first address that issues them, and returns the identity.
+    *,
+    fallbacks: Sequence[str] = (),
+    name: str = "",
+) -> Issued:
+    """Returns credentials from the first address that issues them.
 
-    ``token`` is None for a renewal. The addresses are tried in random order, which spreads the load.
+    ``token`` is None for a renewal. The addresses are tried in random order, which spreads the load, and then
+    the ``fallbacks``.
     """
     key = _node_key.NodeKey(directory.key, read_file(directory.key))
     proof, secret = _proof(state, token)
     if token is None:
         proof["installed_version"] = state.version  # The reply counts as installed only once a check has reported it.
+    elif _NAME.fullmatch(name):  # An unusual host name must not prevent the enrollment.
+        proof["name"] = name
     failures: List[GatewayError] = []
-    for target in jitter.sample(state.enroll_addresses, len(state.enroll_addresses)):
+    for target in dict.fromkeys([*jitter.sample(state.enroll_addresses, len(state.enroll_addresses)), *fallbacks]):
         port = EnrollmentPort(target, Deadline(request_timeout, canceled))
         try:
             if token is None:
@@ -134,14 +196,11 @@ def _obtain(
                 ca, ca_description = port.fetch_ca(token.pin), "the CA that matches the join token's pin"
             claims = {"aud": "rollcall-enrollment", "namespace": state.namespace, "iat": int(time.time()), **proof}
             reply = port.post(key.sign(claims, typ="rollcall-enroll+jwt", jwk=key.jwk), ca, ca_description, secret)
-            issued = Issued.parse(reply, target, key.public_key_info, state)
+            return Issued.parse(reply, target, key.public_key_info, state)
         except GatewayError as e:
             if e.reason is not None and not e.is_transient:
                 raise  # Every gateway would refuse this request.
             failures.append(e)
-        else:
-            directory.install(issued.files, issued.state)
-            return issued.state.identity
     raise combine_failures(sorted(failures, key=str))
 
 
@@ -151,5 +210,6 @@ def _proof(state: EnrollmentState, token: Optional[JoinToken]) -> Tuple[Dict[str
         pod_token = read_file(Path(state.kubernetes_token_file)).decode("ascii", "replace").strip()
         return {"kubernetes_token": pod_token}, pod_token
     if token is not None:
-        return {"join_token": {"id": token.id, "secret": token.secret}}, token.secret
+        kept = {"identity": state.identity} if state.identity else {}
+        return {"join_token": {"id": token.id, "secret": token.secret, **kept}}, token.secret
     return {"identity": state.identity}, None

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any, Mapping
 
 from ._certificate import Certificate, certificates
-from ._credentials import identity_of, parse_jwt
+from ._credentials import identity_of, parse_jwt, read_certificates, read_file
 from ._enrolled_directory import EnrollmentState
 from ._errors import CredentialsError, GatewayError, clock_error
 from ._hosts import address_list
@@ -57,12 +57,22 @@ class Issued:
             raise GatewayError(f"gateway {target} sent malformed credentials", "INTERNAL") from None
         if previous.identity not in ("", state.identity):
             raise GatewayError(
-                f"gateway {target} now assigns {state.identity} to the key of {previous.identity}, but a renewal cannot"
-                " change the identity; enroll again, into an empty directory",
+                f"gateway {target} now assigns {state.identity} to the key of {previous.identity}, but a directory"
+                " cannot change its identity; enroll again, into an empty directory",
                 "PERMISSION_DENIED",
             )
         _require_valid(leaf, target, now)
         return cls(files, state)
+
+    def supersedes(self, issued: Path) -> bool:
+        """Returns whether the credentials in an ``issued-…`` directory are due or outdated."""
+        state, leaf = EnrollmentState.read(issued), read_certificates(issued / "cert.pem")[0]
+        return (
+            not leaf.not_before.timestamp() <= time.time() < min(state.renew_at, leaf.not_after.timestamp())
+            or (state.version, state.kubernetes_token_file) != (self.state.version, self.state.kubernetes_token_file)
+            # A recreated namespace repeats its versions.
+            or read_file(issued / "bundle.pem") != self.files["bundle.pem"].encode()
+        )
 
 
 def _require_valid(leaf: Certificate, target: str, now: float) -> None:

@@ -3,10 +3,11 @@ package io.rollcall.cli;
 import io.rollcall.client.CredentialsException;
 import io.rollcall.client.Enrollment;
 import io.rollcall.client.EnrollmentException;
+import io.rollcall.client.EnrollmentOptions;
+import io.rollcall.client.EnrollmentResult;
 import io.rollcall.client.EnrollmentState;
 import io.rollcall.client.Renewal;
 import io.rollcall.client.RenewalListener;
-import io.rollcall.join.JoinToken;
 import io.rollcall.process.StopSignal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,9 @@ import picocli.CommandLine.Parameters;
             "Obtains credentials with a join token, or renews them.",
             "Creates a key in the directory, and stores the certificate and the token next to it. The Java and Python"
                     + " clients and the other commands renew an enrolled directory automatically. For any other"
-                    + " program, run this command with --keep. Without a join token, the command renews the directory."
+                    + " program, run this command with --keep. Without a join token, the command renews the directory.",
+            "An enrolled directory uses the token only if the gateway has forgotten its key, or the key has expired. It"
+                    + " keeps its id. While the gateways are down, unexpired credentials are reported as unverified."
         },
         footer = {
             "  rollcall enroll JOIN-TOKEN --credentials /var/lib/node/rollcall",
@@ -68,6 +71,12 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
             description = "The pod's service account token, for a join token without a secret.")
     private @Nullable Path kubernetesToken;
 
+    @Option(names = "--name", paramLabel = "NAME", description = "The machine's label. Default: the host name.")
+    private @Nullable String name;
+
+    @Option(names = "--replace", description = "Replaces credentials from a reinstalled gateway or another namespace.")
+    private boolean shouldReplace;
+
     @Option(
             names = "--keep",
             description = "Keeps renewing the credentials until interrupted, and waits for unavailable gateways.")
@@ -99,20 +108,16 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
 
     private int run(Optional<String> token) throws InterruptedException {
         Enrollment enrollment = Enrollment.in(directory, Duration.ofSeconds(timeout));
-        Optional<EnrollmentState> before = enrollment.state();
-        if (token.isEmpty() && (before.isEmpty() || kubernetesToken != null)) {
+        if (token.isEmpty() && (enrollment.state().isEmpty() || kubernetesToken != null || shouldReplace)) {
             throw new IllegalArgumentException("missing join token; to enroll " + directory
                     + ", pass the output of 'rollcall token create', or set ROLLCALL_JOIN_TOKEN");
         }
-        EnrollmentState state = token.isEmpty() || isRestart(before, token.get())
-                ? before.orElseThrow()
-                : enroll(enrollment, token.get());
-        if (before.isEmpty()) {
-            printState("enrolled", "enrolled", state);
-        } else if (!shouldKeep && (token.isEmpty() || !state.isValidAt(Instant.now()))) {
-            renewed(enrollment.renewAt(addresses));
+        if (token.isPresent()) {
+            report(enroll(enrollment, token.get()));
+        } else if (shouldKeep) {
+            report(enrollment.verify());
         } else {
-            printState("already_enrolled", "already enrolled", state);
+            renewed(enrollment.renewAt(addresses));
         }
         if (shouldKeep) {
             keep(enrollment);
@@ -120,12 +125,24 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
         return ExitCode.OK;
     }
 
-    /** Like a client, a service with {@code --keep} must still start after its fleet was given a new join token. */
-    private boolean isRestart(Optional<EnrollmentState> before, String token) {
-        return shouldKeep
-                && kubernetesToken == null
-                && before.map(EnrollmentState::namespace)
-                        .equals(Optional.of(JoinToken.parse(token).namespace()));
+    private void report(EnrollmentResult result) {
+        EnrollmentState state = result.state();
+        if (!shouldKeep && !state.isValidAt(Instant.now())) {
+            throw result.outage().isPresent()
+                    ? result.outage().get()
+                    : new IllegalStateException(
+                            "the credentials have expired, and this user cannot write to " + directory);
+        }
+        if (result.outage().isPresent()) {
+            printFailure(
+                    "unverified",
+                    "unverified " + state.identity() + " in " + directory,
+                    result.outage().get());
+        } else if (result.isNew()) {
+            printState("enrolled", "enrolled", state);
+        } else {
+            printState("already_enrolled", "already enrolled", state);
+        }
     }
 
     private Optional<String> joinToken() throws IOException {
@@ -137,16 +154,17 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
                 .filter(text -> !text.isBlank()));
     }
 
-    private EnrollmentState enroll(Enrollment enrollment, String token) throws InterruptedException {
-        Path podToken = kubernetesToken;
+    private EnrollmentResult enroll(Enrollment enrollment, String token) throws InterruptedException {
+        EnrollmentOptions options =
+                new EnrollmentOptions(Optional.ofNullable(kubernetesToken), Optional.ofNullable(name), shouldReplace);
         while (true) {
             try {
-                return podToken == null ? enrollment.enroll(token) : enrollment.enroll(token, podToken);
+                return enrollment.enroll(token, options);
             } catch (EnrollmentException e) {
                 if (!shouldKeep || !e.isTransient()) {
                     throw e;
                 }
-                printFailure("waiting", "cannot enroll yet", e, WAIT_PAUSE);
+                printFailure("waiting", "cannot enroll yet, retrying in " + Formats.duration(WAIT_PAUSE), e);
                 Thread.sleep(WAIT_PAUSE.toMillis());
             }
         }
@@ -167,7 +185,7 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
 
     @Override
     public void failed(CredentialsException cause, Duration retryDelay) {
-        printFailure("renewal_failed", "cannot renew", cause, retryDelay);
+        printFailure("renewal_failed", "cannot renew, retrying in " + Formats.duration(retryDelay), cause);
     }
 
     private void printState(String event, String text, EnrollmentState state) {
@@ -184,14 +202,14 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
                         + " (expires at " + state.expiresAt() + ", renewal due at " + state.renewAt() + ")");
     }
 
-    private void printFailure(String event, String text, CredentialsException cause, Duration retryDelay) {
+    private void printFailure(String event, String text, CredentialsException cause) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("event", event);
         json.put("message", String.valueOf(cause.getMessage()));
         if (cause instanceof EnrollmentException e) {
             json.put("reason", e.reason());
         }
-        print(json, text + ", retrying in " + Formats.duration(retryDelay) + ": " + cause.getMessage());
+        print(json, text + ": " + cause.getMessage());
     }
 
     private void print(Map<String, Object> json, String text) {

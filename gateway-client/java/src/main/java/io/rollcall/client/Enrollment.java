@@ -3,6 +3,7 @@ package io.rollcall.client;
 import static io.rollcall.client.EnrollmentException.permanent;
 
 import io.rollcall.join.JoinToken;
+import io.rollcall.join.KeyFingerprint;
 import io.rollcall.net.HostPort;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,10 +13,13 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Enrolls a credentials directory and renews it. An application that uses a {@link GatewayClient} does not need this
@@ -26,7 +30,10 @@ import java.util.stream.Stream;
  * fails or the directory cannot be written, and {@link CredentialsException} if a file cannot be read.
  */
 public final class Enrollment {
+    private static final Logger log = LoggerFactory.getLogger(Enrollment.class);
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
+    /** The refusals after which the join token is tried. {@link EnrollmentPort} accepts them only from a verified gateway. */
+    private static final Set<String> NEEDS_TOKEN = Set.of("not_enrolled", "key_expired");
 
     private final EnrollmentDirectory directory;
     private final Duration timeout;
@@ -63,26 +70,23 @@ public final class Enrollment {
         return Files.isWritable(directory.path());
     }
 
-    /**
-     * Creates a key and enrolls it. Transient failures are retried until the timeout. A failed enrollment leaves only
-     * the key, and can be repeated. If the same token has enrolled the directory already, nothing changes. A directory
-     * with any other credentials is refused.
-     *
-     * @throws IllegalArgumentException if the text is not a join token with a secret
-     */
+    /** Calls {@link #enroll(String, EnrollmentOptions)} with the default options. */
     public EnrollmentState enroll(String joinToken) {
-        return enroll(parse(joinToken, Optional.empty()), Optional.empty());
+        return enroll(joinToken, EnrollmentOptions.DEFAULT).state();
     }
 
     /**
-     * Enrolls a Kubernetes pod, in the same way as {@link #enroll(String)}.
+     * Makes sure that the directory is enrolled in the token's namespace. An enrolled directory is first {@linkplain
+     * #verify verified}, and uses the token only if a gateway responds that its key is unknown or has expired. It then
+     * keeps its key and its identity. The gateway refuses that if either was revoked, or another key has the identity.
      *
-     * @param joinToken the namespace's join token for pods, which has no secret
-     * @param kubernetesToken the file with the pod's service account token, which each renewal reads again
+     * <p>A request with the token is retried until the timeout if it fails transiently. A failure changes no existing
+     * file, and the call can be repeated.
+     *
+     * @throws IllegalArgumentException if the text is not a join token, or has a secret although it is for a pod
      */
-    public EnrollmentState enroll(String joinToken, Path kubernetesToken) {
-        Optional<Path> file = Optional.of(kubernetesToken);
-        return enroll(parse(joinToken, file), file);
+    public EnrollmentResult enroll(String joinToken, EnrollmentOptions options) {
+        return enroll(parse(joinToken, options.kubernetesToken()), options, List.of());
     }
 
     static JoinToken parse(String joinToken, Optional<Path> kubernetesToken) {
@@ -97,44 +101,105 @@ public final class Enrollment {
         return token;
     }
 
-    EnrollmentState enroll(JoinToken token, Optional<Path> kubernetesToken) {
-        Optional<String> tokenId = token.secret().map(JoinToken.Secret::id);
-        Optional<Path> tokenFile = kubernetesToken.map(EnrollmentDirectory::absolute);
-        Optional<EnrollmentState> existing = state();
-        if (existing.isPresent()) {
-            EnrollmentState state = existing.get();
-            if (!state.namespace().equals(token.namespace())
-                    || !state.joinTokenId().equals(tokenId)) {
-                throw inUse("is already enrolled as " + state.identity() + " of namespace " + state.namespace()
-                        + ", with another join token");
-            }
-            if (state.kubernetesToken().equals(tokenFile)) {
-                return state;
-            }
+    /** @param explicit the targets that a client was given, at whose hosts the directory may renew too */
+    EnrollmentResult enroll(JoinToken token, EnrollmentOptions options, List<Target> explicit) {
+        EnrollmentState state = state().orElse(null);
+        if (state == null) {
+            return useToken(token, options, Optional.empty());
         }
+        if (state.namespace().equals(token.namespace()) && !isForAnotherGateway(token, state, options)) {
+            try {
+                return verify(state, options, addresses(state, List.of(), explicit), token.addresses());
+            } catch (EnrollmentException e) {
+                if (!NEEDS_TOKEN.contains(e.reason())) {
+                    throw e;
+                }
+                log.info("Enrolling {} again, because its renewal was refused ({})", directory.path(), e.reason());
+            }
+        } else if (!options.replace()) {
+            throw inUse("is enrolled as " + state.identity() + " of namespace " + state.namespace()
+                    + ", but the join token is for another namespace, or for a gateway with another CA, as after a"
+                    + " reinstallation; to replace the credentials, run 'rollcall enroll --replace' with this token");
+        }
+        return useToken(token, options, Optional.of(state.identity()));
+    }
+
+    /** An unknown pin is not enough, because an old token that pins a retired CA must not prevent a restart. */
+    private boolean isForAnotherGateway(JoinToken token, EnrollmentState state, EnrollmentOptions options) {
+        boolean isOwnToken = token.secret().isPresent() && state.joinTokenId().equals(tokenId(token));
+        if (isOwnToken
+                || CredentialFile.certificates(state.files().caCertificates()).stream()
+                        .anyMatch(ca -> KeyFingerprint.of(ca.getPublicKey()).equals(token.pin()))) {
+            return false;
+        }
+        try {
+            ports.send(token.addresses(), List.of(), timeout, (port, share) -> port.fetchCa(token.pin(), share));
+            return true;
+        } catch (EnrollmentException e) {
+            log.info("The join token leads to no gateway: {}", e.getMessage());
+            return options.replace();
+        }
+    }
+
+    private static Optional<String> tokenId(JoinToken token) {
+        return token.secret().map(JoinToken.Secret::id);
+    }
+
+    /**
+     * Checks that the directory can renew, and replaces its files only if they are due or outdated. A transient failure
+     * is part of the result, so that an enrolled node can start while the gateways are down.
+     */
+    public EnrollmentResult verify() {
+        EnrollmentState state = requireState();
+        return verify(state, EnrollmentOptions.DEFAULT, addresses(state, List.of(), List.of()), List.of());
+    }
+
+    private EnrollmentResult verify(
+            EnrollmentState state, EnrollmentOptions options, List<HostPort> addresses, List<HostPort> fallbacks) {
+        // A pod may now mount its token elsewhere.
+        Optional<Path> podToken = state.kubernetesToken().map(options.kubernetesToken()::orElse);
+        try {
+            EnrollmentReply reply = requestRenewal(state, podToken, addresses, fallbacks, !isWritable());
+            if (isWritable()
+                    && (reply.supersedes(state, clock.instant()) || !podToken.equals(state.kubernetesToken()))) {
+                writer.publish(reply.files(state.joinTokenId(), podToken));
+            }
+            return new EnrollmentResult(directory.state(), false, Optional.empty());
+        } catch (EnrollmentException e) {
+            if (!e.isTransient()) {
+                throw e;
+            }
+            log.warn("Cannot verify that {} can still renew: {}", directory.path(), e.getMessage());
+            return new EnrollmentResult(state, false, Optional.of(e));
+        }
+    }
+
+    /** The key never changes, so one rename replaces the old credentials, and a request can be repeated after a crash. */
+    private EnrollmentResult useToken(JoinToken token, EnrollmentOptions options, Optional<String> identity) {
         directory.foreignFile().ifPresent(file -> {
-            throw inUse("contains " + file.getFileName() + " from other credentials");
+            throw inUse("contains " + file.getFileName() + " from other credentials; choose an empty directory"
+                    + " (if the old credentials are no longer needed, delete all of them, including key.pem)");
         });
         writer.createKey();
-        writer.publish(requestUntilTimeout(token, tokenFile).files(tokenId, tokenFile));
-        return directory.state();
+        EnrollmentReply reply = requestUntilTimeout(token, options, identity);
+        identity.ifPresent(reply::requireIdentity);
+        writer.publish(reply.files(tokenId(token), options.kubernetesToken()));
+        return new EnrollmentResult(directory.state(), true, Optional.empty());
     }
 
     private EnrollmentException inUse(String problem) {
-        return permanent(
-                EnrollmentException.DIRECTORY_IN_USE,
-                directory.path() + " " + problem + "; to use this join token, choose an empty directory"
-                        + " (if the old credentials are no longer needed, delete all of them, including key.pem)");
+        return permanent(EnrollmentException.DIRECTORY_IN_USE, directory.path() + " " + problem);
     }
 
-    private EnrollmentReply requestUntilTimeout(JoinToken token, Optional<Path> kubernetesToken) {
+    private EnrollmentReply requestUntilTimeout(JoinToken token, EnrollmentOptions options, Optional<String> identity) {
         Backoff backoff = new Backoff(random);
         long start = System.nanoTime();
         while (true) {
-            EnrollmentRequest request = EnrollmentRequest.enrollment(directory.key(), token, kubernetesToken);
+            EnrollmentRequest request = EnrollmentRequest.enrollment(directory.key(), token, options, identity);
             try {
                 return ports.send(
                         token.addresses(),
+                        List.of(),
                         timeout,
                         (port, share) ->
                                 port.send(request, List.of(port.fetchCa(token.pin(), share)), "the join token", share));
@@ -172,15 +237,15 @@ public final class Enrollment {
 
     private EnrollmentState renew(EnrollmentState state, List<HostPort> addresses, boolean isProvisional) {
         writer.requireWritable();
-        writer.publish(
-                requestRenewal(state, addresses, isProvisional).files(state.joinTokenId(), state.kubernetesToken()));
+        writer.publish(requestRenewal(state, state.kubernetesToken(), addresses, List.of(), isProvisional)
+                .files(state.joinTokenId(), state.kubernetesToken()));
         return directory.state();
     }
 
     /** Checks that a renewal would succeed, by requesting credentials and discarding them. */
     public void checkRenewal() {
         EnrollmentState state = requireState();
-        requestRenewal(state, addresses(state, List.of(), List.of()), true);
+        requestRenewal(state, state.kubernetesToken(), addresses(state, List.of(), List.of()), List.of(), true);
     }
 
     /** Adds the hosts of a client's explicit targets, because the stored addresses may no longer exist. */
@@ -196,20 +261,21 @@ public final class Enrollment {
     }
 
     /** @param isProvisional whether the reply counts as installed only once an {@link UpdateCheck} has reported it */
-    private EnrollmentReply requestRenewal(EnrollmentState state, List<HostPort> addresses, boolean isProvisional) {
-        EnrollmentRequest request = EnrollmentRequest.renewal(directory.key(), state);
+    private EnrollmentReply requestRenewal(
+            EnrollmentState state,
+            Optional<Path> podToken,
+            List<HostPort> addresses,
+            List<HostPort> fallbacks,
+            boolean isProvisional) {
+        EnrollmentRequest request = EnrollmentRequest.renewal(directory.key(), state, podToken);
         if (isProvisional) {
             request.reportInstalled(state.version());
         }
         List<X509Certificate> cas = CredentialFile.certificates(state.files().caCertificates());
         String source = directory.path().resolve(EnrollmentDirectory.GATEWAY_CA).toString();
-        EnrollmentReply reply = ports.send(addresses, timeout, (port, share) -> port.send(request, cas, source, share));
-        if (!reply.identity().equals(state.identity())) {
-            throw permanent(
-                    EnrollmentException.INVALID_REPLY,
-                    "the gateway now assigns " + reply.identity() + " to the key of " + state.identity()
-                            + ", but a renewal cannot change the identity; enroll again in an empty directory");
-        }
+        EnrollmentReply reply =
+                ports.send(addresses, fallbacks, timeout, (port, share) -> port.send(request, cas, source, share));
+        reply.requireIdentity(state.identity());
         return reply;
     }
 

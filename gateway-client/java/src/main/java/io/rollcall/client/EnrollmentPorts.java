@@ -4,7 +4,9 @@ import io.rollcall.net.HostPort;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -33,17 +35,23 @@ final class EnrollmentPorts {
     /**
      * Tries each address at most once. The first address is random, which spreads the load.
      *
+     * @param fallbacks the addresses to try last
      * @param request receives a port and its share of the timeout
      * @throws EnrollmentException the gateway's refusal, or otherwise the most useful of the failures
      */
-    EnrollmentReply send(
-            List<HostPort> addresses, Duration timeout, BiFunction<EnrollmentPort, Duration, EnrollmentReply> request) {
+    <T> T send(
+            List<HostPort> addresses,
+            List<HostPort> fallbacks,
+            Duration timeout,
+            BiFunction<EnrollmentPort, Duration, T> request) {
         Duration share = timeout.dividedBy(Math.min(addresses.size(), MAX_SHARES));
         List<EnrollmentException> failures = new ArrayList<>();
-        int first = random.nextInt(addresses.size());
-        for (int i = 0; i < addresses.size(); i++) {
+        List<HostPort> order = new ArrayList<>(addresses);
+        Collections.rotate(order, random.nextInt(order.size()));
+        order.addAll(fallbacks);
+        for (HostPort address : new LinkedHashSet<>(order)) {
             try {
-                return request.apply(new EnrollmentPort(addresses.get((first + i) % addresses.size()), clock), share);
+                return request.apply(new EnrollmentPort(address, clock), share);
             } catch (EnrollmentException e) {
                 if (Thread.currentThread().isInterrupted()
                         || (!e.isTransient() && !ADDRESS_FAULTS.contains(e.reason()))) {

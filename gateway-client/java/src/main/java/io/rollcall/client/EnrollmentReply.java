@@ -90,8 +90,22 @@ final class EnrollmentReply {
         }
     }
 
-    String identity() {
-        return identity;
+    void requireIdentity(String expected) {
+        if (!identity.equals(expected)) {
+            throw EnrollmentException.permanent(
+                    EnrollmentException.INVALID_REPLY,
+                    "the gateway now assigns " + identity + " to the key of " + expected
+                            + ", but a directory cannot change its identity; enroll again in an empty directory");
+        }
+    }
+
+    /** Returns whether the installed credentials are due or outdated. A recreated namespace repeats its versions. */
+    boolean supersedes(EnrollmentState installed, Instant now) {
+        byte[] bundle = CredentialFile.read(installed.files().certificate().resolveSibling(EnrollmentDirectory.BUNDLE));
+        return !installed.isValidAt(now)
+                || !now.isBefore(installed.renewAt())
+                || !installed.version().equals(state.get("version"))
+                || !new String(bundle, StandardCharsets.UTF_8).equals(files.get(EnrollmentDirectory.BUNDLE));
     }
 
     /** Returns the content of each file in the {@code issued-…} directory, by name. */

@@ -10,7 +10,11 @@ import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import io.rollcall.join.JoinToken;
+import io.rollcall.join.MachineName;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.interfaces.ECPrivateKey;
@@ -33,22 +37,41 @@ final class EnrollmentRequest {
         this.proof = proof;
     }
 
-    /** @param kubernetesToken present exactly if the join token has no secret */
-    static EnrollmentRequest enrollment(KeyPair key, JoinToken token, Optional<Path> kubernetesToken) {
-        return new EnrollmentRequest(
-                key,
-                token.namespace(),
-                kubernetesToken.map(EnrollmentRequest::podProof).orElseGet(() -> {
-                    JoinToken.Secret secret = token.secret().orElseThrow();
-                    return Map.entry("join_token", Map.of("id", secret.id(), "secret", secret.value()));
-                }));
+    /** @param identity the identity that the directory must keep, if it has one */
+    static EnrollmentRequest enrollment(
+            KeyPair key, JoinToken token, EnrollmentOptions options, Optional<String> identity) {
+        Map.Entry<String, Object> proof = options.kubernetesToken()
+                .map(EnrollmentRequest::podProof)
+                .orElseGet(() -> joinProof(token.secret().orElseThrow(), identity));
+        EnrollmentRequest request = new EnrollmentRequest(key, token.namespace(), proof);
+        options.name().or(EnrollmentRequest::hostName).ifPresent(name -> request.optionalClaims.put("name", name));
+        return request;
     }
 
-    static EnrollmentRequest renewal(KeyPair key, EnrollmentState state) {
+    private static Map.Entry<String, Object> joinProof(JoinToken.Secret secret, Optional<String> identity) {
+        Map<String, String> proof = new HashMap<>(Map.of("id", secret.id(), "secret", secret.value()));
+        identity.ifPresent(kept -> proof.put("identity", kept));
+        return Map.entry("join_token", proof);
+    }
+
+    /** Prefers Linux's file, because the JDK returns the host name only if it can resolve that name. */
+    private static Optional<String> hostName() {
+        Path file = Path.of("/proc/sys/kernel/hostname");
+        try {
+            String name = Files.isReadable(file)
+                    ? Files.readString(file).strip()
+                    : InetAddress.getLocalHost().getHostName();
+            return Optional.of(name).filter(MachineName::isValid);
+        } catch (IOException e) {
+            return Optional.empty(); // A missing label must not prevent the enrollment.
+        }
+    }
+
+    static EnrollmentRequest renewal(KeyPair key, EnrollmentState state, Optional<Path> kubernetesToken) {
         return new EnrollmentRequest(
                 key,
                 state.namespace(),
-                state.kubernetesToken()
+                kubernetesToken
                         .map(EnrollmentRequest::podProof)
                         .orElseGet(() -> Map.entry("identity", state.identity())));
     }

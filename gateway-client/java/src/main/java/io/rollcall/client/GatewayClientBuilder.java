@@ -49,8 +49,8 @@ public final class GatewayClientBuilder {
     }
 
     /**
-     * Makes {@link #build} enroll the directory with a join token, unless the directory is already enrolled in the
-     * token's namespace. An application can therefore pass the same token at every start, even after it has expired.
+     * Makes {@link #build} enroll the directory by the rule of {@link Enrollment#enroll(String, EnrollmentOptions)}.
+     * An application can pass the same join token at every start, even after it has expired.
      * The client renews the credentials automatically, and needs no {@link #target}.
      *
      * @param directory where the key and the credentials are stored. It is created if it does not exist.
@@ -176,16 +176,17 @@ public final class GatewayClientBuilder {
 
     /**
      * Reads the credential files and builds the client, which connects when it makes its first call. This method blocks
-     * for about one {@link #deadline} if it has to enroll, or to renew credentials that have expired. If that renewal
-     * reaches no gateway, the client is still built, and its calls fail as in any other outage.
+     * for about one {@link #deadline} if it has a join token, and for another to renew expired credentials. If an
+     * enrolled directory reaches no gateway, the client is still built, and its calls fail as in any other outage.
      *
      * @throws CredentialsException if a file cannot be used
-     * @throws EnrollmentException if the enrollment fails, or the renewal of expired credentials is refused
+     * @throws EnrollmentException if the enrollment fails, or a renewal fails permanently
      * @throws IllegalStateException if no credentials were set, or no target for a directory that is not enrolled
      */
     public GatewayClient build() {
         if (joinRequest != null) {
-            joinRequest.enrollIfNeeded(limits.deadline());
+            Enrollment.in(joinRequest.directory(), limits.deadline())
+                    .enroll(joinRequest.token(), joinRequest.options(), targets);
         }
         NodeCredentials files = credentials;
         Optional<EnrollmentDirectory> enrolled = Optional.ofNullable(files).flatMap(EnrollmentDirectory::containing);

@@ -32,8 +32,8 @@ class EnrollmentRequestTest {
                 NodeCredentials.fromDirectory(dir));
         for (String token : List.of("first", "second")) {
             Files.writeString(file, token + "\n");
-            JWSObject request =
-                    JWSObject.parse(EnrollmentRequest.renewal(key, state).sign(Instant.EPOCH));
+            JWSObject request = JWSObject.parse(EnrollmentRequest.renewal(key, state, state.kubernetesToken())
+                    .sign(Instant.EPOCH));
             assertThat(request.getPayload().toJSONObject())
                     .containsOnlyKeys("aud", "namespace", "iat", "kubernetes_token")
                     .containsEntry("kubernetes_token", token);

@@ -238,8 +238,8 @@ class EnrollCommandIT {
     void aDirectoryWithOtherCredentials_isNeverChanged() throws Exception {
         run(OK, "enroll", token.format());
         Path issued = EnrolledFiles.current(node);
-        String other = admin.token(namespace, 1).format();
-        assertThat(run(USAGE, "enroll", other)).contains("already enrolled as node/1", "choose an empty directory");
+        String other = admin.token(admin.newNamespace(), 1).format();
+        assertThat(run(USAGE, "enroll", other)).contains("is enrolled as node/1", "--replace");
         assertThat(EnrolledFiles.current(node)).isEqualTo(issued);
 
         node = Files.createDirectory(dir.resolve("foreign"));

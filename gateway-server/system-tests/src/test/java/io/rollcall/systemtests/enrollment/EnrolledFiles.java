@@ -55,9 +55,10 @@ final class EnrolledFiles {
         setState(directory, "enroll_addresses", "[\"" + address + "\"]");
     }
 
-    private static void setState(Path directory, String field, String json) throws IOException {
+    static void setState(Path directory, String field, String json) throws IOException {
         Path file = directory.resolve("enrollment.json");
         String name = "\"" + field + "\":";
-        Files.writeString(file, Files.readString(file).replaceFirst(name + "(\\[[^]]*]|[0-9]+)", name + json));
+        Files.writeString(
+                file, Files.readString(file).replaceFirst(name + "(\\[[^]]*]|[0-9]+|\"[^\"]*\")", name + json));
     }
 }

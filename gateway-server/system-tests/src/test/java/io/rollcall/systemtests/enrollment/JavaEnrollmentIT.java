@@ -117,15 +117,11 @@ class JavaEnrollmentIT {
                 assertThat(client.nodeId()).hasValue(1);
             }
         }
-        JoinToken otherNamespace = admin.token(admin.newNamespace(), 1);
-        JoinToken otherGateway = new JoinToken(token.addresses(), namespace, "A".repeat(43), otherNamespace.secret());
-        for (JoinToken foreign : List.of(otherNamespace, otherGateway)) {
-            assertThatThrownBy(() -> GatewayClient.builder()
-                            .enroll(foreign.format(), dir)
-                            .build())
-                    .isInstanceOf(EnrollmentException.class)
-                    .hasMessageContaining("already enrolled as node/1 of namespace " + namespace);
-        }
+        JoinToken foreign = admin.token(admin.newNamespace(), 1);
+        assertThatThrownBy(() ->
+                        GatewayClient.builder().enroll(foreign.format(), dir).build())
+                .isInstanceOf(EnrollmentException.class)
+                .hasMessageContaining("is enrolled as node/1 of namespace " + namespace);
         assertThat(EnrolledFiles.current(dir)).isEqualTo(issued);
     }
 

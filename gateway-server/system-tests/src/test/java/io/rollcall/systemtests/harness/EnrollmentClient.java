@@ -54,7 +54,7 @@ public final class EnrollmentClient {
         this(namespace, Keys.generate());
     }
 
-    private EnrollmentClient(String namespace, KeyPair key) {
+    public EnrollmentClient(String namespace, KeyPair key) {
         this.namespace = namespace;
         this.key = key;
     }

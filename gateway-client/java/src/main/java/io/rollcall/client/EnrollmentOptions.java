@@ -1,0 +1,25 @@
+package io.rollcall.client;
+
+import io.rollcall.join.MachineName;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The options of {@link Enrollment#enroll(String, EnrollmentOptions)}.
+ *
+ * @param kubernetesToken the file with a pod's service account token, which each renewal reads again. It requires the
+ *     namespace's join token for pods, which has no secret.
+ * @param name the unverified label that the gateway stores if the join token is used, or empty for the host name
+ * @param replace whether to replace credentials from another namespace, or from a gateway with another CA
+ */
+public record EnrollmentOptions(Optional<Path> kubernetesToken, Optional<String> name, boolean replace) {
+    public static final EnrollmentOptions DEFAULT = new EnrollmentOptions(Optional.empty(), Optional.empty(), false);
+
+    /** @throws IllegalArgumentException if the name does not have the form of a host name */
+    public EnrollmentOptions {
+        if (!name.map(MachineName::isValid).orElse(true)) {
+            throw new IllegalArgumentException("invalid name (expected: " + MachineName.EXPECTED + ")");
+        }
+        kubernetesToken = kubernetesToken.map(EnrollmentDirectory::absolute);
+    }
+}
