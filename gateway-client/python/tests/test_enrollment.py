@@ -13,7 +13,7 @@ from unittest import mock
 
 from fake_enrollment import SECRET, with_addresses
 from harness import ROOT, TIMEOUT, DevCerts, Gateway, GatewayCase, await_heartbeats, eventually, long_form
-from rollcall import GatewayClient, GatewayError, SessionState, enroll
+from rollcall import EpochFile, GatewayClient, GatewayError, SessionState, enroll
 from test_renewal import make_due, renew_now
 from test_sessions import RecordingListener
 
@@ -46,6 +46,15 @@ class EnrollmentTest(GatewayCase):
         self.assertIn(fragment, str(raised.exception))
         self.assertEqual(["key.pem"], os.listdir(self.directory("refused")))
         return raised.exception
+
+    def test_e6_a_member_with_a_disk_refuses_an_ephemeral_identity(self):
+        disk = EpochFile(self.directory("disk"))
+        with GatewayClient(self.gateway.target, self.enroll(self.token(ephemeral=True), "ephemeral")) as client:
+            with self.assertRaisesRegex(ValueError, "node 1 is ephemeral"):
+                client.join("10.0.0.1", 5000, epoch_file=disk)
+            client.join("10.0.0.1", 5000).close()
+        with GatewayClient(self.gateway.target, self.enroll(self.token(), "permanent")) as client:
+            client.join("10.0.0.2", 5000, epoch_file=disk).close()
 
     def test_e4_only_a_revocation_ends_the_session_even_if_another_gateway_is_down(self):
         def session_after(method, path):

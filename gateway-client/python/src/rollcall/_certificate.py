@@ -22,6 +22,8 @@ class Certificate:
     uris: Tuple[str, ...]
     issuer: str
     """The common name of the issuing CA, or an empty string if the CA has none."""
+    is_ephemeral: bool
+    """Whether the subject shows that an ephemeral join token enrolled the node."""
     public_key_info: bytes
     pem: str
     """The certificate, encoded again as strict DER, which has only one reading.
@@ -49,11 +51,13 @@ def parse(der: bytes) -> Certificate:
         parsed = x509.load_der_x509_certificate(der)
         names = [each.value for each in parsed.extensions if isinstance(each.value, x509.SubjectAlternativeName)]
         issuers = parsed.issuer.get_attributes_for_oid(x509.NameOID.COMMON_NAME)
+        units = parsed.subject.get_attributes_for_oid(x509.NameOID.ORGANIZATIONAL_UNIT_NAME)
         return Certificate(
             _time(parsed, "not_valid_before"),
             _time(parsed, "not_valid_after"),
             tuple(names[0].get_values_for_type(x509.UniformResourceIdentifier)) if names else (),
             str(issuers[0].value) if issuers else "",
+            any(unit.value == "ephemeral-node" for unit in units),
             parsed.public_key().public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo),
             parsed.public_bytes(Encoding.PEM).decode(),
         )

@@ -38,6 +38,7 @@ class Identity:
     uri: str
     namespace: str
     node_id: Optional[int]
+    is_ephemeral: bool = field(compare=False)
 
 
 @dataclass(frozen=True)
@@ -264,7 +265,8 @@ def identity_of(path: Path, certificate: Certificate) -> Identity:
     for uri in certificate.uris:
         match = _SPIFFE.fullmatch(uri)
         if match:
-            return Identity(uri, match["namespace"], int(match["node"]) if match["node"] else None)
+            node_id = int(match["node"]) if match["node"] else None
+            return Identity(uri, match["namespace"], node_id, certificate.is_ephemeral)
     raise CredentialsError(
         f"{path} has no valid SPIFFE ID among its URI SANs: {', '.join(certificate.uris) or 'none'}"
         " (expected: spiffe://DOMAIN/ns/NAMESPACE/node/ID, .../operator/NAME or .../reader/NAME)"

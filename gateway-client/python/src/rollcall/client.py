@@ -188,11 +188,17 @@ class GatewayClient:
         A cluster that keeps its state on disk passes an ``epoch_file``, and its namespace must have the bootstrap
         policy ``once``. A cluster that keeps its state in memory passes none, and should have ``when-empty``. With
         ``leader_eligible=False``, the node joins, but never bootstraps or leads, and does not count as a member (B8).
-        The other arguments are as in :meth:`register`. Raises OSError if the epoch file is unreadable or damaged.
+        The other arguments are as in :meth:`register`. Raises OSError if the epoch file is unreadable or damaged,
+        and ValueError if an ephemeral node passes one (E6).
         """
         self._connections.require_own_process()
         if not isinstance(epoch_file, (EpochFile, type(None))):
             raise _arguments.wrong_type("epoch_file", epoch_file, "EpochFile(directory)")
+        if epoch_file is not None and self._connections.identity.is_ephemeral:
+            raise ValueError(
+                f"node {self.node_id} is ephemeral, but a member with a disk must keep its id;"
+                " enroll an empty credentials directory with a join token that is not ephemeral"
+            )
         member = ClusterMember(
             self._calls,
             self._reads,

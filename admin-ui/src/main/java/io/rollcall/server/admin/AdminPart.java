@@ -152,6 +152,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                         nodes.sweeper()::massFailure, registry.storeHealth(), base.alarms(), diagnoses, views, clock),
                 new QuotaUsage(
                         tenants.quotas(),
+                        tenants.enrollment().collector(),
                         access.connections()::count,
                         nodes.feed()::watchers,
                         api.nodePort.admission()::usage),

@@ -188,9 +188,15 @@ public final class GatewayClient implements AutoCloseable {
      * The namespace must have {@code bootstrap-policy: once}.
      *
      * @throws UncheckedIOException if the epoch file is unreadable or damaged
-     * @throws IllegalStateException if the client's certificate does not belong to a node
+     * @throws IllegalStateException if the client's certificate does not belong to a node, or belongs to an ephemeral
+     *     one (E6)
      */
     public ClusterMember join(NodeDescription description, EpochFile epochFile, SessionListener listener) {
+        if (identity.isEphemeral()) {
+            throw new IllegalStateException(
+                    "node " + requireNodeId() + " is ephemeral, but a member with a disk must keep"
+                            + " its id; enroll an empty credentials directory with a join token that is not ephemeral");
+        }
         return start(
                 new ClusterMember(this, calls, requireNodeId(), description, epochFile, listener, members::remove));
     }

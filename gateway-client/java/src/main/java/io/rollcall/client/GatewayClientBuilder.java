@@ -265,7 +265,7 @@ public final class GatewayClientBuilder {
     }
 
     private GatewayClient plaintext(int nodeId) {
-        SpiffeId identity = new SpiffeId("spiffe://test/ns/test/node/" + nodeId, "test", OptionalInt.of(nodeId));
+        SpiffeId identity = new SpiffeId("spiffe://test/ns/test/node/" + nodeId, "test", OptionalInt.of(nodeId), false);
         Dialer dialer = new PlaintextDialer(limits, List.copyOf(interceptors));
         for (Target target : targets) {
             if (!target.isLoopback()) {

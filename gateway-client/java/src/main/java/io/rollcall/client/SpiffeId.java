@@ -14,15 +14,16 @@ import java.util.regex.Pattern;
  * …/operator/<name>} or {@code …/reader/<name>}.
  *
  * @param nodeId the node id, or empty for an operator or a reader
+ * @param isEphemeral whether the certificate's subject shows that an ephemeral join token enrolled the node
  */
-record SpiffeId(String uri, String namespace, OptionalInt nodeId) {
+record SpiffeId(String uri, String namespace, OptionalInt nodeId, boolean isEphemeral) {
 
     private static final Pattern PATTERN = Pattern.compile(
             "spiffe://[A-Za-z0-9._-]+/ns/([a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)/(node/(0|[1-9][0-9]{0,9})|(?:operator|reader)/[A-Za-z0-9._-]+)");
     /** The GeneralName tag for a URI (RFC 5280 §4.2.1.6). */
     private static final int URI_NAME = 6;
 
-    static SpiffeId parse(String uri, Path file) {
+    private static SpiffeId parse(String uri, boolean isEphemeral, Path file) {
         Matcher matcher = PATTERN.matcher(uri);
         if (!matcher.matches()) {
             throw new CredentialsException(
@@ -34,7 +35,10 @@ record SpiffeId(String uri, String namespace, OptionalInt nodeId) {
             throw new CredentialsException(file + " has an invalid node id " + id + " (expected: 0 to 2147483647)");
         }
         return new SpiffeId(
-                uri, matcher.group(1), id == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(id)));
+                uri,
+                matcher.group(1),
+                id == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(id)),
+                isEphemeral);
     }
 
     /** @param file the file that the certificate was read from, for error messages */
@@ -55,6 +59,7 @@ record SpiffeId(String uri, String namespace, OptionalInt nodeId) {
             throw new CredentialsException(
                     file + " has " + uris.size() + " URI SANs (expected: exactly one, a SPIFFE ID)");
         }
-        return parse(uris.get(0), file);
+        boolean isEphemeral = certificate.getSubjectX500Principal().getName().contains(",OU=ephemeral-node,");
+        return parse(uris.get(0), isEphemeral, file);
     }
 }

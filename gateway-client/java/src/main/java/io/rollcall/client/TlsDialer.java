@@ -120,7 +120,7 @@ final class TlsDialer implements Dialer {
 
     /** @throws CredentialsException if the certificate names another identity */
     TlsDialer requireIdentity(SpiffeId expected) {
-        if (!identity.equals(expected)) {
+        if (!identity.uri().equals(expected.uri())) {
             throw new CredentialsException(files.certificate() + " now contains the identity " + identity.uri()
                     + ", but a running client cannot change its identity from " + expected.uri());
         }

@@ -140,7 +140,7 @@ class FreshReadsTest {
                 nanos::get,
                 hosts::get,
                 Runnable::run);
-        client = new GatewayClient(new SpiffeId("spiffe://test", "test", OptionalInt.of(7)), pool, LIMITS);
+        client = new GatewayClient(new SpiffeId("spiffe://test", "test", OptionalInt.of(7), false), pool, LIMITS);
     }
 
     private ClusterWatch watch(WatchListener listener) {

@@ -297,7 +297,7 @@ class SharedCasesTest {
                 hosts::get,
                 SharedThreads.INSTANCE);
         return new GatewayClient(
-                new SpiffeId("spiffe://test", "test", isOperator ? OptionalInt.empty() : OptionalInt.of(7)),
+                new SpiffeId("spiffe://test", "test", isOperator ? OptionalInt.empty() : OptionalInt.of(7), false),
                 pool,
                 limits);
     }

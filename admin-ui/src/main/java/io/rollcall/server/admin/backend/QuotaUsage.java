@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.backend;
 
+import com.google.common.collect.Lists;
 import io.rollcall.server.access.admission.OpenCalls;
 import io.rollcall.server.access.limits.NamespaceQuotas;
 import io.rollcall.server.admin.view.QuotaReport;
@@ -7,6 +8,7 @@ import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.Settings;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.tenant.enroll.IdentityCollector;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -21,6 +23,7 @@ import java.util.function.ToIntFunction;
  */
 public record QuotaUsage(
         NamespaceQuotas quotas,
+        IdentityCollector identities,
 
         ToIntFunction<NamespaceName> connections,
         ToIntFunction<NamespaceName> watchers,
@@ -29,7 +32,7 @@ public record QuotaUsage(
     public List<QuotaReport> of(NamespaceName namespace, NamespaceState state) {
         OpenCalls.Usage use = calls.apply(namespace);
         Rows rows = new Rows(quotas.effective(namespace));
-        return List.of(
+        List<QuotaReport> reports = Lists.newArrayList(
                 rows.count("live nodes", Setting.QUOTA_NODES, state.liveCount()),
                 rows.count(
                         "previously used node IDs",
@@ -44,6 +47,17 @@ public record QuotaUsage(
                 rows.rate("writes per second", Setting.QUOTA_WRITE_RATE),
                 rows.rate("writes per second per node", Setting.QUOTA_NODE_WRITE_RATE),
                 rows.rate("reads per second", Setting.QUOTA_READ_RATE));
+        identities
+                .usage(namespace.value())
+                .ifPresent(usage -> reports.add(
+                        1,
+                        new QuotaReport(
+                                "enrolled identities",
+                                "quota-nodes + 1000",
+                                OptionalLong.of(usage.used()),
+                                usage.limit(),
+                                false)));
+        return reports;
     }
 
     /** Builds the table rows for one namespace. */

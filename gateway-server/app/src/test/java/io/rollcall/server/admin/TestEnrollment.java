@@ -102,7 +102,8 @@ public record TestEnrollment(GatewayFixture fixture) {
 
     /** Adds a token for the next free node ids, which expires an hour after it was created. */
     public JoinTokenRecord addToken(String namespace, String id, int maxUses, Duration age) {
-        JoinTokenOptions options = new JoinTokenOptions(null, NodeIdRange.DEFAULT, maxUses, Duration.ofHours(1));
+        JoinTokenOptions options = new JoinTokenOptions(
+                null, NodeIdRange.DEFAULT, maxUses, Duration.ofHours(1), false, "Machines of " + namespace);
         return put(new JoinTokenRecord(
                 namespace(namespace).ref(),
                 id,

@@ -11,6 +11,7 @@ import com.google.common.util.concurrent.Futures;
 import io.rollcall.join.JoinToken;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
+import io.rollcall.server.tenant.state.NodeIdRange;
 import io.rollcall.systemtests.harness.ConsoleHttp;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
@@ -63,7 +64,15 @@ class EnrollmentFloodIT {
         String victim;
         EnrollmentClient victimKey;
         try (EnrollingGateway admin = EnrollingGateway.start(builder)) {
-            attacker = admin.token(admin.newNamespace(), JoinTokenOptions.MAX_USES);
+            attacker = admin.token(
+                    admin.newNamespace(),
+                    new JoinTokenOptions(
+                            null,
+                            NodeIdRange.DEFAULT,
+                            JoinTokenOptions.MAX_USES,
+                            Duration.ofHours(1),
+                            true,
+                            "d".repeat(200)));
             victim = admin.newNamespace();
             victimKey = new EnrollmentClient(victim);
             assertThat(victimKey.enroll(admin.gateway(), admin.token(victim, 1)).identity())
@@ -190,7 +199,10 @@ class EnrollmentFloodIT {
         return switch (thread % 4) {
             case 0 -> handshakes(gateway);
             case 1, 2 -> () -> result(key.post(gateway, signed));
-            default -> () -> result(new EnrollmentClient(attacker.namespace()).enroll(gateway, attacker));
+            default ->
+                () -> result(new EnrollmentClient(attacker.namespace())
+                        .named("n".repeat(253))
+                        .enroll(gateway, attacker));
         };
     }
 

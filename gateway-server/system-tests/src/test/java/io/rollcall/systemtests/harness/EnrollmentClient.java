@@ -33,6 +33,7 @@ import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,6 +50,7 @@ public final class EnrollmentClient {
 
     private final KeyPair key;
     private final String namespace;
+    private String name;
 
     public EnrollmentClient(String namespace) {
         this(namespace, Keys.generate());
@@ -62,6 +64,12 @@ public final class EnrollmentClient {
     /** Returns a client that uses the same key in another namespace. */
     public EnrollmentClient in(String other) {
         return new EnrollmentClient(other, key);
+    }
+
+    /** Adds a machine name to all further requests. */
+    public EnrollmentClient named(String machineName) {
+        name = machineName;
+        return this;
     }
 
     /** A response of the enrollment port. */
@@ -125,8 +133,11 @@ public final class EnrollmentClient {
                 .type(new JOSEObjectType("rollcall-enroll+jwt"))
                 .jwk(new ECKey.Builder(Curve.P_256, (ECPublicKey) key.getPublic()).build())
                 .build();
-        Map<String, Object> claims = Map.of(
-                "aud", "rollcall-enrollment", "namespace", namespace, "iat", issuedAt.getEpochSecond(), proof, value);
+        Map<String, Object> claims = new HashMap<>(Map.of(
+                "aud", "rollcall-enrollment", "namespace", namespace, "iat", issuedAt.getEpochSecond(), proof, value));
+        if (name != null) {
+            claims.put("name", name);
+        }
         JWSObject request = new JWSObject(header, new Payload(claims));
         try {
             request.sign(new ECDSASigner((ECPrivateKey) key.getPrivate()));

@@ -171,6 +171,8 @@ final class EventDescriber {
                                 + (text("pod").isEmpty()
                                         ? "with join token " + text("join_token")
                                         : "as pod " + text("pod"));
+            case IDENTITY_FORGOTTEN ->
+                callerName("an identity") + (isRefused ? " could not be forgotten" : " was forgotten automatically");
             case NACK -> callerName("an xDS client") + " rejected the " + text("resources") + " that it received";
             case SIGN_IN ->
                 isRefused

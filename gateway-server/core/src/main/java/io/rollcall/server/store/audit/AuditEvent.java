@@ -87,6 +87,8 @@ public final class AuditEvent {
         NACK,
         /** A key was enrolled, or a request on the enrollment port was refused. */
         ENROLLMENT,
+        /** The gateway deleted an ephemeral or expired identity. */
+        IDENTITY_FORGOTTEN,
         SIGN_IN,
         SIGN_OUT,
         CONSOLE_ACTION,
@@ -202,7 +204,7 @@ public final class AuditEvent {
         return Optional.ofNullable(
                 switch (kind) {
                     case CHANGE, NOT_COMMITTED, LIKELY_CAUSE -> Category.CHANGE;
-                    case CONNECTION, TOKEN, ENROLLMENT ->
+                    case CONNECTION, TOKEN, ENROLLMENT, IDENTITY_FORGOTTEN ->
                         fields.containsKey("reason") ? Category.REFUSAL : Category.ACCESS;
                     case REFUSAL, CERTIFICATE_REFUSED, DISCONNECTED, NACK -> Category.REFUSAL;
                     case SUMMARY ->

@@ -60,12 +60,14 @@ final class CredentialIssuer {
         String version = version(namespace);
         Instant now = clock.instant();
         Authority authority = namespace.signing(now);
-        Instant expiry = now.plus(namespace.settings().lifetimeOf(identity));
+        // An ephemeral identity's id is reserved for one lifetime after its stored renewal (E6).
+        Instant start = identity.ephemeral() ? Comparators.min(now, identity.renewedAt()) : now;
+        Instant expiry = start.plus(namespace.settings().lifetimeOf(identity));
         if (authority.retiresAt() != null) {
             expiry = Comparators.min(expiry, authority.retiresAt()); // The lifetime was raised during the rotation.
         }
-        SigningKeys.Signed signed = signer(namespace, authority)
-                .sign(config.get(), namespace.name(), identity.name(), request.key(), now, expiry);
+        SigningKeys.Signed signed =
+                signer(namespace, authority).sign(config.get(), identity, request.key(), now, expiry);
         renewals.renewed(identity, now, authority.generation());
         rollout.recordIfCurrent(namespace, identity, Objects.requireNonNullElse(request.installedVersion(), version));
         long renewAfter = Math.round(

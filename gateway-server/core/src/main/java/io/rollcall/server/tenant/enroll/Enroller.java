@@ -1,6 +1,7 @@
 package io.rollcall.server.tenant.enroll;
 
 import io.rollcall.join.JoinToken;
+import io.rollcall.server.access.https.limits.FairPool;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
@@ -16,6 +17,8 @@ import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -23,10 +26,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles each request on the enrollment port: verifies its proof, determines the identity, and issues credentials.
- * A renewal reads only memory, so it works while the store is down, unless the gateway is behind (R2). Thread-safe.
+ * A renewal reads only memory, so it works while the store is down, unless the gateway is behind (R2) or the
+ * identity is ephemeral. Thread-safe.
  */
 public final class Enroller {
     private static final Logger log = LoggerFactory.getLogger(Enroller.class);
+    private static final Duration MIN_WRITE_INTERVAL = Duration.ofSeconds(5);
 
     private final EnrollmentState state;
     private final TokenEnrollment tokenEnrollment;
@@ -42,14 +47,15 @@ public final class Enroller {
             EnrollmentState state,
             KubernetesKeys kubernetesKeys,
             CredentialIssuer issuer,
+            IdentityCollector collector,
             EnrollmentLimits limits,
             EnrollmentAudit audit,
             Predicate<ManagedNamespace> isServed,
             Freshness freshness,
             Clock clock) {
         this.state = state;
-        this.tokenEnrollment = new TokenEnrollment(state.tokens(), state.identities(), limits, audit, clock);
-        this.podEnrollment = new PodEnrollment(kubernetesKeys, state.identities(), limits, audit, clock);
+        this.tokenEnrollment = new TokenEnrollment(state.tokens(), state.identities(), collector, limits, audit, clock);
+        this.podEnrollment = new PodEnrollment(kubernetesKeys, state.identities(), collector, limits, audit, clock);
         this.issuer = issuer;
         this.limits = limits;
         this.audit = audit;
@@ -107,7 +113,23 @@ public final class Enroller {
             proven = pod(request.namespace(), ((PodProof) request.proof()).token(), attempt);
         }
         limits.countIssuance(proven.namespace().ref(), proven.identity().name());
-        return issuer.issue(proven.namespace(), proven.identity(), request);
+        return issuer.issue(proven.namespace(), storeIfEphemeral(proven.identity()), request);
+    }
+
+    /** Every gateway must know when an ephemeral identity's last certificate expires, before it reuses the id (E6). */
+    private EnrolledIdentity storeIfEphemeral(EnrolledIdentity identity)
+            throws IOException, EnrollmentRefusedException {
+        Instant now = clock.instant();
+        if (!identity.ephemeral() || now.isBefore(identity.renewedAt().plus(MIN_WRITE_INTERVAL))) {
+            return identity;
+        }
+        requireCurrentState();
+        EnrolledIdentity renewed = identity.renewed(now, identity.authority());
+        FairPool.Permit permit = limits.startWrite(identity.namespace());
+        try (permit) {
+            state.identities().put(identity, renewed);
+        }
+        return renewed;
     }
 
     private record Proven(ManagedNamespace namespace, EnrolledIdentity identity) {}

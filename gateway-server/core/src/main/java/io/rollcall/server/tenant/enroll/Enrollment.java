@@ -63,6 +63,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     private final KubernetesKeys kubernetesKeys;
     private final Optional<Issuing> issuing;
     private final Optional<Uptime> uptime;
+    private final IdentityCollector collector;
     private final RequestCounts counts = new RequestCounts();
 
     /** Runs the background writes, which may wait for the store. */
@@ -125,16 +126,19 @@ public final class Enrollment implements Reloadable, AutoCloseable {
                 base.threads().timers,
                 base.threads().fetchers,
                 base.ticker());
+        EnrollmentLimits limits = new EnrollmentLimits(quotas::of, base.ticker());
+        EnrollmentAudit enrollmentAudit = new EnrollmentAudit(audit, identity, counts, clock);
+        collector = new IdentityCollector(state, limits, enrollmentAudit, clock, base.ticker());
         issuing = authorities.map(keys -> {
             PublicEndpoint endpoint = new PublicEndpoint(() -> config, reports);
-            EnrollmentLimits limits = new EnrollmentLimits(quotas::of, base.ticker());
             Rollout rollout = new Rollout(state, endpoint, limits, clock);
             Enroller enroller = new Enroller(
                     state,
                     kubernetesKeys,
                     new CredentialIssuer(keys, state.renewals(), rollout, identity, random, clock),
+                    collector,
                     limits,
-                    new EnrollmentAudit(audit, identity, counts, clock),
+                    enrollmentAudit,
                     served::isServed,
                     freshness,
                     clock);
@@ -161,8 +165,13 @@ public final class Enrollment implements Reloadable, AutoCloseable {
 
     /** Performs the periodic writes and deletions now. Blocks while it writes to the store. */
     public void maintain() {
+        collector.sweep();
         uptime.ifPresent(Uptime::update);
         state.prune();
+    }
+
+    public IdentityCollector collector() {
+        return collector;
     }
 
     public EnrollmentState state() {

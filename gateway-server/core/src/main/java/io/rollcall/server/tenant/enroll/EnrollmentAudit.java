@@ -2,12 +2,16 @@ package io.rollcall.server.tenant.enroll;
 
 import io.rollcall.server.access.auth.LastRefusal.Stage;
 import io.rollcall.server.base.config.IdentityConfig;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.audit.AuditEvent;
 import io.rollcall.server.store.audit.AuditRateLimiter;
 import io.rollcall.server.store.records.WriteConflictException;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.SigningKeys;
 import java.io.IOException;
 import java.time.Clock;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
@@ -36,14 +40,30 @@ final class EnrollmentAudit {
 
     /** Records an enrollment durably, and only then stores it. If the write fails, a second record reports the failure. */
     void enroll(Attempt attempt, Write write) throws IOException {
-        audit.trail().record(event(attempt).accepted());
+        record(() -> event(attempt), write);
+    }
+
+    /** Like {@link #enroll}, for an identity that the gateway forgets without an administrator. */
+    void forget(EnrolledIdentity identity, String cause, Write write) throws IOException {
+        String namespace = identity.namespace().name();
+        Supplier<AuditEvent> event = () -> AuditEvent.of(clock.instant(), AuditEvent.Kind.IDENTITY_FORGOTTEN)
+                .in(new NamespaceName(namespace))
+                .with("caller", SigningKeys.issuer(config.get(), namespace) + "/" + identity.name())
+                .with("key", identity.key())
+                .with("name", Objects.toString(identity.machineName(), ""))
+                .with("message", cause);
+        record(event, write);
+    }
+
+    private void record(Supplier<AuditEvent> event, Write write) throws IOException {
+        audit.trail().record(event.get().accepted());
         try {
             write.run();
         } catch (IOException e) {
             String outcome = e instanceof WriteConflictException
                     ? "another request changed the join token or the identity first"
-                    : "the store did not confirm the enrollment";
-            audit.trail().enqueue(event(attempt).refused("FAILED").with("message", outcome));
+                    : "the store did not confirm the change";
+            audit.trail().enqueue(event.get().refused("FAILED").with("message", outcome));
             throw e;
         }
     }

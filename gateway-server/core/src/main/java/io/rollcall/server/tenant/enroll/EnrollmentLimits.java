@@ -31,7 +31,7 @@ final class EnrollmentLimits {
 
     private static final int BURST_SECONDS = 5;
 
-    /** Fewer than the threads that one network may use, so that renewals never wait for the store. */
+    /** Fewer than the threads that one network may use, so that other renewals never wait for the store. */
     private static final int MAX_WRITERS = 32;
 
     private static final int MAX_WRITERS_PER_NAMESPACE = 16;

@@ -24,14 +24,21 @@ import java.util.Optional;
 final class PodEnrollment {
     private final KubernetesKeys keys;
     private final Identities identities;
+    private final IdentityCollector collector;
     private final EnrollmentLimits limits;
     private final EnrollmentAudit audit;
     private final Clock clock;
 
     PodEnrollment(
-            KubernetesKeys keys, Identities identities, EnrollmentLimits limits, EnrollmentAudit audit, Clock clock) {
+            KubernetesKeys keys,
+            Identities identities,
+            IdentityCollector collector,
+            EnrollmentLimits limits,
+            EnrollmentAudit audit,
+            Clock clock) {
         this.keys = keys;
         this.identities = identities;
+        this.collector = collector;
         this.limits = limits;
         this.audit = audit;
         this.clock = clock;
@@ -98,13 +105,19 @@ final class PodEnrollment {
 
     private EnrolledIdentity decide(ManagedNamespace namespace, IdentityName name, Pod pod, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
+        if (identities
+                .find(namespace.ref(), name)
+                .filter(holder -> holder.pod() == null)
+                .isPresent()) {
+            collector.reclaim(namespace, name::equals);
+        }
         EnrolledIdentity previous = identities.findLatest(namespace.ref(), name).orElse(null);
         Optional<EnrolledIdentity> repeated = renew(namespace, name, pod, attempt);
         if (repeated.isPresent()) {
             return repeated.get(); // Another gateway has just enrolled this key.
         }
         if (previous == null) {
-            IdentityRules.requireCapacity(identities, namespace.ref(), limits);
+            collector.makeSpace(namespace);
         } else {
             requireReplaceable(previous, pod);
             attempt.detail("replaced_key", previous.key());

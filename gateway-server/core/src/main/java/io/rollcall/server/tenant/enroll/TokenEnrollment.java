@@ -29,6 +29,7 @@ final class TokenEnrollment {
 
     private final JoinTokens tokens;
     private final Identities identities;
+    private final IdentityCollector collector;
     private final EnrollmentLimits limits;
     private final EnrollmentAudit audit;
     private final Clock clock;
@@ -37,9 +38,15 @@ final class TokenEnrollment {
     private final Striped<Lock> locks = Striped.lock(LOCKS);
 
     TokenEnrollment(
-            JoinTokens tokens, Identities identities, EnrollmentLimits limits, EnrollmentAudit audit, Clock clock) {
+            JoinTokens tokens,
+            Identities identities,
+            IdentityCollector collector,
+            EnrollmentLimits limits,
+            EnrollmentAudit audit,
+            Clock clock) {
         this.tokens = tokens;
         this.identities = identities;
+        this.collector = collector;
         this.limits = limits;
         this.audit = audit;
         this.clock = clock;
@@ -89,15 +96,23 @@ final class TokenEnrollment {
         IdentityName required = kept == null ? token.options().identity() : kept;
         IdentityName name = chooseName(namespace, token, required);
         attempt.concerns(name);
+        if (required != null && known == null) {
+            collector.reclaim(namespace, name::equals);
+        }
         EnrolledIdentity previous = required == null
                 ? null
                 : identities.findLatest(namespace.ref(), name).orElse(null);
         if (previous == null) {
-            IdentityRules.requireCapacity(identities, namespace.ref(), limits);
+            collector.makeSpace(namespace);
         } else if (kept != null) {
             requireHolder(previous, attempt);
         } else {
             IdentityRules.requireNotRevoked(previous);
+            if (previous.ephemeral()) {
+                throw Reason.NO_FREE_NODE_ID.because(
+                        name + " belongs to an ephemeral node until that node is gone and its"
+                                + " certificate has expired; retry then, or create a join token for another id");
+            }
             attempt.detail("replaced_key", previous.key());
         }
         Instant now = clock.instant();
@@ -179,9 +194,9 @@ final class TokenEnrollment {
     }
 
     private IdentityName chooseName(ManagedNamespace namespace, JoinTokenRecord token, @Nullable IdentityName name)
-            throws EnrollmentRefusedException {
+            throws IOException, EnrollmentRefusedException {
+        NodeIdRange podIds = namespace.settings().podIds();
         if (name != null) {
-            NodeIdRange podIds = namespace.settings().podIds();
             if (podIds != null && podIds.contains(name)) {
                 throw Reason.NO_FREE_NODE_ID.because(name + " is reserved for the pods of a Kubernetes rule; enroll"
                         + " an empty credentials directory with a token for another id");
@@ -189,10 +204,12 @@ final class TokenEnrollment {
             return name;
         }
         NodeIdRange range = Objects.requireNonNull(token.options().nodeIds());
-        return identities
-                .firstFree(namespace.ref(), range, namespace.settings().podIds())
-                .orElseThrow(() -> Reason.NO_FREE_NODE_ID.because("all node ids from " + range.first() + " to "
-                        + range.last() + " are taken; free one with 'rollcall node forget', or create a join token"
-                        + " with other --node-ids"));
+        Optional<IdentityName> free = identities.firstFree(namespace.ref(), range, podIds);
+        if (free.isEmpty()) {
+            free = collector.reclaim(namespace, taken -> range.contains(taken, podIds));
+        }
+        return free.orElseThrow(() -> Reason.NO_FREE_NODE_ID.because("all node ids from " + range.first() + " to "
+                + range.last() + " are taken; free one with 'rollcall node forget', or create a join token"
+                + " with other --node-ids"));
     }
 }

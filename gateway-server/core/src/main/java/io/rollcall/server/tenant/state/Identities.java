@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the enrolled identities and their keys, and revokes them. Thread-safe. */
@@ -119,12 +120,16 @@ public final class Identities {
         return Optional.empty();
     }
 
-    /** @throws ChangeRefusedException if a join token with these options could not enroll any key now */
+    /** @throws ChangeRefusedException if a join token with these options could enroll no key without an administrator */
     public void requireCanEnroll(ManagedNamespace namespace, JoinTokenOptions options) throws ChangeRefusedException {
         IdentityName name = options.identity();
         NodeIdRange range = options.nodeIds();
         NodeIdRange podIds = namespace.settings().podIds();
-        if (range != null && firstFree(namespace.ref(), range, podIds).isEmpty()) {
+        if (range != null
+                && firstFree(namespace.ref(), range, podIds).isEmpty()
+                && all(namespace.ref()).stream()
+                        .filter(this::isTemporary)
+                        .noneMatch(identity -> range.contains(identity.name(), podIds))) {
             throw new ChangeRefusedException("all node ids from " + range.first() + " to " + range.last()
                     + " are taken or reserved for pods; choose another range, or forget unused nodes");
         }
@@ -137,6 +142,30 @@ public final class Identities {
                         .isPresent()) {
             throw new ChangeRefusedException(name + " is revoked; to enroll it again, first forget it");
         }
+    }
+
+    private boolean isTemporary(EnrolledIdentity identity) {
+        return identity.revocation() == null
+                && (identity.ephemeral() || identity.state(clock.instant()) == EnrolledIdentity.State.EXPIRED);
+    }
+
+    /** Returns one list for each namespace that has ephemeral identities. */
+    public Collection<List<EnrolledIdentity>> ephemeralByNamespace() {
+        return records.all().stream()
+                .filter(EnrolledIdentity::ephemeral)
+                .collect(Collectors.groupingBy(EnrolledIdentity::namespace))
+                .values();
+    }
+
+    /** Deletes an unrevoked identity and its key in one transaction, unless the identity has changed. */
+    public void delete(EnrolledIdentity identity) throws IOException {
+        String id = identity.namespace().key(identity.key());
+        // A pod's key has no record, unless a join token has enrolled the same key as another identity.
+        Optional<EnrolledKey> key =
+                findKey(identity.namespace(), identity.key()).filter(found -> identity.pod() == null);
+        records.replace(
+                key(identity), identity, null, key.isEmpty() ? List.of() : List.of(keys.change(id, key.get(), null)));
+        keys.refresh(id);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.rollcall.server.tenant.state;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The node ids from {@code first} to {@code last}, inclusive. Its string form is {@code 0-7}. */
 public record NodeIdRange(int first, int last) {
@@ -34,6 +35,11 @@ public record NodeIdRange(int first, int last) {
 
     public boolean contains(IdentityName identity) {
         return identity.nodeId().stream().anyMatch(id -> first <= id && id <= last);
+    }
+
+    /** Returns whether the identity is in this range, but not among the {@code reserved} ids, which may be null. */
+    public boolean contains(IdentityName identity, @Nullable NodeIdRange reserved) {
+        return contains(identity) && (reserved == null || !reserved.contains(identity));
     }
 
     @Override

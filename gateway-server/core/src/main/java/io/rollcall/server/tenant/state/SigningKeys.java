@@ -42,16 +42,13 @@ public final class SigningKeys {
     }
 
     /** Signs a certificate and a token that both expire at {@code expiry}. */
-    public Signed sign(
-            IdentityConfig config,
-            String namespace,
-            IdentityName identity,
-            PublicKey key,
-            Instant now,
-            Instant expiry) {
+    public Signed sign(IdentityConfig config, EnrolledIdentity enrolled, PublicKey key, Instant now, Instant expiry) {
+        String namespace = enrolled.namespace().name();
+        IdentityName identity = enrolled.name();
+        String unit = enrolled.ephemeral() ? "ephemeral-node" : identity.kind().label();
         String spiffeId = issuer(config, namespace) + "/" + identity;
         CertificateSpec spec = CertificateSpec.client(
-                        "O=" + namespace + ",OU=" + identity.kind().label() + ",CN=" + identity.name(), spiffeId)
+                        "O=" + namespace + ",OU=" + unit + ",CN=" + identity.name(), spiffeId)
                 .validity(now.minus(backdating(Duration.between(now, expiry))), expiry);
         if (identity.kind() == IdentityName.Kind.NODE) {
             spec = spec.purposes(Purpose.CLIENT_AUTH, Purpose.SERVER_AUTH);

@@ -48,6 +48,9 @@ class EnrollmentRequestTest {
             identity            | subject                      | exactly one of
             "identity"          | "join_token":{},"identity"   | exactly one of
             "identity"          | "aud":"other","identity"     | duplicate claims
+            "identity"          | "name":"web 1","identity"    | claim name
+            "identity"          | "name":"","identity"         | claim name
+            "identity"          | "name":7,"identity"          | claim name
             identity            | join_token                   | the proof has the wrong form
             node/3              | node/03                      | invalid node id
             node/3              | node/2147483648              | invalid node id
@@ -55,6 +58,16 @@ class EnrollmentRequestTest {
             """)
     void anInvalidClaim_isNamed(String valid, String invalid, String problem) throws Exception {
         assertMalformed(sign(HEADER, PAYLOAD.replace(valid, invalid)), problem);
+    }
+
+    @Test
+    void i4_aName_hasAtMost253Characters() throws Exception {
+        String named = PAYLOAD.replace("{", "{\"name\":\"%s\",");
+
+        assertThat(EnrollmentRequest.parse(sign(HEADER, named.formatted("n".repeat(253))), NOW)
+                        .machineName())
+                .hasSize(253);
+        assertMalformed(sign(HEADER, named.formatted("n".repeat(254))), "claim name");
     }
 
     @Test

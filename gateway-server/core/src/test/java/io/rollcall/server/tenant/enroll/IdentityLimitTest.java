@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rollcall.server.access.limits.Quotas;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.config.TestSettings;
+import io.rollcall.server.store.DamagedRecords;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.tenant.state.Administrator;
 import io.rollcall.server.tenant.state.Authority;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.EnrolledIdentity.Pod;
+import io.rollcall.server.tenant.state.EnrollmentState;
 import io.rollcall.server.tenant.state.Identities;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.IssuanceRules;
@@ -18,7 +20,7 @@ import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.JoinTokens;
 import io.rollcall.server.tenant.state.ManagedNamespace;
-import io.rollcall.server.tenant.state.ManagedNamespace.Ref;
+import io.rollcall.server.tenant.state.RenewalLog;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.HashMap;
@@ -60,11 +62,14 @@ class IdentityLimitTest {
         Identities identities = new Identities(store, tokens, name -> {}, name -> {}, clock);
         Quotas quotas = Quotas.from(TestSettings.DEFAULTS.with(Setting.QUOTA_NODES, 2));
         EnrollmentLimits limits = new EnrollmentLimits(name -> quotas, () -> 0);
+        EnrollmentState state =
+                new EnrollmentState(null, tokens, identities, new RenewalLog(identities), new DamagedRecords(store));
+        IdentityCollector collector = new IdentityCollector(state, limits, null, clock, () -> 0);
         JoinTokenRecord token = tokens.create(
                         new Administrator("admin", List.of()), ALPHA.ref(), JoinTokenOptions.DEFAULT)
                 .stored();
         for (int id = 1; id <= 1_002; id++) {
-            IdentityRules.requireCapacity(identities, ALPHA.ref(), limits);
+            collector.makeSpace(ALPHA);
             identities.put(
                     null,
                     new EnrolledIdentity(
@@ -85,12 +90,12 @@ class IdentityLimitTest {
         }
 
         // A refused enrollment reaches neither the audit log nor the Kubernetes keys.
-        assertThatThrownBy(() -> new TokenEnrollment(tokens, identities, limits, null, clock)
+        assertThatThrownBy(() -> new TokenEnrollment(tokens, identities, collector, limits, null, clock)
                         .enroll(ALPHA, token, null, new Attempt("")))
                 .hasMessageContaining("its limit of 1002");
-        assertThatThrownBy(() -> new PodEnrollment(null, identities, limits, null, clock)
+        assertThatThrownBy(() -> new PodEnrollment(null, identities, collector, limits, null, clock)
                         .enroll(ALPHA, IdentityName.node(0), new Pod("web-0", "a", NOW), new Attempt("")))
                 .hasMessageContaining("its limit of 1002");
-        IdentityRules.requireCapacity(identities, new Ref("beta", "id"), limits);
+        collector.makeSpace(new ManagedNamespace("beta", "id", "admin", NOW, IssuanceRules.DEFAULT, List.of(CA), NOW));
     }
 }

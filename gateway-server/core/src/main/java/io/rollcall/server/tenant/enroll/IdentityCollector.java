@@ -1,0 +1,243 @@
+package io.rollcall.server.tenant.enroll;
+
+import com.github.benmanes.caffeine.cache.Ticker;
+import com.google.common.collect.Comparators;
+import io.rollcall.server.base.identity.NamespaceName;
+import io.rollcall.server.base.identity.NodeId;
+import io.rollcall.server.registry.ApplyLeaseVerdicts;
+import io.rollcall.server.registry.LeaseVerdict;
+import io.rollcall.server.registry.NamespaceRegistry;
+import io.rollcall.server.registry.NamespaceState;
+import io.rollcall.server.registry.Node;
+import io.rollcall.server.registry.NodeStatus;
+import io.rollcall.server.registry.Registry;
+import io.rollcall.server.registry.SessionEnd;
+import io.rollcall.server.store.RestoreRecord;
+import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
+import io.rollcall.server.tenant.state.EnrolledIdentity.State;
+import io.rollcall.server.tenant.state.EnrollmentState;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.IssuanceRules;
+import io.rollcall.server.tenant.state.ManagedNamespace;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Forgets identities without an administrator (E6). It never forgets one that is revoked, holds a lease, or may have an
+ * unexpired certificate. The other identities are <em>unused</em> if they are ephemeral or their key has expired.
+ *
+ * <pre>
+ *   unused identity                                         is forgotten
+ *   ephemeral, and its node left or never registered        by the next sweep
+ *   ephemeral and silent, and half of its cluster is active by the next sweep
+ *   ephemeral and silent, like most of its cluster          when its place is needed, or its key expires
+ *   not ephemeral                                           when its place is needed
+ * </pre>
+ *
+ * <p>The third row exists because a cluster that has lost the gateway looks like one that has crashed. A renewal of an
+ * ephemeral identity changes its record, so a deletion that races with a renewal at any gateway fails. Thread-safe.
+ */
+public final class IdentityCollector {
+    private static final Logger log = LoggerFactory.getLogger(IdentityCollector.class);
+
+    /** The time that nodes get to return after an outage. Clients retry a renewal at least once a minute. */
+    private static final long RETURN_NANOS = Duration.ofMinutes(2).toNanos();
+
+    /** The limit per namespace and sweep, because all tenants share the thread (I4). */
+    private static final int MAX_DELETIONS = 200;
+
+    private final EnrollmentState state;
+    private final EnrollmentLimits limits;
+    private final EnrollmentAudit audit;
+    private final Clock clock;
+    private final Ticker ticker;
+    private final Instant restoredAt;
+    private volatile @Nullable Registry registry;
+
+    /** The monotonic time at which this gateway started, or last could not store a renewal. */
+    private volatile long unavailableAt;
+
+    /** The ephemeral identities as of the last sweep, by namespace and key. Guarded by {@code this}. */
+    private Map<String, Sighting> sightings = Map.of();
+
+    /**
+     * @param clusterSize the number of live nodes when the node was last active
+     * @param cutOffAt the last monotonic time at which fewer than half as many nodes were active
+     */
+    private record Sighting(int clusterSize, long cutOffAt) {}
+
+    IdentityCollector(EnrollmentState state, EnrollmentLimits limits, EnrollmentAudit audit, Clock clock, Ticker ticker)
+            throws IOException {
+        this.state = state;
+        this.limits = limits;
+        this.audit = audit;
+        this.clock = clock;
+        this.ticker = ticker;
+        this.restoredAt =
+                RestoreRecord.find(state.damaged()).map(RestoreRecord::time).orElse(Instant.MIN);
+    }
+
+    /** Nothing is forgotten before this call. */
+    public void attach(Registry opened) {
+        unavailableAt = ticker.read();
+        registry = opened;
+    }
+
+    /** The identities that count against a namespace's limit, which are all but the unused ones. */
+    public record Usage(long used, long limit) {}
+
+    /** Returns empty unless the namespace is managed. Never blocks. */
+    public Optional<Usage> usage(String name) {
+        return state.namespaces().find(name).map(this::usage);
+    }
+
+    private Usage usage(ManagedNamespace namespace) {
+        long used = state.identities().all(namespace.ref()).stream()
+                .filter(identity -> !isUnused(namespace, identity))
+                .count();
+        return new Usage(used, limits.maxIdentities(namespace.ref()));
+    }
+
+    /** Checks that the namespace may have one more identity, and forgets an unused one if that is necessary. */
+    void makeSpace(ManagedNamespace namespace) throws IOException, EnrollmentRefusedException {
+        long max = limits.maxIdentities(namespace.ref());
+        if (state.identities().all(namespace.ref()).size() >= max
+                && (usage(namespace).used() >= max
+                        || reclaim(namespace, name -> true).isEmpty())) {
+            throw Reason.NO_FREE_NODE_ID.because(namespace.name() + " has reached its limit of " + max + " enrolled"
+                    + " identities; remove unused ones with 'rollcall node forget', or raise quota-nodes");
+        }
+    }
+
+    /** Forgets the matching identity that has been unused the longest, if there is one, and returns its name. */
+    Optional<IdentityName> reclaim(ManagedNamespace namespace, Predicate<IdentityName> filter) throws IOException {
+        Optional<EnrolledIdentity> oldest = state.identities().all(namespace.ref()).stream()
+                .filter(identity -> filter.test(identity.name()) && isUnused(namespace, identity))
+                .min(Comparator.comparing(EnrolledIdentity::renewedAt));
+        if (oldest.isPresent()) {
+            forget(oldest.get(), "its credentials had expired, and another machine needed its place");
+        }
+        return oldest.map(EnrolledIdentity::name);
+    }
+
+    private boolean isUnused(ManagedNamespace namespace, EnrolledIdentity identity) {
+        if (identity.revocation() != null
+                || registryOf(identity).isEmpty()
+                || node(identity).filter(Node::isLive).isPresent()) {
+            return false;
+        }
+        if (!identity.ephemeral()) {
+            return state.renewals().withLastRenewal(identity).state(clock.instant()) == State.EXPIRED;
+        }
+        // A backup lacks the later renewals.
+        Instant renewedAt = Comparators.max(identity.renewedAt(), restoredAt);
+        Instant expiry =
+                Comparators.min(namespace.lastExpiry(renewedAt), renewedAt.plus(IssuanceRules.MAX_SHORT_LIFETIME));
+        return clock.instant().isAfter(expiry) && ticker.read() - unavailableAt > RETURN_NANOS;
+    }
+
+    /** Forgets the ephemeral identities that are gone. Standbys only observe, so that they can continue as the owner. */
+    synchronized void sweep() {
+        Registry opened = Objects.requireNonNull(registry);
+        if (opened.storeHealth().failure().isPresent()
+                || !opened.freshness().age().isZero()) {
+            unavailableAt = ticker.read();
+        }
+        Map<String, Sighting> latest = new HashMap<>();
+        for (List<EnrolledIdentity> identities : state.identities().ephemeralByNamespace()) {
+            registryOf(identities.get(0)).ifPresent(nodes -> {
+                List<EnrolledIdentity> gone = findGone(nodes.state(), identities, latest);
+                state.namespaces()
+                        .find(nodes.name().value())
+                        .filter(namespace -> nodes.isOwner()
+                                && namespace.ref().equals(identities.get(0).namespace()))
+                        .ifPresent(namespace -> forgetUnused(namespace, gone));
+            });
+        }
+        sightings = latest;
+    }
+
+    /** Returns the identities whose absence no outage could explain, and adds the new sightings to {@code latest}. */
+    private List<EnrolledIdentity> findGone(
+            NamespaceState nodes, List<EnrolledIdentity> identities, Map<String, Sighting> latest) {
+        long now = ticker.read();
+        long active = nodes.readyNodes()
+                .filter(node -> node.status() == NodeStatus.ACTIVE)
+                .count();
+        List<EnrolledIdentity> gone = new ArrayList<>();
+        for (EnrolledIdentity identity : identities) {
+            NodeId id = NodeId.of(identity.name().nodeId().orElseThrow());
+            String key = identity.namespace().key(identity.key());
+            // After a restart, all of these identities may have belonged to one cluster.
+            Sighting before = sightings.getOrDefault(key, new Sighting(identities.size(), now));
+            boolean isActive = nodes.node(id)
+                    .filter(node -> node.status() == NodeStatus.ACTIVE)
+                    .isPresent();
+            int size = isActive ? nodes.liveCount() : before.clusterSize();
+            long cutOffAt = 2 * active < size ? now : before.cutOffAt();
+            latest.put(key, new Sighting(size, cutOffAt));
+
+            List<SessionEnd> ended = nodes.endedSessions().of(id);
+            boolean hasLeft = ended.isEmpty() || ended.get(0).reason() == SessionEnd.Reason.REMOVED;
+            if (nodes.live(id).isEmpty()
+                    && (hasLeft || now - cutOffAt > RETURN_NANOS || identity.state(clock.instant()) == State.EXPIRED)) {
+                gone.add(identity);
+            }
+        }
+        return gone;
+    }
+
+    private void forgetUnused(ManagedNamespace namespace, List<EnrolledIdentity> gone) {
+        List<EnrolledIdentity> unused = gone.stream()
+                .filter(identity -> isUnused(namespace, identity))
+                .limit(MAX_DELETIONS)
+                .toList();
+        try {
+            for (EnrolledIdentity identity : unused) {
+                forget(identity, "it was ephemeral, its node was gone, and its last certificate had expired");
+            }
+        } catch (IOException e) {
+            log.atInfo()
+                    .addKeyValue("namespace", namespace.name())
+                    .log("An ephemeral identity is kept until the next sweep: {}", e.getMessage());
+        }
+    }
+
+    private void forget(EnrolledIdentity identity, String cause) throws IOException {
+        Optional<Node> failed = node(identity).filter(node -> !node.isLive());
+        audit.forget(identity, cause, () -> state.identities().delete(identity));
+        // The entry would otherwise appear under the next machine's name. If this fails, failed-retention removes it.
+        failed.map(node -> List.of(new LeaseVerdict(node.session(), LeaseVerdict.Kind.FORGET)))
+                .ifPresent(verdicts -> registryOf(identity)
+                        .ifPresent(nodes -> nodes.submit(new ApplyLeaseVerdicts(verdicts, clock.instant()))));
+    }
+
+    private Optional<Node> node(EnrolledIdentity identity) {
+        OptionalInt id = identity.name().nodeId();
+        return id.isEmpty()
+                ? Optional.empty()
+                : registryOf(identity).flatMap(nodes -> nodes.state().node(NodeId.of(id.getAsInt())));
+    }
+
+    /** Returns empty while the namespace is not served, for example because its data is damaged. */
+    private Optional<NamespaceRegistry> registryOf(EnrolledIdentity identity) {
+        return Optional.ofNullable(registry)
+                .flatMap(opened ->
+                        opened.find(new NamespaceName(identity.namespace().name())));
+    }
+}
