@@ -27,6 +27,9 @@ final class EnrollmentPort {
     /** The maximum length of a server's text in a message. */
     static final int MAX_QUOTED_LENGTH = 400;
 
+    private static final String IF_MOVED =
+            "; if an enrolled node has missed a move, run 'rollcall enroll --address HOST'";
+
     private static final Pattern ERROR_CODE = Pattern.compile("[a-z_]{1,64}");
     /** Matches the JDK's messages for a port that uses no TLS, requires a client certificate or requires HTTP/2. */
     private static final Pattern OTHER_PROTOCOL = Pattern.compile(
@@ -109,7 +112,7 @@ final class EnrollmentPort {
                     EnrollmentException.WRONG_HOST_NAME,
                     "the certificate of gateway " + address + " is not valid for the name " + address.host()
                             + "; correct the gateway's public-addresses or enroll-addresses and create a new join token,"
-                            + " or add that name to its certificate");
+                            + " or add that name to its certificate" + IF_MOVED);
         }
         List<Throwable> causes = ConnectionFault.causes(failure);
         if (causes.stream()
@@ -132,10 +135,10 @@ final class EnrollmentPort {
         }
         if (failure instanceof UnknownHostException) {
             return unreachable("the host name cannot be resolved; check this machine's DNS, or correct the gateway's"
-                    + " public-addresses and create a new join token");
+                    + " public-addresses and create a new join token" + IF_MOVED);
         }
         return unreachable((failure instanceof SocketTimeoutException ? "no response in time" : text)
-                + "; check that the gateway is running, and that no firewall blocks its enroll-port");
+                + "; check that the gateway is running, and that no firewall blocks its enroll-port" + IF_MOVED);
     }
 
     private EnrollmentException unreachable(String cause) {

@@ -1080,8 +1080,8 @@ components:
           type: string
           format: date-time
           description: >-
-            The last renewal. After a restart, or if another gateway renewed the identity, this time can be up to a
-            day behind.
+            The last renewal. After a restart, or if another gateway renewed the identity, this time can be up to ten
+            minutes behind.
         ca_generation: {type: integer, description: The CA that issued the last certificate.}
         outdated:
           type: boolean

@@ -3,6 +3,7 @@ package io.rollcall.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.store.records.RecordStore;
+import io.rollcall.server.tenant.state.Authority;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
@@ -289,6 +290,22 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
         assertThat(listed("")).containsExactly("node/1").isEqualTo(listed("?show=revoked"));
         assertThat(enrollment.tokens().get(0).revocation().reason()).isEqualTo("stolen");
         assertThat(enrollment.namespace("alpha").newest().generation()).isEqualTo(2);
+    }
+
+    @Test
+    void aRotation_canBeForced_butNotWithTheFormOfAnEarlierStep() throws IOException {
+        String page = "/namespaces/alpha/rotate-ca";
+        enrollment.enroll(token, "node/1", MINUTE);
+        assertResponse(submit(admin, page), 303);
+        assertThat(admin.get(page).body()).contains("The new CA starts to issue credentials.");
+        assertResponse(
+                submit(admin, page, "version", "1.1.2-" + token.namespace().id()), 303);
+        assertResponse(
+                submit(admin, page, "version", "1.1.2-" + token.namespace().id()), 409);
+        assertResponse(submit(admin, page), 303);
+        assertThat(enrollment.namespace("alpha").authorities())
+                .extracting(Authority::generation)
+                .containsExactly(2);
     }
 
     @Test

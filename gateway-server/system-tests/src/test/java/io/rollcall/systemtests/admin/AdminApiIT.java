@@ -298,6 +298,7 @@ class AdminApiIT {
                 .containsPattern("CA 2 +trusted, signs by ");
         assertThat(cli.ok("node list shop").out())
                 .containsPattern("node/0 +enrolled +\\S+Z +1 \\(outdated\\) +token " + id);
+        assertThat(cli.ok("namespace rotate-ca shop --force").out()).containsPattern("CA 2 +signs since ");
         assertThat(cli.ok("node revoke shop 0 --reason stolen").err())
                 .contains("Join token " + id + " was revoked too");
         cli.ok("node forget shop reader/prom");

@@ -103,7 +103,7 @@ class JoinTokenIT {
                 .isEqualTo(token.pin());
         assertThat(reply.body().get("targets").get(0).asText()).isEqualTo(gateway.target());
         assertThat(token.addresses()).map(HostPort::toString).containsExactly(gateway.enrollAddress());
-        assertThat(reply.body().get("renew_after").asLong()).isBetween(1_620L, 1_980L);
+        assertThat(reply.body().get("renew_after").asLong()).isBetween(38_880L, 47_520L);
         try (MemberChannel node = reply.connect(gateway)) {
             RegisterNodeRequest request = RegisterNodeRequest.newBuilder()
                     .setNodeId(1)

@@ -82,7 +82,7 @@ class PodEnrollmentIT {
     private static IssuanceRules rule(String jwks, String ca) {
         String issuer = ServiceAccountTokens.ISSUER;
         return new IssuanceRules(
-                Duration.ofHours(1),
+                Duration.ofHours(24),
                 false,
                 new KubernetesRule("shop", "frontend", "web", new NodeIdRange(10, 12), issuer, jwks, ca));
     }
@@ -128,6 +128,12 @@ class PodEnrollmentIT {
         assertThat(send(newKey(), token("web-2", "b", 0)).identity()).isEqualTo("node/12");
         assertThat(send(newKey(), token("web-3", "c", 0)).error()).isEqualTo("no_free_node_id");
         assertThat(send(newKey(), token("web-4294967296", "d", 0)).error()).isEqualTo("no_free_node_id");
+    }
+
+    @Test
+    void aPodsCredentials_lastOneHour_althoughTheNamespaceAllowsADay() throws Exception {
+        assertThat(Long.parseLong(send(newKey(), token("web-0", "a", 0)).field("renew_after")))
+                .isBetween(1_620L, 1_980L);
     }
 
     @Test

@@ -162,6 +162,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     /** Performs the periodic writes and deletions now. Blocks while it writes to the store. */
     public void maintain() {
         uptime.ifPresent(Uptime::update);
+        rollout().ifPresent(Rollout::flush);
         state.prune();
     }
 

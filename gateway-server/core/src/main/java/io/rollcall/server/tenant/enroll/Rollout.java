@@ -74,7 +74,7 @@ public final class Rollout {
     }
 
     /** Stores the reports. If a write fails, the client's next report repeats it. */
-    void flush() {
+    synchronized void flush() {
         for (String key : List.copyOf(unwritten.keySet())) {
             EnrolledIdentity report = Objects.requireNonNull(unwritten.remove(key));
             Optional<EnrolledIdentity> stored = state.identities()

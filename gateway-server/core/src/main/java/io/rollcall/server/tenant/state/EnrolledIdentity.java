@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param machineName the unverified name that the machine reported when it enrolled, or null if it reported none
  * @param ephemeral whether the identity is forgotten once its node is gone and its last certificate has expired
  * @param resumedAt the end of the last {@linkplain Uptime long outage} that the key outlasted, or null
- * @param renewedAt when credentials were last issued. The store is updated only once a day, or when the CA changes.
+ * @param renewedAt when credentials were last issued. The stored time can be ten minutes behind.
  * @param authority the {@linkplain Authority#generation generation} of the CA that issued the last certificate
  * @param version the version of the addresses and CAs that the identity is known to have installed
  * @param revocation null unless the identity was revoked

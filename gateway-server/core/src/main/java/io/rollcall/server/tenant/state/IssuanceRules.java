@@ -31,11 +31,13 @@ public record IssuanceRules(
         }
     }
 
-    /** Pods and ephemeral nodes get at most an hour, because their ids pass to other machines. */
     public Duration lifetimeOf(EnrolledIdentity identity) {
-        return identity.pod() != null || identity.ephemeral()
-                ? Comparators.min(credentialLifetime, MAX_SHORT_LIFETIME)
-                : credentialLifetime;
+        return Comparators.min(credentialLifetime, maxLifetimeOf(identity));
+    }
+
+    /** Pods and ephemeral nodes get at most an hour, because their ids pass to other machines. */
+    static Duration maxLifetimeOf(EnrolledIdentity identity) {
+        return identity.pod() != null || identity.ephemeral() ? MAX_SHORT_LIFETIME : MAX_CREDENTIAL_LIFETIME;
     }
 
     /** Returns the node ids that are reserved for pods, or null if there are none. */

@@ -16,7 +16,7 @@ import java.util.Objects;
  *
  * @param id a random value that distinguishes this namespace from deleted ones of the same name
  * @param authorities the CAs, oldest first; never empty
- * @param longerCredentialsUntil the latest expiry of the credentials that were issued before the lifetime was changed
+ * @param longerCredentialsUntil the latest expiry of the credentials that were issued before the lifetime was reduced
  */
 public record ManagedNamespace(
         String name,
@@ -82,7 +82,15 @@ public record ManagedNamespace(
     }
 
     public ManagedNamespace withSettings(IssuanceRules changed, Instant now) {
-        return new ManagedNamespace(name, id, createdBy, createdAt, changed, authorities, lastExpiry(now));
+        boolean isShorter = changed.credentialLifetime().compareTo(settings.credentialLifetime()) < 0;
+        return new ManagedNamespace(
+                name,
+                id,
+                createdBy,
+                createdAt,
+                changed,
+                authorities,
+                isShorter ? lastExpiry(now) : longerCredentialsUntil);
     }
 
     public ManagedNamespace withAuthorities(List<Authority> changed) {

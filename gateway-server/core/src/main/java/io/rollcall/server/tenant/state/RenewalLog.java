@@ -1,5 +1,6 @@
 package io.rollcall.server.tenant.state;
 
+import com.google.common.collect.Comparators;
 import io.rollcall.server.store.records.WriteConflictException;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,12 +14,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the time of each identity's last renewal. The exact time stays in memory. The store is updated once a day, or
- * when another CA has signed, and in the background, so renewals continue while the store is down. Thread-safe.
+ * Keeps the time of each identity's last renewal. The exact time stays in memory. The store is updated in the
+ * background, so renewals continue while it is down, and at most every ten minutes unless another CA has signed.
+ * Thread-safe.
  */
 public final class RenewalLog {
     private static final Logger log = LoggerFactory.getLogger(RenewalLog.class);
-    private static final Duration WRITE_INTERVAL = Duration.ofDays(1);
+    private static final Duration WRITE_INTERVAL = Duration.ofMinutes(10);
 
     private final Identities identities;
     private final Map<String, EnrolledIdentity> latest = new ConcurrentHashMap<>();
@@ -49,14 +51,15 @@ public final class RenewalLog {
 
     /** Returns the time by which the identity's certificates have expired, whichever gateway issued them. */
     Instant lastExpiry(ManagedNamespace namespace, EnrolledIdentity stored) {
-        return namespace.lastExpiry(withLastRenewal(stored).renewedAt().plus(WRITE_INTERVAL));
+        Instant issuedBy = withLastRenewal(stored).renewedAt().plus(WRITE_INTERVAL);
+        return Comparators.min(namespace.lastExpiry(issuedBy), issuedBy.plus(IssuanceRules.maxLifetimeOf(stored)));
     }
 
-    /** Writes the renewals that are due. A write that fails is repeated after the identity's next renewal. */
+    /** Writes the renewals that are due. A write that fails is repeated by the next call. */
     public void flush() {
         List<String> due = List.copyOf(unwritten);
-        due.forEach(unwritten::remove);
         for (String key : due) {
+            unwritten.remove(key);
             Optional<EnrolledIdentity> stored =
                     Optional.ofNullable(latest.get(key)).flatMap(this::stored);
             try {
@@ -64,9 +67,11 @@ public final class RenewalLog {
                     identities.put(stored.get(), withLastRenewal(stored.get()));
                 }
             } catch (WriteConflictException e) {
+                unwritten.add(key);
                 log.debug("{} changed while its renewal was being stored", key);
             } catch (IOException e) {
-                log.warn("Cannot store the time of a renewal; the next renewal will try again: {}", e.getMessage());
+                unwritten.add(key);
+                log.debug("Cannot store the time of a renewal; will retry: {}", e.getMessage());
                 return;
             }
         }

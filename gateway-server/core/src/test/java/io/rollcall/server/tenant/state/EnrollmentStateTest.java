@@ -114,14 +114,14 @@ class EnrollmentStateTest {
     }
 
     @Test
-    void aRenewal_isStoredOnceADay_orWhenTheCaHasChanged() throws Exception {
+    void aRenewal_isStoredEveryTenMinutes_orWhenTheCaHasChanged() throws Exception {
         EnrolledIdentity identity = enroll(create("alpha"), "key");
 
-        assertThat(renewAfter(Duration.ofHours(23), 1, identity)).isEqualTo(identity);
+        assertThat(renewAfter(Duration.ofMinutes(9), 1, identity)).isEqualTo(identity);
         assertThat(state.renewals().withLastRenewal(identity).renewedAt()).isEqualTo(clock.instant());
-        EnrolledIdentity nextDay = renewAfter(Duration.ofHours(1), 1, identity);
-        assertThat(nextDay.renewedAt()).isEqualTo(clock.instant());
-        assertThat(renewAfter(Duration.ofMinutes(1), 2, nextDay).authority()).isEqualTo(2);
+        EnrolledIdentity later = renewAfter(Duration.ofMinutes(1), 1, identity);
+        assertThat(later.renewedAt()).isEqualTo(clock.instant());
+        assertThat(renewAfter(Duration.ofMinutes(1), 2, later).authority()).isEqualTo(2);
     }
 
     @Test

@@ -1,0 +1,250 @@
+package io.rollcall.systemtests.enrollment;
+
+import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.rollcall.client.Enrollment;
+import io.rollcall.client.GatewayClient;
+import io.rollcall.client.GatewayClientBuilder;
+import io.rollcall.client.GatewayException;
+import io.rollcall.client.NodeCredentials;
+import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.JoinTokenOptions;
+import io.rollcall.server.tenant.state.NodeIdRange;
+import io.rollcall.systemtests.harness.ChildProcess;
+import io.rollcall.systemtests.harness.EnrollingGateway;
+import io.rollcall.systemtests.harness.EnrollmentClient;
+import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
+import io.rollcall.systemtests.harness.GatewayExtension;
+import io.rollcall.systemtests.harness.InProcessGateway;
+import io.rollcall.systemtests.harness.MemberChannel;
+import io.rollcall.systemtests.harness.NodeCalls;
+import io.rollcall.v1.HealthCheckRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests how changed addresses and CAs reach the nodes, and when a CA rotation advances. */
+class RolloutIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @RegisterExtension
+    static final GatewayExtension EXTENSION =
+            new GatewayExtension(builder -> builder.enrollment().options("--quota-write-rate=10"));
+
+    private final InProcessGateway gateway = EXTENSION.gateway();
+    private final EnrollingGateway admin = new EnrollingGateway(gateway);
+    private String namespace;
+
+    @TempDir
+    private Path dir;
+
+    @BeforeEach
+    void createNamespace() throws Exception {
+        namespace = admin.newNamespace();
+    }
+
+    @AfterEach
+    void resetClock() {
+        gateway.clock().stepWallClock(Duration.between(gateway.clock().instant(), Instant.now()));
+    }
+
+    private Reply enroll(String name) throws Exception {
+        return new EnrollmentClient(name).enroll(gateway, admin.token(name, 1));
+    }
+
+    private Enrollment enrollDirectory() throws Exception {
+        Enrollment enrollment = Enrollment.in(dir, TIMEOUT);
+        enrollment.enroll(admin.token(namespace, 1).format());
+        return enrollment;
+    }
+
+    private static List<String> report(MemberChannel node, String version) {
+        return NodeCalls.stub(node)
+                .healthCheck(HealthCheckRequest.newBuilder()
+                        .setEnrollmentVersion(version)
+                        .build())
+                .getRenewalAddressesList();
+    }
+
+    private List<String> outdated() {
+        gateway.maintainEnrollment();
+        return admin.admin().identities(namespace).stream()
+                .filter(admin.admin().outdated(namespace, gateway.clock().instant()))
+                .map(identity -> identity.name().toString())
+                .toList();
+    }
+
+    /** Asserts the generations of the oldest, the signing and the newest CA. */
+    private void assertCas(String expected) {
+        gateway.maintainEnrollment();
+        assertThat(admin.admin()
+                        .namespace(namespace)
+                        .orElseThrow()
+                        .caVersion(gateway.clock().instant()))
+                .startsWith(expected);
+    }
+
+    @Test
+    void aRotation_advancesWhenEveryHolderHasInstalledTheStep_andIgnoresRevokedNodes() throws Exception {
+        Enrollment first = enrollDirectory();
+        EnrollmentClient second = new EnrollmentClient(namespace);
+        second.enroll(gateway, admin.token(namespace, 1));
+        assertThat(outdated()).isEmpty();
+
+        admin.admin().rotateCa(ADMIN, namespace, false);
+        second.renew(gateway, "node/2");
+        first.checkRenewal(); // This discards the reply.
+        assertThat(outdated()).containsExactly("node/1");
+        assertCas("1.1.2");
+
+        first.renew();
+        assertCas("1.2.2");
+        first.renew();
+        assertCas("1.2.2");
+        admin.admin().revoke(ADMIN, namespace, IdentityName.node(2), "stolen");
+        assertCas("2.2.2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 24", "true, 1"})
+    void aRotation_waitsForAnOfflineNode_onlyUntilItsCertificateExpires(boolean isEphemeral, int hours)
+            throws Exception {
+        JoinTokenOptions options = new JoinTokenOptions(null, NodeIdRange.DEFAULT, 1, TIMEOUT, isEphemeral, "");
+        X509Certificate issued = new EnrollmentClient(namespace)
+                .enroll(gateway, admin.token(namespace, options))
+                .certificate();
+        assertThat(Duration.between(
+                                issued.getNotBefore().toInstant(),
+                                issued.getNotAfter().toInstant())
+                        .toHours())
+                .isEqualTo(hours);
+
+        gateway.clock().stepWallClock(Duration.ofHours(hours).minusMinutes(5));
+        admin.admin().rotateCa(ADMIN, namespace, false);
+        assertCas("1.1.2");
+
+        gateway.clock().stepWallClock(Duration.ofMinutes(16));
+        gateway.maintainEnrollment();
+        assertCas("2.2.2");
+    }
+
+    @Test
+    void aForcedRotation_leavesAnOfflineNodeBehind_whichRenewsWhenItReturns() throws Exception {
+        enrollDirectory();
+        assertThatThrownBy(() -> admin.admin().forceRotation(ADMIN, namespace)).hasMessageContaining("no CA rotation");
+        admin.admin().rotateCa(ADMIN, namespace, false);
+        for (String step : List.of("1.2.2", "2.2.2")) {
+            admin.admin().forceRotation(ADMIN, namespace);
+            assertCas(step);
+        }
+
+        try (GatewayClient client = builder().build()) {
+            await().ignoreException(GatewayException.class).untilAsserted(client::stats);
+        }
+    }
+
+    @Test
+    void i1_aReport_concernsOnlyItsCaller() throws Exception {
+        Reply own = enroll(namespace);
+        enroll(namespace);
+        admin.admin().rotateCa(ADMIN, namespace, false);
+        String current = enroll(namespace).field("version");
+        try (MemberChannel node = own.connect(gateway);
+                MemberChannel stranger = enroll(admin.newNamespace()).connect(gateway)) {
+            assertThat(report(stranger, current)).isNotEmpty();
+            assertThat(report(node, own.field("version")))
+                    .containsExactly(own.body().at("/enroll_addresses/0").asText());
+            assertThat(outdated()).containsExactly("node/1", "node/2");
+
+            assertThat(report(node, current)).isEmpty();
+            report(node, "an invented version");
+            assertThat(outdated()).containsExactly("node/2");
+        }
+    }
+
+    @Test
+    void i4_requestedRenewals_areLimitedForEachNodeAndNamespace() throws Exception {
+        gateway.clock().freeze();
+        List<Long> requested = new ArrayList<>();
+        for (String name : List.of(namespace, namespace, admin.newNamespace())) {
+            try (MemberChannel node = enroll(name).connect(gateway)) {
+                requested.add(IntStream.range(0, 30)
+                        .filter(i -> !report(node, "old").isEmpty())
+                        .count());
+            }
+        }
+
+        assertThat(requested).containsExactly(20L, 5L, 20L);
+    }
+
+    private GatewayClientBuilder builder() {
+        return GatewayClient.builder()
+                .credentials(NodeCredentials.fromDirectory(dir))
+                .deadline(TIMEOUT);
+    }
+
+    private void missAMove() throws IOException {
+        Path state = dir.resolve("enrollment.json");
+        Files.writeString(state, Files.readString(state).replace("localhost", "[::1]"));
+    }
+
+    @Test
+    void aRunningClient_followsARenewalAtAnExplicitAddress() throws Exception {
+        Enrollment enrollment = enrollDirectory();
+        missAMove();
+        try (GatewayClient client = builder().build()) {
+            assertThatThrownBy(client::stats).hasMessageContaining("[::1]");
+            assertThatThrownBy(enrollment::renew).hasMessageContaining("--address");
+
+            enrollment.renewAt(List.of("localhost"));
+
+            assertThat(client.nodes().nodes()).isEmpty();
+        }
+    }
+
+    @Test
+    void anExplicitTarget_letsANodeWithExpiredCredentialsReturn() throws Exception {
+        Enrollment enrollment = enrollDirectory();
+        missAMove();
+        EnrolledFiles.expire(dir);
+
+        builder().target(gateway.target()).build().close();
+
+        assertThat(enrollment.state().orElseThrow().targets()).containsExactly("localhost:" + gateway.port());
+    }
+
+    @Test
+    @Tag("long")
+    void theCommand_renewsAtAnExplicitAddress() throws Exception {
+        enrollDirectory();
+        missAMove();
+        try (ChildProcess command = ChildProcess.rollcall(
+                List.of(),
+                List.of(),
+                Map.of(),
+                "enroll",
+                "--timeout=60",
+                "--credentials=" + dir,
+                "--address=" + gateway.enrollAddress())) {
+            command.awaitText("renewed node/1");
+        }
+    }
+}
