@@ -167,6 +167,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     public void maintain() {
         collector.sweep();
         uptime.ifPresent(Uptime::update);
+        rollout().ifPresent(Rollout::flush);
         state.prune();
     }
 
