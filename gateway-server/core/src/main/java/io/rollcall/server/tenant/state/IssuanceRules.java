@@ -19,7 +19,7 @@ public record IssuanceRules(
 
     public static final Duration MAX_CREDENTIAL_LIFETIME = Duration.ofDays(7);
     private static final Duration MIN_CREDENTIAL_LIFETIME = Duration.ofSeconds(30);
-    private static final Duration MAX_SHORT_LIFETIME = Duration.ofHours(1);
+    public static final Duration MAX_SHORT_LIFETIME = Duration.ofHours(1);
     public static final IssuanceRules DEFAULT = new IssuanceRules(Duration.ofHours(24), false, null);
 
     /** @throws IllegalArgumentException if the lifetime is out of range */
@@ -31,11 +31,13 @@ public record IssuanceRules(
         }
     }
 
-    /** Pods and ephemeral nodes get at most an hour, because their ids pass to other machines. */
     public Duration lifetimeOf(EnrolledIdentity identity) {
-        return identity.pod() != null || identity.ephemeral()
-                ? Comparators.min(credentialLifetime, MAX_SHORT_LIFETIME)
-                : credentialLifetime;
+        return Comparators.min(credentialLifetime, maxLifetimeOf(identity));
+    }
+
+    /** Pods and ephemeral nodes get at most an hour, because their ids pass to other machines. */
+    static Duration maxLifetimeOf(EnrolledIdentity identity) {
+        return identity.pod() != null || identity.ephemeral() ? MAX_SHORT_LIFETIME : MAX_CREDENTIAL_LIFETIME;
     }
 
     /** Returns the node ids that are reserved for pods, or null if there are none. */
