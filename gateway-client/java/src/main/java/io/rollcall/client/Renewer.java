@@ -105,7 +105,17 @@ final class Renewer implements Renewal {
     void checkForUpdates(Function<EnrollmentState, List<String>> gateway) {
         Supplier<Optional<EnrollmentState>> renewable =
                 () -> isWritable.getAsBoolean() ? Optional.of(directory.get()) : Optional.empty();
-        new UpdateCheck(renewable, gateway, renewal, checks, random).schedule();
+        new UpdateCheck(renewable, gateway, this::renewEarly, checks, random).schedule();
+    }
+
+    private void renewEarly(List<String> addresses) {
+        try {
+            renewal.accept(addresses);
+        } catch (CredentialsException e) {
+            Callbacks.run(
+                    "A renewal listener", () -> listener.failed(e, Duration.ofMillis(UpdateCheck.MAX_INTERVAL_MILLIS)));
+            throw e;
+        }
     }
 
     private void poll() {

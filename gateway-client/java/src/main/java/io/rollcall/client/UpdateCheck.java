@@ -19,7 +19,7 @@ final class UpdateCheck {
 
     private static final Logger log = LoggerFactory.getLogger(UpdateCheck.class);
     private static final long MIN_INTERVAL_MILLIS = 30_000;
-    private static final long MAX_INTERVAL_MILLIS = 45_000;
+    static final long MAX_INTERVAL_MILLIS = 45_000;
 
     /** A report can advance a CA rotation, so the other processes that read the directory get time to reload it. */
     private static final Duration REPORT_DELAY = Duration.ofSeconds(15);

@@ -17,6 +17,7 @@ import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.base.threads.Watchdog;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.DamagedRecords;
+import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.records.StoredRecords;
 import io.rollcall.server.tenant.kubernetes.KubernetesKeys;
@@ -40,6 +41,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,7 +117,8 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         JoinTokens tokens = new JoinTokens(store, changed, random, clock);
         Identities identities = new Identities(
                 store, tokens, changed, name -> loader.policies().advanceGeneration(new NamespaceName(name)), clock);
-        state = new EnrollmentState(namespaces, tokens, identities, new RenewalLog(identities), store);
+        Instant restoredAt = RestoreRecord.find(store).map(RestoreRecord::time).orElse(Instant.MIN);
+        state = new EnrollmentState(namespaces, tokens, identities, new RenewalLog(identities, restoredAt), store);
         uptime = authorities.isEmpty() ? Optional.empty() : Optional.of(new Uptime(store, identities, clock));
         served = new ServedNamespaces(state, loader, quotas, () -> config, reports.alarms(), clock);
         editor = new NamespaceEditor(records, served, loader, () -> config, random, clock);

@@ -23,10 +23,13 @@ public final class RenewalLog {
     private static final Duration WRITE_INTERVAL = Duration.ofMinutes(10);
 
     private final Identities identities;
+    private final Instant restoredAt;
     private final Map<String, EnrolledIdentity> latest = new ConcurrentHashMap<>();
     private final Set<String> unwritten = ConcurrentHashMap.newKeySet();
 
-    public RenewalLog(Identities identities) {
+    /** @param restoredAt the time at which the store was restored from a backup, which lacks the later renewals */
+    public RenewalLog(Identities identities, Instant restoredAt) {
+        this.restoredAt = restoredAt;
         this.identities = identities;
     }
 
@@ -51,7 +54,7 @@ public final class RenewalLog {
 
     /** Returns the time by which the identity's certificates have expired, whichever gateway issued them. */
     Instant lastExpiry(ManagedNamespace namespace, EnrolledIdentity stored) {
-        Instant issuedBy = withLastRenewal(stored).renewedAt().plus(WRITE_INTERVAL);
+        Instant issuedBy = Comparators.max(withLastRenewal(stored).renewedAt().plus(WRITE_INTERVAL), restoredAt);
         return Comparators.min(namespace.lastExpiry(issuedBy), issuedBy.plus(IssuanceRules.maxLifetimeOf(stored)));
     }
 

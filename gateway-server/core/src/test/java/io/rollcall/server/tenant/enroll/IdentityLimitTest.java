@@ -23,6 +23,7 @@ import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.RenewalLog;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,8 +63,8 @@ class IdentityLimitTest {
         Identities identities = new Identities(store, tokens, name -> {}, name -> {}, clock);
         Quotas quotas = Quotas.from(TestSettings.DEFAULTS.with(Setting.QUOTA_NODES, 2));
         EnrollmentLimits limits = new EnrollmentLimits(name -> quotas, () -> 0);
-        EnrollmentState state =
-                new EnrollmentState(null, tokens, identities, new RenewalLog(identities), new DamagedRecords(store));
+        EnrollmentState state = new EnrollmentState(
+                null, tokens, identities, new RenewalLog(identities, Instant.MIN), new DamagedRecords(store));
         IdentityCollector collector = new IdentityCollector(state, limits, null, clock, () -> 0);
         JoinTokenRecord token = tokens.create(
                         new Administrator("admin", List.of()), ALPHA.ref(), JoinTokenOptions.DEFAULT)

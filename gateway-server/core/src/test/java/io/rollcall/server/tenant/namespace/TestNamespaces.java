@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,7 +48,7 @@ public final class TestNamespaces implements Reloadable {
             Identities identities = new Identities(store, tokens, name -> {}, name -> {}, clock);
             ManagedNamespaces managed = new ManagedNamespaces(records, Optional.empty(), () -> "", random, clock);
             state = new EnrollmentState(
-                    managed, tokens, identities, new RenewalLog(identities), new DamagedRecords(store));
+                    managed, tokens, identities, new RenewalLog(identities, Instant.MIN), new DamagedRecords(store));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

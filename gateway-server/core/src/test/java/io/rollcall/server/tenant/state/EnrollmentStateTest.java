@@ -53,7 +53,7 @@ class EnrollmentStateTest {
                         clock),
                 tokens,
                 identities,
-                new RenewalLog(identities),
+                new RenewalLog(identities, Instant.MIN),
                 new DamagedRecords(store));
     }
 
@@ -199,6 +199,17 @@ class EnrollmentStateTest {
         clock.advance(Duration.ofHours(24).plusMinutes(1));
         state.prune();
         assertThat(state.namespaces().find("alpha").orElseThrow().authorities()).containsExactly(rotated.newest());
+    }
+
+    @Test
+    void afterARestore_anIdentityMayHoldACertificateThatTheBackupLacks() throws Exception {
+        ManagedNamespace alpha = create("alpha");
+        EnrolledIdentity identity = enroll(alpha, "key");
+        clock.advance(Duration.ofDays(3));
+
+        assertThat(state.renewals().lastExpiry(alpha, identity)).isBefore(clock.instant());
+        assertThat(new RenewalLog(state.identities(), clock.instant()).lastExpiry(alpha, identity))
+                .isEqualTo(clock.instant().plus(Duration.ofDays(1)));
     }
 
     @Test
