@@ -14,7 +14,7 @@ public record IdentityRow(
         EnrolledIdentity identity, EnrolledIdentity.State state, boolean isOutdated, boolean isRenewalExact) {
 
     /**
-     * The store receives a renewal only once a day, so a gateway has exact times only for the renewals that it has
+     * The store receives a renewal at most every ten minutes, so a gateway has exact times only for those that it has
      * served since it started. In a gateway cluster, another gateway may have served a later one.
      */
     public static IdentityRow of(

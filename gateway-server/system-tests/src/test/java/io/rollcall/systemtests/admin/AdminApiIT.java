@@ -298,6 +298,7 @@ class AdminApiIT {
                 .containsPattern("identities +2 enrolled, 2 outdated")
                 .containsPattern("CA 1 +signs since \\S+, retires by ")
                 .containsPattern("CA 2 +trusted, signs by ");
+        assertThat(cli.ok("namespace rotate-ca shop --force").out()).containsPattern("CA 2 +signs since ");
         assertThat(cli.ok("node list shop").out()).containsPattern("node/0 +- +offline +- +enrolled,outdated +\\S+Z");
         assertThat(cli.ok("node list shop --state offline").out())
                 .contains("node/0")

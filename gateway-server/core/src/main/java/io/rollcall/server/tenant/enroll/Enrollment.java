@@ -17,6 +17,7 @@ import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.base.threads.Watchdog;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.DamagedRecords;
+import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.records.StoredRecords;
 import io.rollcall.server.tenant.kubernetes.KubernetesKeys;
@@ -40,6 +41,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +66,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     private final Optional<Issuing> issuing;
     private final Optional<ServerChainGuard> chainGuard;
     private final Optional<Uptime> uptime;
+    private final IdentityCollector collector;
     private final RequestCounts counts = new RequestCounts();
 
     /** Runs the background writes, which may wait for the store. */
@@ -115,7 +118,8 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         JoinTokens tokens = new JoinTokens(store, changed, random, clock);
         Identities identities = new Identities(
                 store, tokens, changed, name -> loader.policies().advanceGeneration(new NamespaceName(name)), clock);
-        state = new EnrollmentState(namespaces, tokens, identities, new RenewalLog(identities), store);
+        Instant restoredAt = RestoreRecord.find(store).map(RestoreRecord::time).orElse(Instant.MIN);
+        state = new EnrollmentState(namespaces, tokens, identities, new RenewalLog(identities, restoredAt), store);
         uptime = authorities.isEmpty() ? Optional.empty() : Optional.of(new Uptime(store, identities, clock));
         served = new ServedNamespaces(state, loader, quotas, () -> config, reports.alarms(), clock);
         editor = new NamespaceEditor(records, served, loader, () -> config, random, clock);
@@ -126,16 +130,19 @@ public final class Enrollment implements Reloadable, AutoCloseable {
                 base.threads().timers,
                 base.threads().fetchers,
                 base.ticker());
+        EnrollmentLimits limits = new EnrollmentLimits(quotas::of, base.ticker());
+        EnrollmentAudit enrollmentAudit = new EnrollmentAudit(audit, identity, counts, clock);
+        collector = new IdentityCollector(state, limits, enrollmentAudit, clock, base.ticker());
         issuing = authorities.map(keys -> {
             PublicEndpoint endpoint = new PublicEndpoint(() -> config, reports);
-            EnrollmentLimits limits = new EnrollmentLimits(quotas::of, base.ticker());
             Rollout rollout = new Rollout(state, endpoint, limits, clock);
             Enroller enroller = new Enroller(
                     state,
                     kubernetesKeys,
                     new CredentialIssuer(keys, state.renewals(), rollout, identity, random, clock),
+                    collector,
                     limits,
-                    new EnrollmentAudit(audit, identity, counts, clock),
+                    enrollmentAudit,
                     served::isServed,
                     freshness,
                     clock);
@@ -175,8 +182,14 @@ public final class Enrollment implements Reloadable, AutoCloseable {
 
     /** Performs the periodic writes and deletions now. Blocks while it writes to the store. */
     public void maintain() {
+        collector.sweep();
         uptime.ifPresent(Uptime::update);
+        rollout().ifPresent(Rollout::flush);
         state.prune();
+    }
+
+    public IdentityCollector collector() {
+        return collector;
     }
 
     public EnrollmentState state() {
