@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
@@ -63,10 +62,10 @@ final class AdminClient {
     private final Pause pause;
     private final HttpClient http;
     private final Route route;
-    private final Consumer<String> warnings;
+    private final Output warnings;
     private boolean hasWarned;
 
-    AdminClient(AdminFile file, Pause pause, Consumer<String> warnings) {
+    AdminClient(AdminFile file, Pause pause, Output warnings) {
         this.warnings = warnings;
         this.file = file;
         this.pause = pause;
@@ -95,8 +94,8 @@ final class AdminClient {
         }
     }
 
-    boolean uses(AdminFile credentials) {
-        return file.equals(credentials);
+    AdminFile file() {
+        return file;
     }
 
     /** @param path the path below {@code /api/v1} */
@@ -153,8 +152,11 @@ final class AdminClient {
         Optional<String> expiry = response.headers().firstValue("Rollcall-Token-Expires");
         if (expiry.isPresent() && !hasWarned) {
             hasWarned = true;
-            warnings.accept("the API token in " + file.path() + " expires at " + expiry.get() + "; " + REPLACE_TOKEN);
+            warnings.warn(
+                    "the API token in " + file.path() + " expires at " + expiry.get() + "; " + REPLACE_TOKEN, Map.of());
         }
+        warnings.warnIfStale(
+                Duration.ofSeconds(response.headers().firstValueAsLong("Age").orElse(0)));
         int status = response.statusCode();
         if (status == 407) {
             throw cannotConnect("the proxy requires a valid user and password (HTTP status 407)");
@@ -175,18 +177,20 @@ final class AdminClient {
             throw notTheApi(status);
         }
         String message = body.path("message").asText();
+        String reason = body.path("error").asText("refused");
         throw switch (status) {
-            case 400 -> new AdminException(ExitCode.USAGE, message);
+            case 400 -> new AdminException(ExitCode.USAGE, reason, message);
             case 401 ->
                 new AdminException(
                         ExitCode.CREDENTIALS,
+                        reason,
                         "the API token in " + file.path() + " is unknown or has expired; " + REPLACE_TOKEN);
             case 403 ->
                 new AdminException(
-                        ExitCode.REFUSED, message + " The API token in " + file.path() + " lacks that role.");
-            case 404 -> new AdminException(ExitCode.NOT_FOUND, message);
-            case 503 -> new AdminException(ExitCode.UNREACHABLE, message);
-            default -> new AdminException(ExitCode.REFUSED, message);
+                        ExitCode.REFUSED, reason, message + " The API token in " + file.path() + " lacks that role.");
+            case 404 -> new AdminException(ExitCode.NOT_FOUND, reason, message);
+            case 503 -> new AdminException(ExitCode.UNREACHABLE, reason, message);
+            default -> new AdminException(ExitCode.REFUSED, reason, message);
         };
     }
 
@@ -247,6 +251,7 @@ final class AdminClient {
     private AdminException noResponse(HttpRequest request, String cause) {
         return new AdminException(
                 ExitCode.UNREACHABLE,
+                request.method().equals("GET") ? "unreachable" : "outcome_unknown",
                 "no response from " + file.url() + " (" + cause + ")"
                         + (request.method().equals("GET") ? "" : ", so the change may have been applied anyway") + "; "
                         + checkUrl());

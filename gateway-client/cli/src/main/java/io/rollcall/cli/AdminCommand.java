@@ -3,7 +3,6 @@ package io.rollcall.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,18 +39,22 @@ abstract class AdminCommand implements Callable<Integer> {
     final AdminClient client() {
         boolean isNamed = admin != null && !admin.toString().isEmpty();
         AdminFile file = AdminFile.readFirst(isNamed ? List.of(admin) : AdminFile.defaultPaths(System.getenv()));
-        if (client == null || !client.uses(file)) {
-            client = new AdminClient(
-                    file,
-                    failures -> {
-                        if (failures == ATTEMPTS_BEFORE_NOTICE) {
-                            output.note("Waiting for the gateway at " + file.url() + " to start...");
-                        }
-                        Thread.sleep(AdminClient.RETRY_DELAY.toMillis());
-                    },
-                    warning -> output.warn(warning, Map.of()));
+        if (client == null || !client.file().equals(file)) {
+            client = connect(file);
         }
         return client;
+    }
+
+    final AdminClient connect(AdminFile file) {
+        return new AdminClient(
+                file,
+                failures -> {
+                    if (failures == ATTEMPTS_BEFORE_NOTICE) {
+                        output.note("Waiting for the gateway at " + file.url() + " to start...");
+                    }
+                    Thread.sleep(AdminClient.RETRY_DELAY.toMillis());
+                },
+                output);
     }
 
     /** Returns the text that a suggested command needs in order to use the same credentials. */

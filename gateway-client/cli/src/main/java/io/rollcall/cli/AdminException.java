@@ -5,10 +5,20 @@ final class AdminException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final int exitCode;
+    private final String reason;
 
     AdminException(int exitCode, String message) {
+        this(exitCode, ExitCode.reason(exitCode), message);
+    }
+
+    AdminException(int exitCode, String reason, String message) {
         super(message);
+        this.reason = reason;
         this.exitCode = exitCode;
+    }
+
+    String reason() {
+        return reason;
     }
 
     int exitCode() {

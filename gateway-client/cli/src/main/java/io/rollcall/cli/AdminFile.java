@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
 import java.io.IOException;
@@ -18,15 +19,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The content of {@code admin.json}, which holds the credentials for the administration API.
  *
  * @param url the console's origin, without a trailing slash
  * @param authorities the CAs that verify the console's certificate, or an empty list for the JVM's trust store
+ * @param ca the text of the authorities
  * @param token an API token
  */
-record AdminFile(Path path, String url, List<X509Certificate> authorities, String token) {
+record AdminFile(
+        Path path,
+        String url,
+        List<X509Certificate> authorities,
+        @Nullable String ca,
+        String token) {
 
     private static final String NAME = "admin.json";
     private static final List<String> FIELDS = List.of("url", "ca", "token");
@@ -63,8 +71,8 @@ record AdminFile(Path path, String url, List<X509Certificate> authorities, Strin
                 ExitCode.CREDENTIALS,
                 "no administrator credentials in "
                         + paths.stream().map(Path::toString).collect(Collectors.joining(" or "))
-                        + "; pass the admin.json that rollcall-gateway init wrote with --admin, or write such a file with"
-                        + " an API token from the console");
+                        + "; pass the admin.json that rollcall-gateway init wrote with --admin, or run"
+                        + " 'rollcall-gateway reset-admin-token'");
     }
 
     private static AdminFile parse(Path path, byte[] content) throws IOException {
@@ -76,7 +84,12 @@ record AdminFile(Path path, String url, List<X509Certificate> authorities, Strin
         if (!TOKEN.matcher(token).matches()) {
             throw invalid(path, "token: missing or malformed (expected: an API token)");
         }
-        return new AdminFile(path, origin(path, json.path("url").asText("")), authorities(path, json), token);
+        return new AdminFile(
+                path,
+                origin(path, json.path("url").asText("")),
+                authorities(path, json),
+                json.path("ca").textValue(),
+                token);
     }
 
     private static String origin(Path path, String text) {
@@ -110,6 +123,17 @@ record AdminFile(Path path, String url, List<X509Certificate> authorities, Strin
 
     private static AdminException invalid(Path path, String problem) {
         return new AdminException(ExitCode.CREDENTIALS, path + ": " + problem);
+    }
+
+    /** Returns the content of a file for the same gateway, with another token. */
+    String jsonWith(String otherToken) {
+        return JsonNodeFactory.instance
+                        .objectNode()
+                        .put("url", url)
+                        .put("ca", ca)
+                        .put("token", otherToken)
+                        .toPrettyString()
+                + "\n";
     }
 
     /** Omits the token. */

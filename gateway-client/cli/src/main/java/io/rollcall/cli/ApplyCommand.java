@@ -45,11 +45,11 @@ final class ApplyCommand extends AdminCommand {
 
     @Override
     void run(AdminClient api) {
-        NamespaceFile.read(file).forEachRequest(this::apply, error -> fail(error, ExitCode.USAGE));
+        NamespaceFile.read(file).forEachRequest(this::apply, this::invalid);
     }
 
     private int watch() throws InterruptedException {
-        TrustWatch watch = new TrustWatch(this::apply, error -> fail(error, ExitCode.USAGE));
+        TrustWatch watch = new TrustWatch(this::apply, this::invalid);
         while (true) {
             watch.poll(file);
             Thread.sleep(TrustWatch.POLL_PERIOD.toMillis());
@@ -70,12 +70,16 @@ final class ApplyCommand extends AdminCommand {
             if (!isWatching && (e.exitCode() == ExitCode.UNREACHABLE || e.exitCode() == ExitCode.CREDENTIALS)) {
                 throw e; // The remaining namespaces would fail in the same way, each after its own timeout.
             }
-            return fail("namespace " + name + ": " + e.getMessage(), e.exitCode());
+            return fail("namespace " + name + ": " + e.getMessage(), e.exitCode(), e.reason());
         }
     }
 
-    private int fail(String message, int code) {
-        output.error(message, code);
+    private void invalid(String message) {
+        fail(message, ExitCode.USAGE, ExitCode.reason(ExitCode.USAGE));
+    }
+
+    private int fail(String message, int code, String reason) {
+        output.error(message, code, reason);
         exitCode = code;
         return code;
     }

@@ -65,26 +65,26 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
 
     @Override
     public int handleExecutionException(Exception problem, CommandLine line, ParseResult parsed) {
+        // When the gateway refuses a reset, its message suggests "reset with force". Reword that advice to name the
+        // command-line option, --force.
+        String message = String.valueOf(problem.getMessage()).replace("or reset with force", "or pass --force");
         if (problem instanceof GatewayException e) {
-            // When the gateway refuses a reset, its message suggests "reset with force". Reword that advice to name the
-            // command-line option, --force.
-            String message = String.valueOf(e.getMessage()).replace("or reset with force", "or pass --force");
             Map<String, Object> details = new LinkedHashMap<>();
             details.put("code", e.code());
             e.reason().ifPresent(reason -> details.put("reason", reason));
             return fail(line, message, ExitCode.of(e), details);
         }
         if (problem instanceof EnrollmentException e) {
-            return fail(line, String.valueOf(e.getMessage()), ExitCode.of(e), Map.of("reason", e.reason()));
+            return fail(line, message, ExitCode.of(e), Map.of("reason", e.reason()));
         }
         if (problem instanceof AdminException e) {
-            return fail(line, String.valueOf(e.getMessage()), e.exitCode());
+            return fail(line, message, e.exitCode(), Map.of("reason", e.reason()));
         }
         if (problem instanceof CredentialsException e) {
-            return fail(line, String.valueOf(e.getMessage()), ExitCode.CREDENTIALS);
+            return fail(line, message, ExitCode.CREDENTIALS);
         }
         if (problem instanceof IllegalArgumentException || problem instanceof IllegalStateException) {
-            return fail(line, String.valueOf(problem.getMessage()), ExitCode.USAGE);
+            return fail(line, message, ExitCode.USAGE);
         }
         return fail(line, "internal error: " + problem, ExitCode.INTERNAL_ERROR);
     }
@@ -93,11 +93,12 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
         return fail(line, message, exitCode, Map.of());
     }
 
-    private int fail(CommandLine line, String message, int exitCode, Map<String, Object> details) {
+    int fail(CommandLine line, String message, int exitCode, Map<String, Object> details) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("error", message);
         json.put("exit_code", exitCode);
         json.putAll(details);
+        json.putIfAbsent("reason", ExitCode.reason(exitCode));
         PrintWriter err = line.getErr();
         err.println(isJson ? Json.line(json) : "rollcall: " + Printable.line(message));
         err.flush();

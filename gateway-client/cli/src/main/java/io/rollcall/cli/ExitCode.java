@@ -17,6 +17,19 @@ final class ExitCode {
 
     private ExitCode() {}
 
+    /** Returns the {@code reason} of a JSON error that has no more specific one. Scripts rely on these values. */
+    static String reason(int exitCode) {
+        return switch (exitCode) {
+            case USAGE -> "invalid_arguments";
+            case UNREACHABLE -> "unreachable";
+            case CREDENTIALS -> "invalid_credentials";
+            case NOT_FOUND -> "not_found";
+            case INTERNAL_ERROR -> "internal_error";
+            case WRITE_FAILED -> "write_failed";
+            default -> "refused";
+        };
+    }
+
     static int of(EnrollmentException failure) {
         return switch (failure.reason()) {
             case "unreachable", "unavailable", "wrong_port" -> UNREACHABLE;

@@ -84,6 +84,10 @@ final class GatewayOptions {
                 .filter(enrollment -> enrollment.state().isPresent());
     }
 
+    boolean hasCredentials() {
+        return credentials != null || certificate != null;
+    }
+
     Optional<String> serverName() {
         return Optional.ofNullable(serverName);
     }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
             "5:the node, namespace or token was not found, or there is no leader",
             "6:doctor found a problem",
             "70:internal error",
-            "74:standard output or the credentials directory cannot be written"
+            "74:standard output or a file cannot be written"
         },
         footerHeading = "%nEnvironment:%n",
         footer = {
@@ -58,6 +58,7 @@ public final class Main {
         COMMANDS.put("namespace", NamespaceCommand.class);
         COMMANDS.put("token", TokenCommand.class);
         COMMANDS.put("node", NodeCommand.class);
+        COMMANDS.put("api-token", ApiTokenCommand.class);
         COMMANDS.put("completion", CompletionCommand.class);
     }
 

@@ -31,7 +31,10 @@ final class NamespaceCommand {
 
     @Command(
             name = "create",
-            description = "Creates a namespace with its own CA, a 5s heartbeat-interval and a 30s node-timeout.",
+            description = {
+                "Creates a namespace with its own CA, a 5s heartbeat-interval and a 30s node-timeout.",
+                "If you set only one of these two, the other follows. If the namespace exists and has the given settings, the command changes nothing."
+            },
             footer = {
                 "  rollcall namespace create alpha",
                 "  rollcall namespace create cache --bootstrap-policy when-empty",
@@ -46,7 +49,9 @@ final class NamespaceCommand {
             Map<String, @Nullable Object> body = options.fields();
             body.put("name", namespace);
             JsonNode created = api.send("POST", "/namespaces", body);
-            output.print(Json.fields(created), "namespace " + namespace + " created");
+            output.print(
+                    Json.fields(created),
+                    "namespace " + namespace + (created.path("changed").asBoolean() ? " created" : " unchanged"));
             output.note(
                     created.hasNonNull("kubernetes_join_token")
                             ? "Pods enroll with this join token, which contains no secret: "

@@ -76,8 +76,8 @@ record NodeWait(String reason, String text) {
     static String remedy(String policy) {
         return policy.equals("once")
                 ? "No ready member is left. Start the members that have the cluster's data. If that data is lost, run"
-                        + " 'rollcall reset-bootstrap --force --reason TEXT' with operator credentials. If the cluster keeps its state only in memory, set its bootstrap policy to when-empty."
+                        + " 'rollcall reset-bootstrap NAMESPACE --force --reason TEXT' with admin.json. If the cluster keeps its state only in memory, set its bootstrap policy to when-empty."
                 : "No ready member is left. A waiting node creates a new cluster, unless the members have disks or are still"
-                        + " running. Its log states the time left. If the cluster is gone, run 'rollcall reset-bootstrap --force --reason TEXT' with operator credentials.";
+                        + " running. Its log states the time left. If the cluster is gone, run 'rollcall reset-bootstrap NAMESPACE --force --reason TEXT' with admin.json.";
     }
 }

@@ -78,8 +78,9 @@ final class Output {
     }
 
     /** Prints an error after which the command continues. */
-    void error(String message, int exitCode) {
-        new ErrorHandler(isJson ? "--json" : "").fail(command.commandLine(), message, exitCode);
+    void error(String message, int exitCode, String reason) {
+        new ErrorHandler(isJson ? "--json" : "")
+                .fail(command.commandLine(), message, exitCode, Map.of("reason", reason));
     }
 
     /** Prints a warning to standard error unless the age of the gateway's state is zero. */

@@ -2,6 +2,7 @@ package io.rollcall.cli;
 
 import io.rollcall.client.GatewayClient;
 import io.rollcall.client.Revision;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -9,10 +10,10 @@ import picocli.CommandLine.Option;
         name = "reset-bootstrap",
         description = {
             "Starts a new epoch, so that the cluster can be bootstrapped again.",
-            "The next node to register becomes the bootstrap node. Requires operator credentials."
+            "The next node to register becomes the bootstrap node. Requires admin.json or operator credentials."
         },
-        footer = "  rollcall reset-bootstrap --reason 'all disks were replaced'")
-final class ResetBootstrapCommand extends GatewayCommand {
+        footer = "  rollcall reset-bootstrap alpha --reason 'all disks were replaced'")
+final class ResetBootstrapCommand extends ClusterCommand {
 
     @Option(
             names = "--reason",
@@ -28,13 +29,19 @@ final class ResetBootstrapCommand extends GatewayCommand {
     private boolean isForced;
 
     @Override
-    public Integer call() {
-        try (GatewayClient client = gateway.open()) {
-            Revision revision = client.resetBootstrap(reason, isForced);
-            output.print(
-                    Formats.revision(revision),
-                    "epoch " + revision.epoch() + " started; the next node to register bootstraps the cluster");
-        }
-        return ExitCode.OK;
+    void run(GatewayClient client) {
+        Revision revision = client.resetBootstrap(reason, isForced);
+        print(Formats.revision(revision), revision.epoch());
+    }
+
+    @Override
+    void run(AdminClient api) {
+        long epoch = api.get(path()).path("epoch").asLong();
+        api.send("POST", path() + "/reset", Map.of("epoch", epoch, "force", isForced, "reason", reason));
+        print(Map.of("epoch", epoch + 1), epoch + 1);
+    }
+
+    private void print(Map<String, ?> json, long epoch) {
+        output.print(json, "epoch " + epoch + " started; the next node to register bootstraps the cluster");
     }
 }

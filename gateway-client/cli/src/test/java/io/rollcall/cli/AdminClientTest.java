@@ -69,9 +69,9 @@ class AdminClientTest {
         try (ServerSocket free = new ServerSocket(0, 1, loopback)) {
             port = free.getLocalPort();
         }
-        AdminFile file = new AdminFile(Path.of("admin.json"), "https://127.0.0.1:" + port, List.of(), "token");
+        AdminFile file = new AdminFile(Path.of("admin.json"), "https://127.0.0.1:" + port, List.of(), null, "token");
         AtomicInteger pauses = new AtomicInteger();
-        assertThatThrownBy(() -> new AdminClient(file, pauses::set, warning -> {}).get("/namespaces"))
+        assertThatThrownBy(() -> new AdminClient(file, pauses::set, new Output()).get("/namespaces"))
                 .hasMessageContaining("start the gateway");
         assertThat(pauses).hasValue(AdminClient.MAX_CONNECT_ATTEMPTS - 1);
 
@@ -83,7 +83,7 @@ class AdminClientTest {
                         closeOneConnection(loopback, port);
                     }
                 },
-                warning -> {});
+                new Output());
         assertThatThrownBy(() -> client.send("POST", "/namespaces", Map.of()))
                 .isInstanceOf(AdminException.class)
                 .hasMessageNotContaining("start the gateway");

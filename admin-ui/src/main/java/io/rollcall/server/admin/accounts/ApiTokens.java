@@ -103,7 +103,7 @@ public final class ApiTokens {
     }
 
     /** Returns whether a token with this name exists and has not expired. */
-    boolean isTaken(String name) {
+    public boolean isTaken(String name) {
         return named(name).stream().anyMatch(token -> !token.isExpired(clock.instant()));
     }
 

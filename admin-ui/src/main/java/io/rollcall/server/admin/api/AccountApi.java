@@ -12,6 +12,7 @@ import io.rollcall.server.admin.accounts.ApiTokens;
 import io.rollcall.server.admin.accounts.IssuedSecret;
 import io.rollcall.server.admin.accounts.TokenOperations;
 import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import java.time.Instant;
@@ -97,13 +98,16 @@ public final class AccountApi {
         ctx.status(HttpStatus.NO_CONTENT);
     }
 
-    private void createToken(Context ctx) {
+    private void createToken(Context ctx) throws ActionRefusedException {
         JsonBody body = JsonBody.of(ctx, "name", ROLE, NAMESPACES, ALL_NAMESPACES, "days");
         String name = body.requiredText("name").toLowerCase(Locale.ROOT);
         RoleBindings access = access(body);
         int days = body.number("days", 1, TokenOperations.MAX_DAYS)
                 .map(Long::intValue)
                 .orElse(TokenOperations.DEFAULT_DAYS);
+        if (tokens.isTaken(name)) {
+            throw ActionRefusedException.unchanged("already_exists", "a token named " + name + " already exists");
+        }
         IssuedSecret issued = body.validated("name", () -> tokenOperations.create(ctx, name, access, days));
         ctx.status(HttpStatus.CREATED).json(issued);
     }

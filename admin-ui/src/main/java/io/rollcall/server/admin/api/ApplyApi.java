@@ -64,7 +64,7 @@ public final class ApplyApi {
         if (trustOnly && !namespaces.exists(name)) {
             throw Viewer.noSuchNamespace();
         }
-        // A request that changes nothing is not audited, and does not count toward the limit on actions.
+        // A request that changes nothing is not audited.
         Result planned = namespaces.applyNamespace(
                 Viewer.actor(ctx), definition, trustOnly, isDryRun ? Step.VALIDATE : Step.COMPARE);
         if (isDryRun || planned.changes().isEmpty()) {
@@ -72,7 +72,7 @@ public final class ApplyApi {
         }
         String details = name + ": " + String.join(", ", planned.changes());
         Operation<Result> operation = new Operation<>(
-                new UserAction(AuditedActions.APPLY, name, details),
+                new UserAction("apply-namespace", name, details),
                 Role.ADMINISTRATOR,
                 NamespaceName.GATEWAY,
                 (gateway, actor, reason) ->

@@ -1,5 +1,6 @@
 package io.rollcall.server.admin.api;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.google.common.collect.Streams;
 import io.javalin.config.RoutesConfig;
 import io.javalin.http.BadRequestResponse;
@@ -52,13 +53,24 @@ public final class ManagedNamespaceApi {
         return Viewer.of(ctx).managedNamespace(ctx.pathParam("name"));
     }
 
+    record Created(@JsonUnwrapped ManagedNamespaceJson namespace, boolean changed) {}
+
     private void create(Context ctx) throws ActionRefusedException {
         JsonBody body = body(ctx, "name");
         String name = body.parsed("name", RoleBindings::requireValidName).orElseThrow(() -> body.missing("name"));
 
-        actions.perform(
-                ctx, EnrollmentOperations.createNamespace(name, settings(body, IssuanceRules.DEFAULT), own(body)), "");
-        respond(ctx.status(HttpStatus.CREATED), Viewer.of(ctx).managedNamespace(name));
+        Operation<?> creation =
+                EnrollmentOperations.createNamespace(name, settings(body, IssuanceRules.DEFAULT), own(body));
+        actions.requireRole(ctx, creation);
+        EnrollmentFacade facade = Viewer.of(ctx).facade().enrollment();
+        // Only the given settings are compared, because the same script may go on to configure others.
+        boolean isNew = !facade.hasSettings(name, own(body), current -> settings(body, current));
+        if (isNew) {
+            actions.perform(ctx, creation, "");
+            ctx.status(HttpStatus.CREATED);
+        }
+        ctx.json(new Created(
+                ManagedNamespaceJson.of(Viewer.of(ctx).managedNamespace(name), facade, clock.instant()), isNew));
     }
 
     private void configure(Context ctx) throws ActionRefusedException {
@@ -67,10 +79,15 @@ public final class ManagedNamespaceApi {
         IssuanceRules issuing = ISSUING.stream().anyMatch(body::has)
                 ? settings(body, requested(ctx).settings())
                 : null;
-        actions.perform(
-                ctx, EnrollmentOperations.configureNamespace(previous, own(body), issuing), body.optionalReason());
+        Operation<?> change = EnrollmentOperations.configureNamespace(previous, own(body), issuing);
+        String reason = body.optionalReason();
+        actions.requireRole(ctx, change);
+        EnrollmentFacade facade = Viewer.of(ctx).facade().enrollment();
+        if (!facade.hasSettings(previous.name(), own(body), issuing == null ? null : current -> issuing)) {
+            actions.perform(ctx, change, reason);
+        }
         if (previous.issued() == null) {
-            EnrollmentFacade facade = Viewer.of(ctx).facade().enrollment();
+
             ctx.json(Map.of("name", previous.name(), "settings", NamespaceJson.settings(previous.name(), facade)));
         } else {
             respond(ctx, requested(ctx));

@@ -47,7 +47,8 @@ public record NodeViews(
     }
 
     ReadinessRules readiness(NamespaceName namespace, NamespaceState state, Instant now) {
-        return new ReadinessRules(state, policies.apply(namespace), node -> leases.lastSeen(namespace, node, now), now);
+        return new ReadinessRules(
+                namespace, state, policies.apply(namespace), node -> leases.lastSeen(namespace, node, now), now);
     }
 
     private NodeView of(NamespaceName namespace, NamespaceState state, Node node, NodeReadiness readiness) {

@@ -6,6 +6,7 @@ import io.rollcall.server.admin.view.NodeReadiness;
 import io.rollcall.server.admin.view.NodeReadiness.Reason;
 import io.rollcall.server.admin.view.NodeReadiness.Wait;
 import io.rollcall.server.admin.view.Severity;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.EpochWait;
 import io.rollcall.server.registry.NamespaceState;
@@ -31,6 +32,7 @@ final class ReadinessRules {
             "joining",
             "the node has not reported ready yet; if that takes long, check its log, and that it can reach the members");
 
+    private final NamespaceName namespace;
     private final NamespaceState state;
     private final BootstrapPolicy policy;
 
@@ -41,7 +43,13 @@ final class ReadinessRules {
     private final Supplier<Wait> waitForCluster = Suppliers.memoize(this::waitForCluster);
 
     /** @param lastSeen returns the time of a node's last heartbeat */
-    ReadinessRules(NamespaceState state, BootstrapPolicy policy, Function<Node, Instant> lastSeen, Instant now) {
+    ReadinessRules(
+            NamespaceName namespace,
+            NamespaceState state,
+            BootstrapPolicy policy,
+            Function<Node, Instant> lastSeen,
+            Instant now) {
+        this.namespace = namespace;
         this.state = state;
         this.policy = policy;
         this.lastSeen = lastSeen;
@@ -90,7 +98,7 @@ final class ReadinessRules {
                         "joining nodes are waiting for " + wait.waitingFor(),
                         node.joinedAt(),
                         outlook(wait),
-                        wait.remedy())));
+                        wait.remedy(namespace))));
     }
 
     private Optional<Node> longestWaiting() {
@@ -115,8 +123,8 @@ final class ReadinessRules {
             return JOINING;
         }
         String advice = EpochWait.in(state, policy)
-                .map(wait ->
-                        "the node is waiting for " + wait.waitingFor() + "; " + outlook(wait) + "; " + wait.remedy())
+                .map(wait -> "the node is waiting for " + wait.waitingFor() + "; " + outlook(wait) + "; "
+                        + wait.remedy(namespace))
                 .orElse("all members have left, so a waiting node can request the next epoch immediately");
         if (!state.bootstrap().confirmed()) {
             String subject = state.joiningBootstrapNode()

@@ -73,17 +73,18 @@ public final class RegistryActions {
             }
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RefusedException refused) {
-                throw ActionRefusedException.unchanged(refused.getMessage());
+                throw ActionRefusedException.unchanged(refused.refusal().name(), refused.getMessage());
             }
             if (e.getCause() instanceof TimeoutException) {
-                throw new ActionRefusedException(TIMEOUT_MESSAGE);
+                throw new ActionRefusedException("outcome_unknown", TIMEOUT_MESSAGE);
             }
             throw new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
-            throw new ActionRefusedException(TIMEOUT_MESSAGE);
+            throw new ActionRefusedException("outcome_unknown", TIMEOUT_MESSAGE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ActionRefusedException(
+                    "outcome_unknown",
                     "The gateway is shutting down. After it restarts, check whether the change was applied.");
         }
     }

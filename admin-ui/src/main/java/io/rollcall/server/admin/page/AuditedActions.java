@@ -12,10 +12,8 @@ import io.rollcall.server.admin.ConsoleAudit;
 import io.rollcall.server.admin.ConsoleAudit.RefusalReason;
 import io.rollcall.server.admin.ConsoleAudit.UserAction;
 import io.rollcall.server.admin.view.ActionRefusedException;
-import io.rollcall.server.admin.viewer.Role;
 import io.rollcall.server.admin.viewer.RoleBindings;
 import io.rollcall.server.admin.viewer.Viewer;
-import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.records.WriteConflictException;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,13 +29,9 @@ public final class AuditedActions {
 
     private static final Logger log = LoggerFactory.getLogger(AuditedActions.class);
 
-    /** The number of times that one user may perform one type of action within {@link #WINDOW}. */
+    /** How often a user may perform one type of action within {@link #WINDOW}, except for a global administrator. */
     private static final int MAX_ACTIONS = 100;
 
-    /** This action has a higher limit, because one file may define a thousand namespaces. */
-    public static final String APPLY = "apply-namespace";
-
-    private static final int MAX_APPLIES = 5_000;
     private static final Duration WINDOW = Duration.ofMinutes(10);
 
     private final ConsoleAudit audit;
@@ -95,7 +89,7 @@ public final class AuditedActions {
 
     /** Like {@link #requireRole}, for a request whose body has not been parsed yet. */
     public void requireGatewayAdministrator(Context ctx, String activity) {
-        if (!Viewer.of(ctx).access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY)) {
+        if (!Viewer.isGlobalAdministrator(ctx)) {
             throw forbidden(
                     ctx,
                     new UserAction(ctx.method() + " " + ctx.path(), ""),
@@ -131,10 +125,10 @@ public final class AuditedActions {
     public <T, E extends Exception> T execute(Context ctx, String user, UserAction userAction, Action<T, E> action)
             throws E {
         String address = ctx.req().getRemoteAddr();
-        int limit = userAction.name().equals(APPLY) ? MAX_APPLIES : MAX_ACTIONS;
-        if (counts.get(userAction.name() + " " + user).incrementAndGet() > limit) {
+        if (!Viewer.isGlobalAdministrator(ctx)
+                && counts.get(userAction.name() + " " + user).incrementAndGet() > MAX_ACTIONS) {
             audit.actionRefused(user, address, userAction, RefusalReason.TOO_MANY_ACTIONS);
-            throw new TooManyRequestsResponse("Nothing was changed: you have performed this action " + limit
+            throw new TooManyRequestsResponse("Nothing was changed: you have performed this action " + MAX_ACTIONS
                     + " times within " + WINDOW.toMinutes() + " minutes. Try again later.");
         }
         try {

@@ -32,9 +32,14 @@ public final class ErrorPages {
             ctx.header(Header.RETRY_AFTER, LimitExceededException.RETRY_AFTER_SECONDS);
             respond(ctx, HttpStatus.forStatus(exception.getStatus()), userMessage(ctx, exception));
         });
-        routes.exception(
-                ActionRefusedException.class,
-                (refusal, ctx) -> respond(ctx, HttpStatus.CONFLICT, String.valueOf(refusal.getMessage())));
+        routes.exception(ActionRefusedException.class, (refusal, ctx) -> {
+            String message = String.valueOf(refusal.getMessage());
+            if (Problem.isJson(ctx)) {
+                ctx.status(HttpStatus.CONFLICT).json(new Problem(refusal.reason(), message));
+            } else {
+                respond(ctx, HttpStatus.CONFLICT, message);
+            }
+        });
         routes.exception(Exception.class, (failure, ctx) -> {
             Map<String, String> path = ctx.path().contains("/namespaces/") ? ctx.pathParamMap() : Map.of();
             log.atError()

@@ -9,12 +9,28 @@ import org.jspecify.annotations.Nullable;
 public final class ActionRefusedException extends Exception {
     private static final long serialVersionUID = 1;
 
+    private final String reason;
+
     public ActionRefusedException(String message) {
+        this("refused", message);
+    }
+
+    /** @param reason the stable name of the refusal in the administration API */
+    public ActionRefusedException(String reason, String message) {
         super(message);
+        this.reason = reason;
+    }
+
+    public String reason() {
+        return reason;
     }
 
     /** @param cause a clause without a final period */
     public static ActionRefusedException unchanged(@Nullable String cause) {
-        return new ActionRefusedException("Nothing was changed: " + cause + ".");
+        return unchanged("refused", cause);
+    }
+
+    public static ActionRefusedException unchanged(String reason, @Nullable String cause) {
+        return new ActionRefusedException(reason, "Nothing was changed: " + cause + ".");
     }
 }

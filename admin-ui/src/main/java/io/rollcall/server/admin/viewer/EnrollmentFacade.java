@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,6 +88,30 @@ public final class EnrollmentFacade {
                         .isPresent();
     }
 
+    /**
+     * Returns whether an editable namespace already has these settings in the store. Blocks.
+     *
+     * @param issuing computes the requested rules from those of a managed namespace, or is null for any namespace
+     */
+    public boolean hasSettings(String name, NamespaceSettings own, @Nullable UnaryOperator<IssuanceRules> issuing) {
+        try {
+            return exists(name)
+                    && deleter.unserved().stream()
+                            .noneMatch(other -> other.name().value().equals(name))
+                    && record(name)
+                            .filter(found -> found.source() == NamespaceRecord.Source.API)
+                            .filter(found ->
+                                    found.settings().merge(own, defaults()).equals(found.settings()))
+                            .filter(found -> issuing == null
+                                    || (found.issued() != null
+                                            && issuing.apply(found.issued().settings())
+                                                    .equals(found.issued().settings())))
+                            .isPresent();
+        } catch (IOException | IllegalArgumentException e) {
+            return false; // The attempt to change the namespace reports and audits the cause.
+        }
+    }
+
     /** See {@link NamespaceEditor#apply}. Requires an administrator of all namespaces. */
     public NamespaceEditor.Result applyNamespace(
             Actor actor, NamespaceDefinition definition, boolean trustOnly, NamespaceEditor.Step last)
@@ -97,7 +122,7 @@ public final class EnrollmentFacade {
                     .editor()
                     .apply(actor.administrator(), definition, trustOnly, last, deleter::requireAvailable);
         } catch (ChangeRefusedException | IllegalArgumentException e) {
-            throw ActionRefusedException.unchanged(e.getMessage());
+            throw refusal(e);
         }
     }
 
@@ -126,7 +151,7 @@ public final class EnrollmentFacade {
             }
             enrollment.editor().configure(actor.administrator(), previous, changes, issuing);
         } catch (ChangeRefusedException | IllegalArgumentException e) {
-            throw ActionRefusedException.unchanged(e.getMessage());
+            throw refusal(e);
         }
         enrollment.applyChanges();
     }
@@ -159,7 +184,7 @@ public final class EnrollmentFacade {
                     .namespaces()
                     .create(actor.administrator(), parse(name), settings, initial, deleter::requireUnused);
         } catch (ChangeRefusedException | IllegalArgumentException e) {
-            throw ActionRefusedException.unchanged(e.getMessage());
+            throw refusal(e);
         }
         enrollment.applyChanges();
     }
@@ -184,7 +209,7 @@ public final class EnrollmentFacade {
         try {
             return deleter.delete(actor.administrator(), parse(namespace));
         } catch (ChangeRefusedException e) {
-            throw ActionRefusedException.unchanged(e.getMessage());
+            throw refusal(e);
         }
     }
 
@@ -360,6 +385,11 @@ public final class EnrollmentFacade {
         name.nodeId().ifPresent(node -> removeIfListed(actor, namespace, node));
     }
 
+    private static ActionRefusedException refusal(Exception cause) {
+        String reason = cause instanceof ChangeRefusedException refused ? refused.reason() : "invalid_settings";
+        return ActionRefusedException.unchanged(reason, cause.getMessage());
+    }
+
     private interface NamespaceChange<T> {
         T apply(ManagedNamespace namespace) throws IOException, ChangeRefusedException;
     }
@@ -373,7 +403,7 @@ public final class EnrollmentFacade {
                     .orElseThrow(() -> new ChangeRefusedException(namespace + " is not a managed namespace; if it has"
                             + " its own CA, that CA issues and revokes its credentials")));
         } catch (ChangeRefusedException e) {
-            throw ActionRefusedException.unchanged(e.getMessage());
+            throw refusal(e);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.javalin.http.Context;
 import io.javalin.http.NotFoundResponse;
 import io.rollcall.server.admin.view.NamespaceDetail;
 import io.rollcall.server.admin.view.NamespaceSummary;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NamespaceRecord;
@@ -41,6 +42,12 @@ public record Viewer(
             throw new IllegalStateException("no authenticated user or API client is attached to this request");
         }
         return viewer;
+    }
+
+    /** Returns whether the request is authenticated, and is from an administrator of all namespaces. */
+    public static boolean isGlobalAdministrator(Context ctx) {
+        return ctx.attribute(ATTRIBUTE) instanceof Viewer viewer
+                && viewer.access().allows(Role.ADMINISTRATOR, NamespaceName.GATEWAY);
     }
 
     /** Returns the user or API client that requests a change. */

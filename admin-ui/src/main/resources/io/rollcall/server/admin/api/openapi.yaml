@@ -43,6 +43,9 @@ paths:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewNamespace"}}}
       responses:
+        "200":
+          description: The namespace exists, and has the settings in the request.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ManagedNamespace"}}}
         "201":
           description: Created
           content: {application/json: {schema: {$ref: "#/components/schemas/ManagedNamespace"}}}
@@ -863,7 +866,7 @@ components:
       type: object
       required: [error, message]
       properties:
-        error: {type: string, description: "The name of the HTTP status, such as not_found."}
+        error: {type: string, description: "A stable reason, such as not_found or already_exists."}
         message: {type: string}
     NamespaceList:
       type: object
@@ -972,6 +975,7 @@ components:
       required: [name, created_by, created_at, credential_lifetime, discovery_credentials, settings, kubernetes,
         kubernetes_join_token, cas, identities, outdated_identities]
       properties:
+        changed: {type: boolean, description: Only in the response to a creation. False if the namespace existed.}
         name: {type: string}
         created_by: {type: string}
         created_at: {type: string, format: date-time}

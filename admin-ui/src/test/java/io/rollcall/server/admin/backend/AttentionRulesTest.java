@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rollcall.server.admin.backend.AttentionRules.Refused;
 import io.rollcall.server.admin.view.Issue;
 import io.rollcall.server.admin.view.Severity;
+import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.BootstrapPolicy;
 import io.rollcall.server.registry.NamespaceState;
@@ -138,7 +139,7 @@ class AttentionRulesTest {
 
         alpha.suspect(1);
 
-        assertWaitOfNodeTwo(alpha, 3, "node 1 to bootstrap", "expires in 3 s", "'rollcall remove 1'");
+        assertWaitOfNodeTwo(alpha, 3, "node 1 to bootstrap", "expires in 3 s", "'rollcall node remove alpha 1'");
     }
 
     @Test
@@ -149,9 +150,10 @@ class AttentionRulesTest {
         assertThat(shown(alpha, BootstrapPolicy.WHEN_EMPTY)).isEmpty();
 
         alpha.suspect(1);
-        assertWaitOfNodeTwo(alpha, 3, "node 1", "expires in 3 s", "'rollcall remove 1'");
+        assertWaitOfNodeTwo(alpha, 3, "node 1", "expires in 3 s", "'rollcall node remove alpha 1'");
         alpha.expire(1);
-        assertWaitOfNodeTwo(alpha, 2, "node 1 to reconnect", "starts in 2 s", "'rollcall reset-bootstrap --force");
+        assertWaitOfNodeTwo(
+                alpha, 2, "node 1 to reconnect", "starts in 2 s", "'rollcall reset-bootstrap alpha --force");
         alpha.forget(1);
         assertWaitOfNodeTwo(alpha, -60, "node 1 to reconnect", "starts only if no expired member accepts");
     }
@@ -170,6 +172,7 @@ class AttentionRulesTest {
     private static ReadinessRules rules(SynchronousNamespace namespace, BootstrapPolicy policy, int secondsLeft) {
         Instant start = namespace.state().node(NodeId.of(2)).orElseThrow().joinedAt();
         return new ReadinessRules(
+                new NamespaceName("alpha"),
                 namespace.state(),
                 policy,
                 node -> start,

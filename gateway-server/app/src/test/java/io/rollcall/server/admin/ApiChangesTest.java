@@ -57,7 +57,6 @@ class ApiChangesTest extends GatewayConsoleTest {
             {"/tokens", "{'name': 'a', 'role': 'root', 'all_namespaces': true}", "role: unknown role"},
             {"/tokens", "{'name': 'a', 'role': 'viewer', 'namespaces': []}", "namespaces: either list"},
             {"/tokens", "{'name': 'a', 'role': 'viewer', 'namespaces': [1]}", "namespaces: invalid value"},
-            {"/tokens", "{'name': 'job', 'role': 'viewer', 'namespaces': ['a']}", "name: A token named job already"},
             {"/accounts", "{'user': 'a', 'role': 'viewer', 'namespaces': ['a'], 'all_namespaces': true}", "either list"}
         }) {
             assertRefused(post(admin, example[0], example[1]), 400, example[2]);
@@ -94,6 +93,10 @@ class ApiChangesTest extends GatewayConsoleTest {
             assertRefused(post(operator, "/namespaces/alpha/reset", reset), 409, "still running");
         }
         assertRefused(post(operator, "/namespaces/alpha/reset", reset), 429, "100 times");
+        for (int i = 0; i <= 100; i++) {
+            assertRefused(post(admin, "/namespaces/alpha/reset", reset), 409, "still running");
+        }
+        assertRefused(post(admin, "/tokens", NEW_TOKEN.replace("more", "job")), 409, "token named job already");
         assertThat(fixture.console.mayOperate("token/ops", "alpha")).isTrue();
         assertThat(fixture.console.mayOperate("token/ops", "beta")).isFalse();
         assertThat(fixture.console.mayOperate("token/look", "alpha")).isFalse();

@@ -2,6 +2,7 @@ package io.rollcall.server.registry;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import io.rollcall.server.base.identity.NamespaceName;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -97,11 +98,12 @@ public record EpochWait(
     }
 
     /** Returns how an operator can end the wait. */
-    public String remedy() {
+    public String remedy(NamespaceName namespace) {
         String advice = leaseHolder == null
-                ? "if the cluster is gone, run 'rollcall reset-bootstrap --force --reason TEXT'"
-                : "if that node is gone, run 'rollcall remove " + leaseHolder.id() + "'";
-        return advice + " with operator credentials, or use the console";
+                ? "if the cluster is gone, run 'rollcall reset-bootstrap " + namespace + " --force --reason TEXT'"
+                : "if that node is gone for good, run 'rollcall node remove " + namespace + " " + leaseHolder.id()
+                        + "'";
+        return advice + " with admin.json, or use the console";
     }
 
     /** Identifies the sessions to probe. A member that returns and expires again has another session. */

@@ -376,7 +376,7 @@ class AdminApiIT {
         AdminCli cli = AdminCli.create(dir, url, ca, TOKEN);
         cli.assertFails("token create nowhere", 5, "Namespace not found");
         cli.assertFails("token create alpha", 1, "alpha is not a managed namespace");
-        cli.assertFails("namespace create " + name, 1, "Nothing was changed");
+        cli.assertFails("namespace create " + name + " --set quota-nodes=1", 1, "Nothing was changed");
         cli.assertFails("namespace create Upper", 2, "name: ", "lower-case");
         cli.assertFails(
                 "namespace create odd --bootstrap-policy always", 2, "bootstrap_policy: ", "[once, when-empty]");

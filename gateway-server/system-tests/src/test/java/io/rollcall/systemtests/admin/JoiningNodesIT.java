@@ -108,8 +108,9 @@ class JoiningNodesIT {
             api.ok("POST /namespaces/alpha/remove-nodes", "{'nodes': ['3'], 'reason': 'a test'}");
             assertWaits("no_ready_member", "");
             assertLeaderMissing(0); // Neither a waiting node nor a listed one needs a leader.
-            assertThat(List.of(cli("nodes"), issues()))
-                    .allSatisfy(text -> assertThat(text).contains("when-empty", "rollcall reset-bootstrap --force"));
+            assertThat(List.of(cli("nodes"), issues())).allSatisfy(text -> assertThat(text)
+                    .contains("when-empty")
+                    .containsPattern("rollcall reset-bootstrap \\S+ --force"));
 
             api.ok("POST /namespaces/alpha/reset", "{'epoch': 1, 'force': true, 'reason': 'a test'}");
             assertWaits("earlier_epoch", "");

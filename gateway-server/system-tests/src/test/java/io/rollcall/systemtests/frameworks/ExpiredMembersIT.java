@@ -62,7 +62,8 @@ class ExpiredMembersIT {
                     GatewayClient client = client(gateway, 2)) {
                 ClusterMember waiting = client.join(NodeDescription.of("10.0.0.2", 5000), new SessionListener() {});
                 assertWaitsFor(
-                        waiting, "node 1 to reconnect to the gateway \\(\\d s left\\); .*reset-bootstrap --force.*");
+                        waiting,
+                        "node 1 to reconnect to the gateway \\(\\d s left\\); .*reset-bootstrap \\S+ --force.*");
                 assertWaitsFor(waiting, "node 1 .* for as long as 127.0.0.1 accepts connections on port .*");
 
                 running.close();
@@ -85,7 +86,7 @@ class ExpiredMembersIT {
 
             assertWaitsFor(
                     waiting,
-                    "node 1 to bootstrap the cluster \\([1-8]\\d\\d s left\\); .* run 'rollcall remove 1' with operator credentials.*");
+                    "node 1 to bootstrap the cluster \\([1-8]\\d\\d s left\\); .* run 'rollcall node remove \\S+ 1' with admin.json.*");
         }
     }
 

@@ -517,7 +517,7 @@ class CommandLineIT {
                 .startsWith("{\"error\":\"gateway ")
                 .endsWith("\"exit_code\":1,\"code\":\"PERMISSION_DENIED\",\"reason\":\"NOT_PERMITTED\"}");
         assertThat(runForOutput(EXIT_USAGE, node("alpha", 4), "nodes", "--timeout=x", "--json"))
-                .matches("\\{\"error\":\".*--timeout.*\",\"exit_code\":2}");
+                .matches("\\{\"error\":\".*--timeout.*\",\"exit_code\":2,\"reason\":\"invalid_arguments\"}");
         assertThat(runForOutput(EXIT_CREDENTIALS, dir, "nodes", "--json")).startsWith("{\"error\":\"cannot read ");
     }
 

@@ -27,7 +27,11 @@ import picocli.CommandLine.Option;
                     + " 'rollcall' administers the gateway. It never overwrites a file. Run it once for a gateway"
                     + " cluster, and copy the files to the other gateways."
         },
-        exitCodeList = {"0:success", "1:a file already exists or cannot be written", "2:the arguments are invalid"},
+        exitCodeList = {
+            "0:the files were written, now or by an earlier run with the same arguments",
+            "1:other files are in the way, or a file cannot be written",
+            "2:the arguments are invalid"
+        },
         footer = {
             "  rollcall-gateway init --dns-name gateway.example.org",
             "  rollcall-gateway init --dns-name gw1.example.org --dns-name gw2.example.org --dir ./rollcall"
@@ -75,6 +79,10 @@ final class InitCommand extends Subcommand {
                 Objects.requireNonNullElse(dataDir, defaults.dataDir())
                         .toAbsolutePath()
                         .normalize());
+        if (installation.exists()) {
+            out().println("The installation in " + installation.directory() + " already exists, and is unchanged.");
+            return;
+        }
         installation.write(Clock.systemUTC(), new SecureRandom());
         printFiles(installation);
         printNextSteps(installation, installation.directory().equals(defaults.configDir()));

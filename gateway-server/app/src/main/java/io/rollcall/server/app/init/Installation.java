@@ -26,10 +26,12 @@ import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,6 +93,29 @@ public record Installation(Path directory, List<String> hosts, String trustDomai
                         new NewFile(MASTER_KEY, MasterKey.generate(random), Readers.GATEWAY),
                         new NewFile(ADMIN, adminJson(consoleUrl(), ca.certificatePem(), token), Readers.OWNER),
                         new NewFile(CONFIG, gatewayYaml(token), Readers.EVERYONE)));
+    }
+
+    /**
+     * Returns whether an earlier run has written this installation. Its other settings may have been edited since.
+     *
+     * @throws IOException if the directory has an installation with other names, another trust domain or data directory
+     */
+    public boolean exists() throws IOException {
+        if (!Stream.of(CONFIG, CA, CA_KEY, MASTER_KEY).map(directory::resolve).allMatch(Files::isRegularFile)) {
+            return false;
+        }
+        GatewayConfig config = ConfigReader.read(directory.resolve(CONFIG), Map.of());
+        List<String> names = config.get(Setting.PUBLIC_ADDRESSES).stream()
+                .map(PublicAddress::host)
+                .toList();
+        if (!names.containsAll(hosts)
+                || !config.get(Setting.TRUST_DOMAIN).equals(trustDomain)
+                || !config.get(Setting.DATA_DIR).equals(dataDir)) {
+            throw new IOException(directory + " already contains an installation for " + String.join(", ", names)
+                    + ", with trust domain " + config.get(Setting.TRUST_DOMAIN) + " and data directory "
+                    + config.get(Setting.DATA_DIR) + ". Edit " + CONFIG + ", or choose another directory with --dir");
+        }
+        return true;
     }
 
     /** Replaces the token's hash in a configuration file, and the {@value #ADMIN} beside it. Returns the latter. */

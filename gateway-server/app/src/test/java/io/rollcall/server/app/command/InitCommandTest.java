@@ -142,6 +142,18 @@ class InitCommandTest {
     }
 
     @Test
+    void aRepetition_succeedsOnlyWithTheSameArguments_andAllKeys() throws IOException {
+        run("init", HOST);
+
+        assertThat(run("init", HOST).out()).contains("is unchanged");
+        for (String other : List.of("--dns-name=other", "--trust-domain=other", "--data-dir=/other")) {
+            assertThat(run("init", HOST, other).err()).contains("already contains an installation for gateway");
+        }
+        Files.delete(dir.resolve("master.key"));
+        assertThat(run("init", HOST).err()).startsWith("Nothing was written");
+    }
+
+    @Test
     void anotherDirectory_isNamedInTheNextCommands() {
         CommandResult result = run("init", HOST, "--dir", root);
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The body of a JSON error response.
  *
- * @param error the name of the HTTP status, such as {@code not_found}
+ * @param error a stable reason, which is usually the name of the HTTP status, such as {@code not_found}
  * @param message a human-readable explanation
  */
 public record Problem(String error, String message) {

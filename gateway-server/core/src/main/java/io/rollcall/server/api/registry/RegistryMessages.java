@@ -120,7 +120,7 @@ public final class RegistryMessages {
                 wait.toProbe().forEach(member -> response.addToProbe(probeTarget(member)));
             }
             response.setWaitingFor(wait.waitingFor())
-                    .setRemedy(wait.remedy())
+                    .setRemedy(wait.remedy(namespace))
                     .setTimeLeftMs(Math.max(0, left.toMillis()));
         });
         return response;

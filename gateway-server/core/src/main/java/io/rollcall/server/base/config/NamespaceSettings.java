@@ -1,7 +1,10 @@
 package io.rollcall.server.base.config;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSortedMap;
+import io.rollcall.text.Durations;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -28,12 +31,26 @@ public record NamespaceSettings(Map<String, String> values) {
         return new NamespaceSettings(changed);
     }
 
-    /** Adds the timeouts with which a managed namespace starts, unless these values include them. */
+    /**
+     * Adds the timeouts with which a managed namespace starts, unless these values include them. A longer interval or a
+     * shorter timeout than the initial 5 s and 30 s changes the other value in proportion.
+     */
     public NamespaceSettings withInitialTimeouts() {
         Map<String, String> initial = new HashMap<>(values);
-        initial.putIfAbsent(Setting.HEARTBEAT_INTERVAL.name(), "5s");
-        initial.putIfAbsent(Setting.NODE_TIMEOUT.name(), "30s");
+        String timeout = initial.getOrDefault(Setting.NODE_TIMEOUT.name(), DEFAULT);
+        long seconds = timeout.equals(DEFAULT)
+                ? 5
+                : Setting.NODE_TIMEOUT.parse(timeout, Path.of("")).toSeconds() / 6;
+        String interval = initial.computeIfAbsent(
+                Setting.HEARTBEAT_INTERVAL.name(), name -> Math.max(1, Math.min(5, seconds)) + "s");
+        initial.putIfAbsent(Setting.NODE_TIMEOUT.name(), interval.equals(DEFAULT) ? DEFAULT : timeoutFor(interval));
         return new NamespaceSettings(initial);
+    }
+
+    private static String timeoutFor(String interval) {
+        Duration sixHeartbeats =
+                Setting.HEARTBEAT_INTERVAL.parse(interval, Path.of("")).multipliedBy(6);
+        return Durations.format(Comparators.max(sixHeartbeats, Duration.ofSeconds(30)));
     }
 
     public boolean has(Setting<?> setting) {

@@ -225,8 +225,10 @@ public final class Identities {
         return Conflicts.retry(() -> {
             EnrolledIdentity identity = require(namespace, name);
             if (identity.revocation() != null) {
-                throw new ChangeRefusedException(name + " was already revoked by "
-                        + identity.revocation().by());
+                throw new ChangeRefusedException(
+                        "already_revoked",
+                        name + " was already revoked by "
+                                + identity.revocation().by());
             }
             EnrolledIdentity revoked = identity.revoked(new Revocation(by.name(), clock.instant(), reason));
             Optional<JoinTokenRecord> token = identity.joinToken() == null

@@ -111,8 +111,10 @@ public final class JoinTokens {
                     .orElseThrow(
                             () -> new ChangeRefusedException(namespace.name() + " has no join token with this id"));
             if (token.revocation() != null) {
-                throw new ChangeRefusedException("the join token was already revoked by "
-                        + token.revocation().by());
+                throw new ChangeRefusedException(
+                        "already_revoked",
+                        "the join token was already revoked by "
+                                + token.revocation().by());
             }
             update(token, token.revoked(new Revocation(by.name(), clock.instant(), reason)), by.conditions());
             return token;

@@ -107,7 +107,9 @@ public final class ManagedNamespaces {
         if (records.findLatest(name.value())
                 .filter(record -> record.source() == Source.API)
                 .isPresent()) {
-            throw new ChangeRefusedException("the namespace " + name + " already exists");
+            throw new ChangeRefusedException(
+                    "already_exists",
+                    "the namespace " + name + " already exists; to change its settings, configure it");
         }
         List<Change> unusedName = otherUses.requireUnused(name);
         Collection<ManagedNamespace> existing = all();
@@ -145,8 +147,10 @@ public final class ManagedNamespaces {
             requireCanIssue(namespace);
         }
         if (trusted.size() >= (immediately ? MAX_TRUSTED_CAS : 2)) {
-            throw new ChangeRefusedException("a CA rotation is in progress until "
-                    + trusted.get(0).retiresAt() + " at the latest; to take its next step now, use --force");
+            throw new ChangeRefusedException(
+                    "rotation_in_progress",
+                    "a CA rotation is in progress until " + trusted.get(0).retiresAt()
+                            + " at the latest; to take its next step now, use --force");
         }
         Instant allRenewed = namespace.lastExpiry(now).truncatedTo(ChronoUnit.SECONDS);
         Instant signsFrom = immediately ? now : allRenewed;

@@ -1,0 +1,139 @@
+package io.rollcall.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The subcommands of {@code rollcall api-token}. */
+@Command(
+        name = "api-token",
+        synopsisSubcommandLabel = "COMMAND",
+        description = "Manages API tokens, with which tenants and programs use the API.",
+        subcommands = {ApiTokenCommand.Create.class, ApiTokenCommand.ListAll.class, ApiTokenCommand.Remove.class},
+        footer = "  rollcall api-token list")
+final class ApiTokenCommand {
+
+    private ApiTokenCommand() {}
+
+    @Command(
+            name = "create",
+            description = {
+                "Creates an API token, and writes it to a new file in the format of admin.json.",
+                "If the token exists with the same access, and the file still works, the command changes nothing."
+            },
+            footer = "  rollcall api-token create alpha-admin --namespace alpha --output alpha.json")
+    static final class Create extends AdminCommand {
+        @Parameters(paramLabel = "NAME", description = "Name of the token.")
+        private String name = "";
+
+        @Option(names = "--namespace", paramLabel = "NAME", description = "Grants the role here. Repeatable.")
+        private List<String> namespaces = new ArrayList<>();
+
+        @Option(names = "--all-namespaces", description = "Grants the role in all namespaces.")
+        private boolean isGlobal;
+
+        @Option(names = "--role", paramLabel = "ROLE", description = "viewer, operator or (by default) administrator.")
+        private String role = "administrator";
+
+        @Option(names = "--days", paramLabel = "N", description = "Lifetime in days, 1 to 366. Default: 90.")
+        private int days = 90;
+
+        @Option(names = "--output", required = true, paramLabel = "FILE", description = "File to create.")
+        private Path file = Path.of("");
+
+        @Override
+        void run(AdminClient api) {
+            if (isGlobal != namespaces.isEmpty()) {
+                throw new IllegalArgumentException("give either --namespace or --all-namespaces");
+            }
+            boolean isNew = !Files.exists(file);
+            if (isNew) {
+                create(api);
+            } else {
+                requireSame(api);
+            }
+            output.print(
+                    Map.of("name", name, "changed", isNew),
+                    "API token " + name + (isNew ? " written to " + file : " unchanged"));
+        }
+
+        private void create(AdminClient api) {
+            Map<String, ?> body = Map.of(
+                    "name", name, "role", role, "namespaces", namespaces, "all_namespaces", isGlobal, "days", days);
+            try {
+                // The secret is sent only once, so the file comes first. Only its owner can read a temporary file.
+                Path unfinished = Files.createTempFile(file.toAbsolutePath().getParent(), ".api-token", "");
+                try {
+                    Files.writeString(
+                            unfinished, api.file().jsonWith(text(api.send("POST", "/tokens", body), "secret")));
+                    Files.move(unfinished, file);
+                } finally {
+                    Files.deleteIfExists(unfinished);
+                }
+            } catch (IOException e) {
+                throw new AdminException(ExitCode.WRITE_FAILED, "cannot write " + file + ": " + e);
+            }
+        }
+
+        private void requireSame(AdminClient api) {
+            Map<String, String> wanted = new HashMap<>();
+            (isGlobal ? List.of("*") : namespaces).forEach(namespace -> wanted.put(namespace, role));
+            if (api.get("/tokens")
+                    .path("tokens")
+                    .valueStream()
+                    .noneMatch(token -> text(token, "name").equalsIgnoreCase(name)
+                            && roles(token).equals(wanted))) {
+                throw new AdminException(
+                        ExitCode.REFUSED,
+                        "already_exists",
+                        file
+                                + " exists, but no API token has this name and access; delete the file, or choose another");
+            }
+            connect(AdminFile.readFirst(List.of(file))).get("/namespaces");
+        }
+    }
+
+    @Command(name = "list", description = "Lists the API tokens.", footer = "  rollcall api-token list")
+    static final class ListAll extends AdminCommand {
+        @Override
+        void run(AdminClient api) {
+            printList(
+                    api.get("/tokens").path("tokens"),
+                    List.of("NAME", "EXPIRES", "ACCESS"),
+                    token -> List.of(
+                            text(token, "name"),
+                            time(token, "expires_at"),
+                            roles(token).toString()));
+        }
+    }
+
+    @Command(name = "remove", description = "Removes an API token.", footer = "  rollcall api-token remove alpha-admin")
+    static final class Remove extends AdminCommand {
+        @Parameters(paramLabel = "NAME", description = "Name of the token.")
+        private String name = "";
+
+        @Override
+        void run(AdminClient api) {
+            api.send("DELETE", "/tokens/" + NamespacedCommand.segment(name), Map.of());
+            output.print(Map.of("name", name, "removed", true), "API token " + name + " removed");
+        }
+    }
+
+    /** Returns a token's roles by namespace, where {@code *} stands for all namespaces. */
+    private static Map<String, String> roles(JsonNode token) {
+        Map<String, String> roles = new TreeMap<>();
+        token.at("/access/namespaces").forEachEntry((namespace, role) -> roles.put(namespace, role.asText()));
+        Optional.ofNullable(token.at("/access/global_role").textValue()).ifPresent(role -> roles.put("*", role));
+        return roles;
+    }
+}
