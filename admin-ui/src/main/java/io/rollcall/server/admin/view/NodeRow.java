@@ -20,9 +20,7 @@ public record NodeRow(
 
     /** Returns the name of the pod, or the unverified name that the machine reported when it enrolled. */
     public Optional<String> name() {
-        return enrollment
-                .map(IdentityRow::identity)
-                .map(it -> it.pod() == null ? it.machineName() : it.pod().name());
+        return enrollment.map(it -> it.identity().machineName());
     }
 
     /** Returns a text such as {@code node/3 (gpu-17)}. */
