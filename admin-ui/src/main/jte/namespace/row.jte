@@ -15,7 +15,7 @@
 @if(model.isManaged())<td data-label="Name">@if(row.name().isPresent())<span class="cut" title="${row.name().get()}">${row.name().get()}</span>@endif</td>@endif
 @if(node == null)
 <td data-label="State"><span class="state none"><svg class="cross" viewBox="0 0 12 12" aria-hidden="true">@if(id != null)<circle cx="6" cy="6" r="3.6" stroke-width="1.6"/>@endif</svg>${row.status()}</span></td>
-<td data-label="Address"></td><td data-label="Last heartbeat"></td>
+<td data-label="Last heartbeat" colspan="2" class="small">renewed @template.enrollment.renewal(row = row.enrollment().get(), now = model.now())</td>
 @else
 <td data-label="State">@template.part.state(state = node.state())@if(node.readiness().waiting().isPresent()) <span class="tag">${node.readiness().waiting().get().label()}</span>@endif@if(node.likelyCause().isPresent()) <span class="tag" title="Likely cause">${node.likelyCause().get().label()}</span>@endif</td>
 <td data-label="Address" class="mono"><span class="cut" title="${node.details().address()}">${node.details().address()}</span></td>
@@ -23,7 +23,7 @@
 @endif
 <td data-label="Credentials">@if(row.enrollment().isPresent())@template.enrollment.credentials(row = row.enrollment().get())@elseif(row.certificateExpiry().isPresent())<span class="nowrap">expire @template.part.when(time = row.certificateExpiry().get(), now = model.now())</span>@else<span class="muted nowrap">${model.isManaged() ? "not enrolled" : "external"}</span>@endif</td>
 @if(node == null)
-<td data-label="Details" class="details small">@if(row.enrollment().isPresent())renewed @template.enrollment.renewal(row = row.enrollment().get(), now = model.now())@endif</td><td data-label="Joined"></td>
+<td data-label="Details" class="details"></td><td data-label="Joined"></td>
 @else
 !{var excerpt = NodeExcerpt.of(node);}
 <td data-label="Details" class="details">@if(node.bootstrapNode())<span class="tag" title="Bootstrap node">bootstrap</span> @endif@if(!node.readiness().leaderEligible())<span class="tag">not leader-eligible</span> @endif@for(var capability : excerpt.capabilities())<span class="tag">${capability}</span> @endfor@template.namespace.more(omitted = node.details().capabilities().size() - excerpt.capabilities().size())@for(var entry : excerpt.metadata())<span class="pair"><span class="muted">${entry.getKey()}</span> ${entry.getValue()}</span> @endfor@template.namespace.more(omitted = node.details().metadata().size() - excerpt.metadata().size())</td>

@@ -4,7 +4,7 @@
 @param NamespaceSettingsPage.Model model
 <section class="card" id="settings-form" aria-labelledby="h-limits">
     <h2 id="h-limits">Timeouts, policy and quotas</h2>
-    @if(!model.refusal().isEmpty())<p class="refusal" role="alert">${model.refusal()}</p>@endif
+    @if(model.refusal().isEmpty())<p id="saved" role="status">The settings were saved.</p>@else<p class="refusal" role="alert">${model.refusal()}</p>@endif
     @if(model.isImported())
     <p data-testid="obstacle">The gateway's configuration file defines this namespace. To change a setting, edit that file.</p>
     @else
@@ -20,6 +20,6 @@
         <span class="small" id="${setting.field()}-hint">@for(var quota : model.quotas())@if(quota.setting().equals(setting.name()) && quota.used().isPresent())<strong>${Formats.capitalized(quota.resource())}: ${Formats.amount(quota.used().getAsLong(), quota.isBytes())} of ${Formats.amount(quota.limit(), quota.isBytes())}.</strong> @endif@endfor${setting.help()} Default: ${model.defaults().text(setting)}.</span>
         </div>
         @endfor
-        @if(model.mayChange(Setting.NODE_TIMEOUT))<button class="button primary" type="submit">Save settings</button>@endif
+        @if(model.mayChange(Setting.NODE_TIMEOUT))<p class="save"><button class="button primary" type="submit">Save settings</button></p>@endif
     </form>
 </section>

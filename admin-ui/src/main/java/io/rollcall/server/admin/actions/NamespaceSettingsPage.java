@@ -89,7 +89,7 @@ public final class NamespaceSettingsPage {
         try {
             NamespaceSettings changes = submitted(ctx, namespace.settings().values());
             actions.perform(ctx, EnrollmentOperations.configureNamespace(namespace, changes, null), "");
-            ctx.redirect(EnrollmentLinks.settings(namespace.name()), HttpStatus.SEE_OTHER);
+            ctx.redirect(EnrollmentLinks.settings(namespace.name()) + "#saved", HttpStatus.SEE_OTHER);
         } catch (IllegalArgumentException e) {
             show(ctx.status(HttpStatus.UNPROCESSABLE_CONTENT), "Nothing was changed: " + e.getMessage() + ".");
         } catch (ActionRefusedException e) {

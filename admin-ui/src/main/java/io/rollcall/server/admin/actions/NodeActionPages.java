@@ -95,11 +95,11 @@ public record NodeActionPages(ActionPage page, NodeActions actions, Clock clock)
                 ? List.of(
                         "A running member is disconnected, and other nodes no longer see it, but it may stay in its"
                                 + " cluster. Stop it first, or revoke it to make it leave.",
-                        "Its key stops working, so the machine must enroll again to return. Its ID becomes free for"
+                        "Each key stops working, so the machine must enroll again to return. Its ID becomes free for"
                                 + " another machine.")
                 : List.of(
                         "A running member is disconnected from all gateways within five seconds, and leaves its cluster.",
-                        "Its key stops working. The node stays listed, and its ID is blocked until you remove it.");
+                        "Each key stops working. The node stays listed, and its ID is blocked until you remove it.");
     }
 
     private static List<String> ofExternal(NodeAction action) {

@@ -170,7 +170,8 @@ function draw(redrawAll) {
   const fleet = JSON.parse(source);
   const isResized = size !== sizeFor(fleet.cells);
   if (redrawAll || isResized) {
-    size = sizeFor(fleet.cells);
+    // A namespace's own map is in a narrow column, above the charts.
+    size = sizeFor(fleet.cells * (document.querySelector('.fleet.single') ? 6 : 1));
     sprites = new Map();
   }
   const names = new Set(fleet.groups.map((group) => group.name));
