@@ -147,8 +147,8 @@ class EnrollmentTest(GatewayCase):
             directory = self.enroll(token, node)
         actions = {
             "reinstalled": lambda: None,
-            "revoked": lambda: self.gateway.administer(f"/{self.name}/identities/{node}/revoke", reason="test"),
-            "forgotten": lambda: self.gateway.administer(f"/{self.name}/identities/{node}", "DELETE"),
+            "revoked": lambda: self.gateway.administer(f"/{self.name}/revoke-nodes", nodes=[node], reason="test"),
+            "forgotten": lambda: self.gateway.administer(f"/{self.name}/remove-nodes", nodes=[node], reason="test"),
             "replaced": lambda: self.enroll(self.token(identity=node), f"{node}-successor"),
             "moved": lambda: edit_state(directory, enroll_addresses=["localhost:1"], version="earlier"),
             "due": lambda: make_due(directory),

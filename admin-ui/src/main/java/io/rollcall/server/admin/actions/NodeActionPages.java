@@ -96,7 +96,7 @@ public record NodeActionPages(ActionPage page, NodeActions actions, Clock clock)
                         "A running member is disconnected, and other nodes no longer see it, but it may stay in its"
                                 + " cluster. Stop it first, or revoke it to make it leave.",
                         "Each key stops working, so the machine must enroll again to return. Its ID becomes free for"
-                                + " another machine.")
+                                + " another machine, while peers still accept the old certificate until it expires.")
                 : List.of(
                         "A running member is disconnected from all gateways within five seconds, and leaves its cluster.",
                         "Each key stops working. The node stays listed, and its ID is blocked until you remove it.");

@@ -63,7 +63,7 @@ public final class AttentionRules {
                             + likelyCause(refusals, state.failed()),
                     first.statusSince(),
                     "failed nodes, such as node " + first.id() + ", are omitted from the node list"
-                            + " that other nodes receive, and are eventually removed",
+                            + " that other nodes receive, and are eventually deregistered",
                     failedNodesRemedy(state, refusals)));
         }
         found.sort(Comparator.comparing(Issue::severity));

@@ -275,7 +275,7 @@ class PodEnrollmentIT {
         configure(rule(keyServer.url(), CA_PEM));
         awaitKeys();
 
-        assertRefused(newKey(), token("web-0", "a", 0), "'rollcall node forget " + namespace + " node/10'");
+        assertRefused(newKey(), token("web-0", "a", 0), "'rollcall node remove " + namespace + " node/10'");
         assertThat(machine.renew(gateway, "node/10").identity()).isEqualTo("node/10");
         admin.admin().forget(ADMIN, namespace, IdentityName.node(10));
         assertThat(send(newKey(), token("web-0", "a", 0)).identity()).isEqualTo("node/10");

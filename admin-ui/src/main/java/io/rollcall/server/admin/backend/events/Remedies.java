@@ -123,7 +123,7 @@ public final class Remedies {
                 "if the caller should regain access, unblock the certificate on the Security page,"
                         + " or issue a new certificate";
             case KEY_REVOKED, KEY_NOT_ENROLLED ->
-                "if the caller should regain access, forget its identity if it is revoked, and enroll it again with a"
+                "if the caller should regain access, remove its identity if it is revoked, and enroll it again with a"
                         + " new join token and an empty credentials directory";
             case CERTIFICATE_CONSTRAINT -> "issue a certificate that satisfies the constraints in the CA's certificate";
             case CERTIFICATE_WEAK -> "reissue the certificate with a longer key, and sign it using SHA-256 or stronger";
@@ -155,15 +155,15 @@ public final class Remedies {
             case JOIN_TOKEN_REVOKED -> "create a new join token if the caller should have access";
             case KUBERNETES_TOKEN_REFUSED ->
                 "compare the pod's service account, StatefulSet and token audience with the Kubernetes rule on the"
-                        + " namespace's Enrollment page";
+                        + " namespace's Settings tab";
             case NOT_ENROLLED, KEY_EXPIRED -> "if the caller should have access, enroll it again with a new join token";
             case KEY_IN_USE, IDENTITY_IN_USE ->
                 "if the caller should have access, enroll it with a new join token and an empty credentials directory";
             case IDENTITY_REVOKED ->
-                "if the caller should regain access, forget its identity on the namespace's Enrollment page, and enroll"
+                "if the caller should regain access, remove its identity on the namespace's Nodes tab, and enroll"
                         + " it again with a new join token and an empty credentials directory";
             case NO_FREE_NODE_ID ->
-                "forget unused nodes on the namespace's Enrollment page, or create a join token for other node IDs";
+                "remove unused nodes on the namespace's Nodes tab, or create a join token for other node IDs";
             case TOO_MANY_REQUESTS ->
                 "no action needed, because clients retry; if the refusals continue, look for a client that renews in a"
                         + " loop";

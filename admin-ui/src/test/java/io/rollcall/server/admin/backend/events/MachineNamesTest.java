@@ -34,7 +34,7 @@ class MachineNamesTest {
             Node 12 became the leader in term 2 | Node 12 (web-12) became the leader in term 2
             nodes 1, 2 and 3 failed             | nodes 1 (web-1), 2 (web-2) and 3 (web-3) failed
             node 1 and 5 others                 | node 1 (web-1) and 5 others
-            revoke-identity node/3 of alpha     | revoke-identity node/3 (web-3) of alpha
+            revoke-node node/3 of alpha     | revoke-node node/3 (web-3) of alpha
             """)
     void aNode_isNamed_unlessItEnrolledLater(String text, String named) {
         assertThat(names.addTo(text, "alpha", ENROLLED.plusSeconds(1))).isEqualTo(named);
@@ -42,7 +42,7 @@ class MachineNamesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"nodes 10-17", "run 'rollcall node forget alpha node/3'", "node 99999999999", "3 nodes"})
+    @ValueSource(strings = {"nodes 10-17", "run 'rollcall node remove alpha node/3'", "node 99999999999", "3 nodes"})
     void otherNumbers_areUnchanged(String text) {
         assertThat(names.addTo(text, "alpha", Instant.MAX)).isEqualTo(text);
     }

@@ -13,7 +13,7 @@ final class IdentityRules {
         if (identity.revocation() != null) {
             throw Reason.IDENTITY_REVOKED.because(identity.name() + " was revoked at "
                     + seconds(identity.revocation().at())
-                    + "; to enroll it again, an administrator must first run 'rollcall node forget "
+                    + "; to enroll it again, an administrator must first run 'rollcall node remove "
                     + identity.namespace().name() + " " + identity.name() + "'");
         }
     }

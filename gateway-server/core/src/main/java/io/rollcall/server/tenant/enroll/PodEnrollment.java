@@ -153,7 +153,7 @@ final class PodEnrollment {
         Pod holder = previous.pod();
         if (holder == null) {
             throw Reason.KUBERNETES_TOKEN_REFUSED.because(previous.name() + " was enrolled with a join token; to give"
-                    + " its id to pod " + pod.name() + ", an administrator must first run 'rollcall node forget "
+                    + " its id to pod " + pod.name() + ", an administrator must first run 'rollcall node remove "
                     + previous.namespace().name() + " " + previous.name() + "'");
         }
         boolean isCurrent = holder.uid().equals(pod.uid())

@@ -209,7 +209,7 @@ final class TokenEnrollment {
             free = collector.reclaim(namespace, taken -> range.contains(taken, podIds));
         }
         return free.orElseThrow(() -> Reason.NO_FREE_NODE_ID.because("all node ids from " + range.first() + " to "
-                + range.last() + " are taken; free one with 'rollcall node forget', or create a join token"
+                + range.last() + " are taken; free one with 'rollcall node remove', or create a join token"
                 + " with other --node-ids"));
     }
 }

@@ -137,7 +137,7 @@ public final class Identities {
                         .filter(this::isTemporary)
                         .noneMatch(identity -> range.contains(identity.name(), podIds))) {
             throw new ChangeRefusedException("all node ids from " + range.first() + " to " + range.last()
-                    + " are taken or reserved for pods; choose another range, or forget unused nodes");
+                    + " are taken or reserved for pods; choose another range, or remove unused nodes");
         }
         if (name != null && podIds != null && podIds.contains(name)) {
             throw new ChangeRefusedException(name + " is reserved for the pods of the namespace's Kubernetes rule");
@@ -146,7 +146,7 @@ public final class Identities {
                 && find(namespace.ref(), name)
                         .filter(identity -> identity.revocation() != null)
                         .isPresent()) {
-            throw new ChangeRefusedException(name + " is revoked; to enroll it again, first forget it");
+            throw new ChangeRefusedException(name + " is revoked; to enroll it again, first remove it");
         }
     }
 
