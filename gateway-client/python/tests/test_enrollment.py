@@ -193,6 +193,13 @@ class EnrollmentTest(GatewayCase):
                 self.assertEqual((100 + step, step + 1), (client.node_id, self.uses(token)))
         self.assertEqual({(0, 0), (1, 0), (1, 5)}, outcomes, "the token's uses and the changed files after a crash")
 
+    def test_after_a_lost_reply_a_node_that_has_become_ephemeral_gets_its_new_certificate(self):
+        directory, token = self.enroll(self.token(), "node"), self.token(ephemeral=True)
+        self.gateway.administer(f"/{self.name}/identities/node/1", "DELETE")
+        with mock.patch("os.replace", side_effect=KeyboardInterrupt):
+            self.assertRaises(KeyboardInterrupt, self.enroll, token, "node")
+        self.assertTrue(enroll(token, directory, timeout=TIMEOUT).read().identity.is_ephemeral)
+
     def test_each_refusal_has_its_own_message(self):
         expired = self.token(lifetime=1)
         expired_by = time.time() + 1

@@ -70,7 +70,8 @@ class Issued:
         return (
             not leaf.not_before.timestamp() <= time.time() < min(state.renew_at, leaf.not_after.timestamp())
             or (state.version, state.kubernetes_token_file) != (self.state.version, self.state.kubernetes_token_file)
-            # A recreated namespace repeats its versions.
+            # If the reply to a new enrollment was lost, these can differ although the version is the same.
+            or leaf.is_ephemeral != certificates(self.files["cert.pem"])[0].is_ephemeral
             or read_file(issued / "bundle.pem") != self.files["bundle.pem"].encode()
         )
 

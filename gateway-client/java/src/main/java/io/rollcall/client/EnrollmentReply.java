@@ -21,8 +21,10 @@ final class EnrollmentReply {
     private final Map<String, String> files = new LinkedHashMap<>();
     private final Map<String, Object> state = new LinkedHashMap<>();
     private final String identity;
+    private final X509Certificate certificate;
 
     private EnrollmentReply(JsonFields reply, String namespace, X509Certificate certificate, Instant now) {
+        this.certificate = certificate;
         identity = reply.text("identity");
         files.put(EnrollmentDirectory.CERTIFICATE, reply.text("certificate"));
         files.put(EnrollmentDirectory.TOKEN, reply.text("token") + "\n");
@@ -99,10 +101,16 @@ final class EnrollmentReply {
         }
     }
 
-    /** Returns whether the installed credentials are due or outdated. A recreated namespace repeats its versions. */
+    /**
+     * Returns whether the installed credentials are due or outdated. If the reply to a new enrollment was lost, the
+     * version may be unchanged, although the namespace was recreated or the node has become ephemeral.
+     */
     boolean supersedes(EnrollmentState installed, Instant now) {
         byte[] bundle = CredentialFile.read(installed.files().certificate().resolveSibling(EnrollmentDirectory.BUNDLE));
+        X509Certificate old =
+                CredentialFile.certificates(installed.files().certificate()).get(0);
         return !installed.isValidAt(now)
+                || !old.getSubjectX500Principal().equals(certificate.getSubjectX500Principal())
                 || !now.isBefore(installed.renewAt())
                 || !installed.version().equals(state.get("version"))
                 || !new String(bundle, StandardCharsets.UTF_8).equals(files.get(EnrollmentDirectory.BUNDLE));

@@ -17,7 +17,9 @@ import io.rollcall.net.HostPort;
 import io.rollcall.pem.KeyPairPem;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
+import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.JoinTokenRecord;
+import io.rollcall.server.tenant.state.NodeIdRange;
 import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
@@ -230,6 +232,18 @@ class EnrollAgainIT {
 
         assertThat(enroll(token.format(), "--replace")).startsWith("0 ");
         assertRegisters(token);
+    }
+
+    @Test
+    void afterALostReply_aNodeThatHasBecomeEphemeral_getsItsNewCertificate() throws Exception {
+        cause("forgotten");
+        enrollAndLoseTheReply(admin.token(
+                namespace, new JoinTokenOptions(null, NodeIdRange.DEFAULT, 1, Duration.ofHours(1), true, "")));
+        Path issued = EnrolledFiles.current(node);
+
+        assertRegisters(own);
+
+        assertThat(EnrolledFiles.current(node)).isNotEqualTo(issued);
     }
 
     @Test
