@@ -56,11 +56,12 @@ public-addresses: reload
 enroll-addresses: reload
 tls-ca: restart
 tls-ca-key: restart
+force-tls-ca: reload
 console-certificate: reload
 console-key: reload
 console-url: restart
 console-admin-password: restart
-admin-token-sha256: restart
+admin-token-sha256: reload
 metrics-token: restart
 oidc-issuer: restart
 oidc-client-id: restart

@@ -80,7 +80,7 @@ final class ErrorHandler implements IParameterExceptionHandler, IExecutionExcept
         if (problem instanceof AdminException e) {
             return fail(line, message, e.exitCode(), Map.of("reason", e.reason()));
         }
-        if (problem instanceof CredentialsException e) {
+        if (problem instanceof CredentialsException) {
             return fail(line, message, ExitCode.CREDENTIALS);
         }
         if (problem instanceof IllegalArgumentException || problem instanceof IllegalStateException) {

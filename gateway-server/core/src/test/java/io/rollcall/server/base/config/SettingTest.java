@@ -48,7 +48,11 @@ class SettingTest {
                         "jwks-refresh",
                         "jwks-outage-tolerance",
                         "public-addresses",
-                        "enroll-addresses");
+                        "enroll-addresses",
+                        "force-tls-ca",
+                        "console-certificate",
+                        "console-key",
+                        "admin-token-sha256");
         assertThat(Setting.quotas()).hasSize(11).allMatch(Setting::isReloadable);
     }
 
