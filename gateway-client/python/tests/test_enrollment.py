@@ -195,7 +195,7 @@ class EnrollmentTest(GatewayCase):
 
     def test_after_a_lost_reply_a_node_that_has_become_ephemeral_gets_its_new_certificate(self):
         directory, token = self.enroll(self.token(), "node"), self.token(ephemeral=True)
-        self.gateway.administer(f"/{self.name}/identities/node/1", "DELETE")
+        self.gateway.administer(f"/{self.name}/remove-nodes", nodes=["node/1"], reason="test")
         with mock.patch("os.replace", side_effect=KeyboardInterrupt):
             self.assertRaises(KeyboardInterrupt, self.enroll, token, "node")
         self.assertTrue(enroll(token, directory, timeout=TIMEOUT).read().identity.is_ephemeral)
