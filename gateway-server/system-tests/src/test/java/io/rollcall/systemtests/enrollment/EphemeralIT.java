@@ -188,12 +188,12 @@ class EphemeralIT {
         assertThat(leaving.key.renew(gateway, "node/1").error()).isEqualTo("not_enrolled");
         assertThat(new Machine(token, "next").id).isEqualTo(1);
         assertNoFreeId(token, "are taken");
-        assertThat(api().ok("GET /events?namespace=" + namespace).toString())
+        assertThat(api().ok("GET /audit?namespace=" + namespace).toString())
                 .contains(
-                        "Node 1 (leaving) enrolled",
-                        "Node 1 (leaving) was forgotten automatically",
-                        "Node 2 (staying) registered",
-                        "Node 1 was removed");
+                        "node 1 (leaving) enrolled",
+                        "node 1 (leaving) was forgotten automatically",
+                        "node 2 (staying) registered",
+                        "node 1 was removed");
     }
 
     @Test
