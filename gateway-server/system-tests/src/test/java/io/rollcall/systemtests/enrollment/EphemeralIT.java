@@ -332,7 +332,7 @@ class EphemeralIT {
                 .contains("\"used\":1,\"value\":1020");
     }
 
-    /** Every second batch crashes as a whole, which is the case in which identities stay the longest. */
+    /** Most machines of each batch crash together, which is the case in which identities stay the longest. */
     @Test
     @Tag("long")
     void e6_threeThousandMachines_passThroughAQuotaOfTwenty() throws Exception {
@@ -344,12 +344,9 @@ class EphemeralIT {
                 machines.add(new Machine(token, "runner-" + batch + "-" + i).register());
             }
             pass(20);
-            for (Machine machine : machines) {
-                machine.renew();
-                if (batch % 2 == 0) {
-                    machine.leave();
-                }
-            }
+            machines.get(0).renew().leave();
+            machines.get(1).renew();
+            machines.get(2).leave();
             expireLeases();
             assertThat(storedRecords())
                     .as("an identity and a key for each of five batches")
