@@ -63,7 +63,7 @@ public final class AttentionRules {
                             + likelyCause(refusals, state.failed()),
                     first.statusSince(),
                     "failed nodes, such as node " + first.id() + ", are omitted from the node list"
-                            + " that other nodes receive, and are eventually removed",
+                            + " that other nodes receive, and are eventually deregistered",
                     failedNodesRemedy(state, refusals)));
         }
         found.sort(Comparator.comparing(Issue::severity));
@@ -149,7 +149,8 @@ public final class AttentionRules {
      */
     public static Issue of(Alarm alarm, String prefix) {
         AlarmType type = alarm.subject().type();
-        boolean isWarning = type == AlarmType.EXPIRES_SOON || type == AlarmType.NODE_CREDENTIALS;
+        boolean isWarning =
+                type == AlarmType.EXPIRES_SOON || type == AlarmType.API_TOKENS || type == AlarmType.NODE_CREDENTIALS;
         return new Issue(
                 isWarning ? Severity.WARNING : Severity.PROBLEM,
                 prefix + alarm.problem(),

@@ -35,11 +35,13 @@ public record Alarm(Subject subject, String problem, String consequence, String 
     public enum AlarmType {
         /** The changed configuration file is invalid or unreadable. The previous configuration remains active. */
         CONFIGURATION,
-        /** The new server certificate or key is invalid or unreadable. The previous certificate remains active. */
+        /** The new server certificate is unusable, or would lock out nodes. The previous one remains active. */
         CERTIFICATE,
+        /** console-certificate or console-key is invalid or unreadable. Nodes are not affected. */
+        CONSOLE_CERTIFICATE,
         /** The gateway cannot renew its own certificates with tls-ca-key. They remain active until they expire. */
         CERTIFICATE_RENEWAL,
-        /** The active certificate in tls-certificate, peer-certificate or etcd-certificate has expired. Renew it. */
+        /** tls-certificate, console-certificate, peer-certificate or etcd-certificate has expired. Renew it. */
         CERTIFICATE_EXPIRED,
         /** The changed file of the metrics-token setting cannot be used. The previous token remains valid. */
         METRICS_TOKEN,
@@ -48,6 +50,8 @@ public record Alarm(Subject subject, String problem, String consequence, String 
          * lifetime left, and less than 30 days. Renew the file that the alarm names.
          */
         EXPIRES_SOON,
+        /** An API token has less than a tenth of its lifetime left, and less than 30 days. Replace or remove it. */
+        API_TOKENS,
         /**
          * Nodes still use a certificate or token that has less than a tenth of its lifetime left, and less than 30
          * days, or have stopped responding because it expired. Renew their credentials.

@@ -22,6 +22,7 @@ public enum SettingGroup {
             Setting.TLS_KEY,
             Setting.TLS_CA,
             Setting.TLS_CA_KEY,
+            Setting.FORCE_TLS_CA,
             Setting.TLS_MIN_VERSION,
             Setting.TRUST_DOMAIN,
             Setting.AUDIENCE,
@@ -50,6 +51,8 @@ public enum SettingGroup {
             Setting.KEEPALIVE_MIN_TIME),
     CONSOLE(
             "Console",
+            Setting.CONSOLE_CERTIFICATE,
+            Setting.CONSOLE_KEY,
             Setting.CONSOLE_URL,
             Setting.CONSOLE_ADMIN_PASSWORD,
             Setting.ADMIN_TOKEN_SHA256,
