@@ -188,12 +188,12 @@ class EphemeralIT {
         assertThat(leaving.key.renew(gateway, "node/1").error()).isEqualTo("not_enrolled");
         assertThat(new Machine(token, "next").id).isEqualTo(1);
         assertNoFreeId(token, "are taken");
-        assertThat(api().ok("GET /events?namespace=" + namespace).toString())
+        assertThat(api().ok("GET /audit?namespace=" + namespace).toString())
                 .contains(
-                        "Node 1 (leaving) enrolled",
-                        "Node 1 (leaving) was forgotten automatically",
-                        "Node 2 (staying) registered",
-                        "Node 1 was removed");
+                        "node 1 (leaving) enrolled",
+                        "node 1 (leaving) was forgotten automatically",
+                        "node 2 (staying) registered",
+                        "node 1 was removed");
     }
 
     @Test
@@ -332,7 +332,7 @@ class EphemeralIT {
                 .contains("\"used\":1,\"value\":1020");
     }
 
-    /** Every second batch crashes as a whole, which is the case in which identities stay the longest. */
+    /** Most machines of each batch crash together, which is the case in which identities stay the longest. */
     @Test
     @Tag("long")
     void e6_threeThousandMachines_passThroughAQuotaOfTwenty() throws Exception {
@@ -344,12 +344,9 @@ class EphemeralIT {
                 machines.add(new Machine(token, "runner-" + batch + "-" + i).register());
             }
             pass(20);
-            for (Machine machine : machines) {
-                machine.renew();
-                if (batch % 2 == 0) {
-                    machine.leave();
-                }
-            }
+            machines.get(0).renew().leave();
+            machines.get(1).renew();
+            machines.get(2).leave();
             expireLeases();
             assertThat(storedRecords())
                     .as("an identity and a key for each of five batches")
