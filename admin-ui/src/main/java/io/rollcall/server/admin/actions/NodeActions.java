@@ -4,7 +4,6 @@ import com.github.benmanes.caffeine.cache.Ticker;
 import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
-import io.javalin.http.HttpStatus;
 import io.javalin.http.NotFoundResponse;
 import io.javalin.http.ServiceUnavailableResponse;
 import io.rollcall.server.admin.page.AuditedActions;
@@ -81,8 +80,8 @@ public record NodeActions(AuditedActions actions, Ticker ticker) {
                 if (done.isEmpty()) {
                     throw e;
                 }
-                throw new HttpResponseException(
-                        e instanceof HttpResponseException http ? http.getStatus() : HttpStatus.CONFLICT.getCode(),
+                throw new ActionRefusedException(
+                        "partially_applied",
                         "The action succeeded for "
                                 + done.stream().map(Changed::identity).collect(Collectors.joining(", "))
                                 + ", and stopped at " + row.identity() + ". For that node: " + e.getMessage());

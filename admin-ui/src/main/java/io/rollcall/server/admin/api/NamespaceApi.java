@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * request has a {@code page} parameter.
  */
 public final class NamespaceApi {
-    // The approximate sizes of a row, a node and a string in memory, without their text.
-    private static final long ROW_BYTES = 700;
+    // The approximate sizes of an identity, a node and a string in memory, without their text.
+    private static final long IDENTITY_BYTES = 700;
     private static final int NODE_BYTES = 200;
     private static final int STRING_BYTES = 32;
 
@@ -132,7 +132,10 @@ public final class NamespaceApi {
     }
 
     private static long rowBytes(List<NodeRow> rows) {
-        return ROW_BYTES * rows.size()
+        return IDENTITY_BYTES
+                        * rows.stream()
+                                .filter(row -> row.enrollment().isPresent())
+                                .count()
                 + bytes(rows.stream()
                         .flatMap(row -> row.registration().stream())
                         .toList());

@@ -37,7 +37,7 @@ class AdmissionPagesTest extends GatewayConsoleTest {
         String serial = fixture.connect("alpha", 2);
         String unblock = UNBLOCK.replace("1f2e3d4c5b6a", serial);
         assertThat(admin.get("/namespaces/alpha/nodes/2").body())
-                .contains("href=\"/certificates/block?member=alpha%2Fnode%2F2&amp;serial=" + serial + "\"");
+                .contains("/namespaces/alpha/revoke-nodes?node=2", serial);
         assertThat(admin.get(BLOCK + "?member=alpha/node/2&serial=1f2e").body())
                 .contains("value=\"alpha/node/2\"", "value=\"1f2e\"", "The block does not cover renewed certificates");
 

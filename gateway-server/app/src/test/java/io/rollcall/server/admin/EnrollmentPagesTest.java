@@ -263,7 +263,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
         assertThat(admin.get(PAGE).body()).contains("renewed").doesNotContain(">or later<");
 
         enrollment.enroll(token, "node/2", Duration.ofHours(2));
-        assertResponse(admin.get(PAGE), 200, ">or later<", "up to a day");
+        assertResponse(admin.get(PAGE), 200, ">or later<", "up to ten minutes");
         assertResponse(admin.get("/namespaces/alpha/nodes/2"), 200, ">or later<");
     }
 

@@ -118,8 +118,8 @@ class NodeListTest extends GatewayConsoleTest {
 
         store.beforeNextCommit(() -> fixture.advanceTime(Duration.ofSeconds(21)));
         assertThat(post("alpha/remove", "3", "1"))
-                .startsWith("503")
-                .contains("succeeded for node/3, and stopped at node/1", "took too long");
+                .startsWith("409")
+                .contains("succeeded for node/3, and stopped at node/1", "took too long", "partially_applied");
         assertThat(listed("")).containsExactly("node/1", "node/9", "reader/prom");
     }
 

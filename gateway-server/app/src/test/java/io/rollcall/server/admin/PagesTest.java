@@ -82,7 +82,7 @@ class PagesTest extends GatewayConsoleTest {
         assertThat(page).contains("data-node-id=\"3\" data-state=\"failed\"");
         assertThat(page).contains("data-testid=\"leader\" data-leader=\"1\"", "Term 18\u202f204");
         assertThat(page).contains("0.0 s ago", "12 s ago").containsOnlyOnce("1 missed");
-        assertThat(page).contains("15 s", "Heartbeat every 5 s", "Epoch 1");
+        assertThat(page).contains("15 s", "Every 5 s", "Epoch 1");
     }
 
     @Test
@@ -229,8 +229,8 @@ class PagesTest extends GatewayConsoleTest {
                     .hasValueSatisfying(type -> assertThat(type).startsWith("application/json"));
             assertThat(found.group(2))
                     .as(path)
-                    .containsPattern("^rollcall [a-z]+ --target " + fixture.gateway.address() + " |https://localhost:"
-                            + fixture.console.port() + "/api/v1/");
+                    .containsPattern("^rollcall (node list|namespace show) alpha$|^rollcall [a-z]+ --target "
+                            + fixture.gateway.address() + " |https://localhost:" + fixture.console.port() + "/api/v1/");
         }
     }
 
