@@ -84,6 +84,14 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
     }
 
     @Test
+    void theTokenForm_storesTheEphemeralFlagAndTheDescription() {
+        assertResponse(submit(admin, "/connect", "ephemeral", "on", "identity", "3"), 422, "only nodes with free ids");
+        submit(admin, "/connect", "ephemeral", "on", "description", "<b>runners");
+
+        assertResponse(admin.get("/namespaces/alpha/join-tokens"), 200, "(ephemeral)", "&lt;b&gt;runners");
+    }
+
+    @Test
     void aNamespace_isCreatedAndConfigured_andARefusedFormKeepsItsInput() throws Exception {
         List<Map<String, String>> before = enrollment.snapshot();
         assertResponse(
