@@ -106,7 +106,9 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
         assertResponse(submit(admin, "/namespaces/alpha/configure", "version", "outdated"), 409);
         assertThat(enrollment.snapshot()).isEqualTo(before);
 
-        assertThat(submit(admin, "/create-namespace", "name", "beta").headers().firstValue("Location"))
+        assertThat(submit(admin, "/create-namespace", "name", "beta", "lifetime", "24h")
+                        .headers()
+                        .firstValue("Location"))
                 .hasValue("/connect?namespace=beta");
         assertResponse(
                 submit(
