@@ -84,6 +84,14 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
     }
 
     @Test
+    void theTokenForm_storesTheEphemeralFlagAndTheDescription() {
+        assertResponse(submit(admin, "/connect", "ephemeral", "on", "identity", "3"), 422, "only nodes with free ids");
+        submit(admin, "/connect", "ephemeral", "on", "description", "<b>runners");
+
+        assertResponse(admin.get("/namespaces/alpha/join-tokens"), 200, "(ephemeral)", "&lt;b&gt;runners");
+    }
+
+    @Test
     void aNamespace_isCreatedAndConfigured_andARefusedFormKeepsItsInput() throws Exception {
         List<Map<String, String>> before = enrollment.snapshot();
         assertResponse(
@@ -98,7 +106,9 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
         assertResponse(submit(admin, "/namespaces/alpha/configure", "version", "outdated"), 409);
         assertThat(enrollment.snapshot()).isEqualTo(before);
 
-        assertThat(submit(admin, "/create-namespace", "name", "beta").headers().firstValue("Location"))
+        assertThat(submit(admin, "/create-namespace", "name", "beta", "lifetime", "24h")
+                        .headers()
+                        .firstValue("Location"))
                 .hasValue("/connect?namespace=beta");
         assertResponse(
                 submit(
@@ -263,7 +273,7 @@ class EnrollmentPagesTest extends GatewayConsoleTest {
         assertThat(admin.get(PAGE).body()).contains("renewed").doesNotContain(">or later<");
 
         enrollment.enroll(token, "node/2", Duration.ofHours(2));
-        assertResponse(admin.get(PAGE), 200, ">or later<", "up to a day");
+        assertResponse(admin.get(PAGE), 200, ">or later<", "up to ten minutes");
         assertResponse(admin.get("/namespaces/alpha/nodes/2"), 200, ">or later<");
     }
 
