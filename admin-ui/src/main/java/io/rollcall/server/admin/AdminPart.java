@@ -3,6 +3,8 @@ package io.rollcall.server.admin;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.rollcall.server.access.AccessPart;
 import io.rollcall.server.access.https.ConsoleTls;
+import io.rollcall.server.admin.accounts.ApiToken;
+import io.rollcall.server.admin.accounts.ApiTokens;
 import io.rollcall.server.admin.accounts.InitialPassword;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.backend.ConsoleChanges;
@@ -23,6 +25,8 @@ import io.rollcall.server.api.metrics.ConfiguredScrapeToken;
 import io.rollcall.server.api.metrics.MetricsEndpoint;
 import io.rollcall.server.api.metrics.ScrapeToken;
 import io.rollcall.server.base.BasePart;
+import io.rollcall.server.base.alarm.Alarm;
+import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.reload.Reloadable;
@@ -44,6 +48,8 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -188,8 +194,22 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 timing);
         listeners.changes().onChange(console.broadcaster()::changed);
         console.start();
-        base.threads().repeat(() -> console.tokens().reportExpiry(base.alarms()), Duration.ofSeconds(1));
+        base.threads().repeat(() -> reportExpiry(console.tokens(), base.alarms()), Duration.ofSeconds(1));
         base.watchdog().watch(console.broadcaster().threadHeartbeat());
+    }
+
+    /** Raises or clears the alarm about tokens that will soon expire. Never blocks. */
+    private static void reportExpiry(ApiTokens tokens, Alarms alarms) {
+        Optional<ApiToken> next =
+                tokens.all().stream().filter(tokens::expiresSoon).min(Comparator.comparing(ApiToken::end));
+        alarms.raiseIf(
+                next.isPresent(),
+                Alarm.AlarmType.API_TOKENS,
+                next.map(token -> "the API token " + token.name() + " expires on "
+                                + token.end().truncatedTo(ChronoUnit.SECONDS))
+                        .orElse(""),
+                "the programs that use it will then be refused",
+                "create a new token, and remove this one; for the admin.json from 'init', run 'rollcall-gateway reset-admin-token'");
     }
 
     private ScrapeToken scrapeToken(RecordStore store, Predicate<String> isApiToken) throws IOException {

@@ -2,8 +2,6 @@ package io.rollcall.server.admin.accounts;
 
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.RoleBindings;
-import io.rollcall.server.base.alarm.Alarm;
-import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
@@ -14,7 +12,6 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -81,20 +78,6 @@ public final class ApiTokens {
 
     public boolean expiresSoon(ApiToken token) {
         return token.expiresSoon(clock.instant());
-    }
-
-    /** Raises or clears the alarm about tokens that will soon expire. Never blocks. */
-    public void reportExpiry(Alarms alarms) {
-        Optional<ApiToken> next =
-                tokens.all().stream().filter(this::expiresSoon).min(Comparator.comparing(ApiToken::end));
-        alarms.raiseIf(
-                next.isPresent(),
-                Alarm.AlarmType.API_TOKENS,
-                next.map(token -> "the API token " + token.name() + " expires on "
-                                + token.end().truncatedTo(ChronoUnit.SECONDS))
-                        .orElse(""),
-                "the programs that use it will then be refused",
-                "create a new token, and remove this one; for the admin.json from 'init', run 'rollcall-gateway reset-admin-token'");
     }
 
     /** Returns the tokens with this name. */

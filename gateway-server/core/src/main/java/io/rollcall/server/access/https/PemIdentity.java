@@ -12,6 +12,8 @@ import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Predicate;
+import org.eclipse.jetty.util.ssl.X509;
 
 /** Reads a server's certificate chain and private key from PEM files. */
 public final class PemIdentity {
@@ -51,6 +53,11 @@ public final class PemIdentity {
         } catch (GeneralSecurityException e) {
             throw new IOException(chain + " and " + key + " cannot be used for TLS: " + e.getMessage(), e);
         }
+    }
+
+    /** Returns a test of whether the certificate is valid for a DNS name or an IP address. */
+    public static Predicate<String> hostsOf(X509Certificate certificate) {
+        return new X509("server", certificate)::matches;
     }
 
     private static List<X509Certificate> certificates(Path file) throws IOException {

@@ -2,6 +2,7 @@ package io.rollcall.server.tenant.enroll;
 
 import com.google.common.collect.Iterables;
 import io.rollcall.server.access.cert.ServerCertificate;
+import io.rollcall.server.access.https.PemIdentity;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.PublicAddress;
 import io.rollcall.server.base.config.Setting;
@@ -17,7 +18,7 @@ import java.time.Clock;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import org.eclipse.jetty.util.ssl.X509;
+import java.util.function.Predicate;
 
 /**
  * Refuses a server certificate that enrolled nodes could not verify. Nodes receive a new CA in {@code tls-ca} while the
@@ -33,7 +34,7 @@ final class ServerChainGuard {
     private final PublicEndpoint endpoint;
     private final Clock clock;
     private String acceptedCa = "";
-    private Optional<X509> previous = Optional.empty();
+    private Predicate<String> previous = host -> false;
 
     ServerChainGuard(RecordStore store, EnrollmentState state, PublicEndpoint endpoint, Clock clock) {
         this.store = store;
@@ -44,15 +45,13 @@ final class ServerChainGuard {
 
     /** See {@link Enrollment#acceptServerCertificate}. */
     void accept(Path certificate, Path key, GatewayConfig config) throws IOException {
-        X509 names = new X509(
-                KEY,
-                ServerCertificate.load(certificate, key, clock.instant())
-                        .chain()
-                        .get(0));
+        Predicate<String> names = PemIdentity.hostsOf(ServerCertificate.load(certificate, key, clock.instant())
+                .chain()
+                .get(0));
         X509Certificate ca = ServerCertificate.requireIssuedBy(endpoint.caFile(), certificate, key);
         for (PublicAddress address :
                 Iterables.concat(config.get(Setting.PUBLIC_ADDRESSES), config.get(Setting.ENROLL_ADDRESSES))) {
-            if (previous.filter(old -> old.matches(address.host())).isPresent() && !names.matches(address.host())) {
+            if (previous.test(address.host()) && !names.test(address.host())) {
                 throw new IllegalArgumentException("tls-certificate: " + certificate + " is not valid for "
                         + address.host() + ", to which enrolled nodes connect; add that name to the certificate");
             }
@@ -68,7 +67,7 @@ final class ServerChainGuard {
             store.commit(List.of(new Change(Kind.GATEWAY_CA, KEY, stored, id)));
         }
         acceptedCa = id;
-        previous = Optional.of(names);
+        previous = names;
         endpoint.presenting(ca);
     }
 
