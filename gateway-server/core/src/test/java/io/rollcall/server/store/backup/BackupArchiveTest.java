@@ -68,7 +68,7 @@ class BackupArchiveTest {
         assertThat(read(zip(manifest, registry))).isEqualTo(State.of(SampleData.NEW));
         assertThatThrownBy(() -> read(zip("{\"format\":7,\"other\":1}", registry)))
                 .hasMessageContaining("written by a newer version");
-        assertThatThrownBy(() -> read(zip(manifest.replace(":5,", ":4,"), registry)))
+        assertThatThrownBy(() -> read(zip(manifest.replace(":6,", ":5,"), registry)))
                 .hasMessageContaining("written by an unreleased build");
         assertThatThrownBy(() -> BackupArchive.read(registry)).hasMessageContainingAll("SQLite database", "unreleased");
         assertThatThrownBy(() -> read(zip("{\"format\":6}", registry))).hasMessageContaining("is incomplete");
