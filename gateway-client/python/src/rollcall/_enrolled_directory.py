@@ -38,6 +38,7 @@ class EnrollmentState:
     renew_at: int
     join_token_id: Optional[str] = None
     kubernetes_token_file: Optional[str] = None
+    version: str = ""
 
     @classmethod
     def read(cls, issued: Path) -> "EnrollmentState":
@@ -53,6 +54,7 @@ class EnrollmentState:
                 int(fields["renew_at"]),
                 fields.get("join_token_id"),
                 fields.get("kubernetes_token_file"),
+                str(fields["version"]),
             )
         except (ValueError, KeyError, TypeError, OverflowError) as e:
             raise CredentialsError(f"{path} is damaged; enroll again, into an empty directory") from e
@@ -83,9 +85,7 @@ class EnrolledDirectory:
     def prepare(self, generate_key: Callable[[], bytes]) -> None:
         """Creates the directory and the key for an enrollment. Keeps a key from a failed or concurrent enrollment."""
         present = [name for name in _RESERVED_NAMES if self._is_foreign(name)]
-        if self.current() is not None:
-            return
-        if present:
+        if present and self.current() is None:
             raise CredentialsError(
                 f"{self.path} already contains {present[0]}, which enrollment would overwrite or hide; use an"
                 " empty directory"

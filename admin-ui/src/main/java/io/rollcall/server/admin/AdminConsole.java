@@ -27,13 +27,14 @@ import io.rollcall.server.admin.actions.DismissGatewayPage;
 import io.rollcall.server.admin.actions.EnrollmentPages;
 import io.rollcall.server.admin.actions.ManagedNamespacePage;
 import io.rollcall.server.admin.actions.NamespaceSettingsPage;
+import io.rollcall.server.admin.actions.NodeActionPages;
+import io.rollcall.server.admin.actions.NodeActions;
 import io.rollcall.server.admin.api.AccountApi;
 import io.rollcall.server.admin.api.ApplyApi;
 import io.rollcall.server.admin.api.ConsoleJson;
 import io.rollcall.server.admin.api.DeletionApi;
 import io.rollcall.server.admin.api.EventApi;
 import io.rollcall.server.admin.api.GatewaysApi;
-import io.rollcall.server.admin.api.IdentityApi;
 import io.rollcall.server.admin.api.JoinApi;
 import io.rollcall.server.admin.api.JoinTokenApi;
 import io.rollcall.server.admin.api.ManagedNamespaceApi;
@@ -44,7 +45,7 @@ import io.rollcall.server.admin.api.OperationApi;
 import io.rollcall.server.admin.api.QuotaApi;
 import io.rollcall.server.admin.api.SecurityApi;
 import io.rollcall.server.admin.connect.ConnectPage;
-import io.rollcall.server.admin.enrollment.EnrollmentPage;
+import io.rollcall.server.admin.enrollment.JoinTokensPage;
 import io.rollcall.server.admin.events.EventsPage;
 import io.rollcall.server.admin.gateways.GatewaysPage;
 import io.rollcall.server.admin.live.ChangeBroadcaster;
@@ -52,7 +53,6 @@ import io.rollcall.server.admin.live.EventStreams;
 import io.rollcall.server.admin.live.LiveTimings;
 import io.rollcall.server.admin.namespaces.NamespacePage;
 import io.rollcall.server.admin.namespaces.NamespacesPage;
-import io.rollcall.server.admin.namespaces.QuotasPage;
 import io.rollcall.server.admin.namespaces.SearchPage;
 import io.rollcall.server.admin.nodes.NodePage;
 import io.rollcall.server.admin.oidc.OidcConfigReader;
@@ -123,10 +123,13 @@ public final class AdminConsole implements AutoCloseable {
     private final Accounts accounts;
     private final ApiTokens tokens;
     private final Sessions sessions;
+    private final ConsoleAudit audit;
+    private final Clock clock;
     private final AdministratorReset reset;
     private final ChangeBroadcaster broadcaster;
     private final Javalin server;
     private final SslContextFactory.Server tls;
+    private Optional<String> importedToken = Optional.empty();
 
     /** A password reset waits for the store, so it cannot run on the gateway's shared timer. */
     private final SharedTimer resets = new SharedTimer("console-reset");
@@ -153,10 +156,11 @@ public final class AdminConsole implements AutoCloseable {
     /**
      * Creates the console, and the first administrator account if there are no accounts.
      *
-     * @throws IOException if the certificate, the key, the store or the files in the data directory cannot be used
+     * @throws IOException if the store or the files in the data directory cannot be used
      */
     AdminConsole(
             GatewayConfig settings,
+            SslContextFactory.Server tls,
             RecordStore store,
             boolean isClustered,
             Freshness freshness,
@@ -167,11 +171,11 @@ public final class AdminConsole implements AutoCloseable {
             throws IOException {
         this.settings = settings;
         Ticker ticker = timing.ticker();
-        Clock clock = timing.clock();
+        this.audit = audit;
+        clock = timing.clock();
         Optional<OidcSettings> provider = OidcConfigReader.of(settings);
         SecureRandom random = new SecureRandom();
-        tls = HttpsConnector.tls(
-                PemIdentity.read(settings.get(Setting.TLS_CERTIFICATE), settings.get(Setting.TLS_KEY)));
+        this.tls = tls;
         Assets assets = new Assets();
         OpenApiDocument openApi = new OpenApiDocument();
         accounts = Accounts.open(
@@ -184,9 +188,7 @@ public final class AdminConsole implements AutoCloseable {
         reset = new AdministratorReset(new ResetRequest(settings.get(Setting.DATA_DIR)), accounts, audit);
         reset.poll();
         tokens = new ApiTokens(store, random, clock);
-        if (settings.get(Setting.ADMIN_TOKEN_SHA256).isPresent()) {
-            ConfiguredToken.importOnce(settings.get(Setting.ADMIN_TOKEN_SHA256).get(), tokens, audit, clock.instant());
-        }
+        importToken(settings);
         ApiTokenAuthenticator tokenAuthenticator = new ApiTokenAuthenticator(tokens, facades, freshness, audit, ticker);
         List<MonitoringEndpoint> endpoints = monitoring.endpoints(tokenAuthenticator);
         sessions = new Sessions(
@@ -201,6 +203,7 @@ public final class AdminConsole implements AutoCloseable {
         broadcaster = new ChangeBroadcaster(freshness, timing.live());
         Pages pages = new Pages(assets, freshness, isClustered, broadcaster::tick);
         AuditedActions actions = new AuditedActions(audit, ticker);
+        NodeActions nodeActions = new NodeActions(actions, ticker);
         ActionPage action = new ActionPage(pages, actions);
 
         server = Javalin.create(config -> {
@@ -243,14 +246,14 @@ public final class AdminConsole implements AutoCloseable {
             new SearchPage().register(config.routes);
             new NamespacePage(pages, clock).register(config.routes);
             new NodePage(pages, isClustered, clock).register(config.routes);
-            new EnrollmentPage(pages, isClustered, clock).register(config.routes);
+            new JoinTokensPage(pages, clock).register(config.routes);
             new EnrollmentPages(action, clock).register(config.routes);
             new ManagedNamespacePage(pages, actions).register(config.routes);
-            new QuotasPage(pages).register(config.routes);
+            new NodeActionPages(action, nodeActions, clock).register(config.routes);
             new ActionPages(action).register(config.routes);
             new DeleteNamespacePage(action).register(config.routes);
             new BlockPages(action).register(config.routes);
-            new NamespaceSettingsPage(pages, actions).register(config.routes);
+            new NamespaceSettingsPage(pages, actions, clock).register(config.routes);
             new EventsPage(pages, clock).register(config.routes);
             new SecurityPage(pages, clock).register(config.routes);
             new ConnectPage(pages, actions, clock).register(config.routes);
@@ -263,9 +266,8 @@ public final class AdminConsole implements AutoCloseable {
             new ManagedNamespaceApi(actions, clock).register(config.routes);
             new ApplyApi(actions).register(config.routes);
             new JoinTokenApi(actions, clock).register(config.routes);
-            new IdentityApi(actions, clock).register(config.routes);
             new DeletionApi(actions).register(config.routes);
-            new NodeApi().register(config.routes);
+            new NodeApi(nodeActions).register(config.routes);
             new JoinApi().register(config.routes);
             new QuotaApi().register(config.routes);
             new EventApi().register(config.routes);
@@ -277,6 +279,19 @@ public final class AdminConsole implements AutoCloseable {
             new EventStreams(broadcaster).register(config.routes);
             new ErrorPages(pages).register(config.routes);
         });
+    }
+
+    /** Imports the configured API token. Blocks on the store, unless that token was the last one to be imported. */
+    void importToken(GatewayConfig config) throws IOException {
+        Optional<String> hash = config.get(Setting.ADMIN_TOKEN_SHA256);
+        if (hash.isPresent() && !hash.equals(importedToken)) {
+            ConfiguredToken.importOnce(hash.get(), tokens, audit, clock.instant());
+            importedToken = hash;
+        }
+    }
+
+    ApiTokens tokens() {
+        return tokens;
     }
 
     /** Opens the port. If that fails, closes the console. */

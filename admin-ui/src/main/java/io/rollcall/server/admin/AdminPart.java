@@ -2,6 +2,9 @@ package io.rollcall.server.admin;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.rollcall.server.access.AccessPart;
+import io.rollcall.server.access.https.ConsoleTls;
+import io.rollcall.server.admin.accounts.ApiToken;
+import io.rollcall.server.admin.accounts.ApiTokens;
 import io.rollcall.server.admin.accounts.InitialPassword;
 import io.rollcall.server.admin.backend.Backend;
 import io.rollcall.server.admin.backend.ConsoleChanges;
@@ -22,6 +25,8 @@ import io.rollcall.server.api.metrics.ConfiguredScrapeToken;
 import io.rollcall.server.api.metrics.MetricsEndpoint;
 import io.rollcall.server.api.metrics.ScrapeToken;
 import io.rollcall.server.base.BasePart;
+import io.rollcall.server.base.alarm.Alarm;
+import io.rollcall.server.base.alarm.Alarms;
 import io.rollcall.server.base.config.GatewayConfig;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.reload.Reloadable;
@@ -42,9 +47,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Creates the console and the administration API, and serves them with the probes and metrics on the console port. */
 public final class AdminPart implements Reloadable, AutoCloseable {
@@ -52,6 +61,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
     private final Optional<ConfiguredScrapeToken> metricsToken;
     private final RegistryActions actions;
     private final AdminFacade.Factory facades;
+    private final ConsoleTls tls;
     private final AdminConsole console;
 
     /** The listeners that must exist before the registry opens, and therefore before the rest of this part. */
@@ -131,7 +141,7 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 registry,
                 gateways.forwarding(),
                 gateways.forwarding().noOwnerRetry(),
-                access.policies()::lacksEnrollment,
+                access.policies()::hasNoEnrolledKey,
                 clock);
         facades = new AdminFacade.Factory(new Backend(
                 registry,
@@ -152,10 +162,11 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                         nodes.sweeper()::massFailure, registry.storeHealth(), base.alarms(), diagnoses, views, clock),
                 new QuotaUsage(
                         tenants.quotas(),
+                        tenants.enrollment().collector(),
                         access.connections()::count,
                         nodes.feed()::watchers,
                         api.nodePort.admission()::usage),
-                new AuditEvents(audit, listeners.events(), deletion::deletedUntil),
+                new AuditEvents(audit, listeners.events(), deletion::deletedUntil, diagnoses.names()),
                 listeners.lastHour(),
                 Caffeine.newBuilder().weakKeys().build(),
                 new Object(),
@@ -164,8 +175,10 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 clock.instant(),
                 clock));
 
+        tls = new ConsoleTls(config, gateways.reports(), clock);
         console = new AdminConsole(
                 config,
+                tls.factory(),
                 gateways.records(),
                 gateways.cluster().status().isPresent(),
                 registry.freshness(),
@@ -181,7 +194,22 @@ public final class AdminPart implements Reloadable, AutoCloseable {
                 timing);
         listeners.changes().onChange(console.broadcaster()::changed);
         console.start();
+        base.threads().repeat(() -> reportExpiry(console.tokens(), base.alarms()), Duration.ofSeconds(1));
         base.watchdog().watch(console.broadcaster().threadHeartbeat());
+    }
+
+    /** Raises or clears the alarm about tokens that will soon expire. Never blocks. */
+    private static void reportExpiry(ApiTokens tokens, Alarms alarms) {
+        Optional<ApiToken> next =
+                tokens.all().stream().filter(tokens::expiresSoon).min(Comparator.comparing(ApiToken::end));
+        alarms.raiseIf(
+                next.isPresent(),
+                Alarm.AlarmType.API_TOKENS,
+                next.map(token -> "the API token " + token.name() + " expires on "
+                                + token.end().truncatedTo(ChronoUnit.SECONDS))
+                        .orElse(""),
+                "the programs that use it will then be refused",
+                "create a new token, and remove this one; for the admin.json from 'init', run 'rollcall-gateway reset-admin-token'");
     }
 
     private ScrapeToken scrapeToken(RecordStore store, Predicate<String> isApiToken) throws IOException {
@@ -209,13 +237,21 @@ public final class AdminPart implements Reloadable, AutoCloseable {
         return actions.forwarded(console::mayOperate);
     }
 
-    /** Does nothing, because the console's settings need a restart. */
     @Override
-    public void configure(GatewayConfig changed) {}
+    public void configure(GatewayConfig changed) {
+        tls.configure(changed);
+        try {
+            console.importToken(changed);
+        } catch (IOException e) {
+            // The reloader raises an alarm, and retries.
+            throw new IllegalArgumentException("admin-token-sha256: cannot store the token: " + e.getMessage(), e);
+        }
+    }
 
     @Override
     public List<WatchedFiles> files() {
-        return metricsToken.stream().map(ConfiguredScrapeToken::files).toList();
+        return Stream.concat(tls.files().stream(), metricsToken.stream().map(ConfiguredScrapeToken::files))
+                .toList();
     }
 
     @Override

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -48,6 +49,9 @@ final class AdminClient {
     /** The JDK's message for a proxy that opened no tunnel. The HTTP status follows. */
     private static final String TUNNEL_FAILED = "Tunnel failed, got: ";
 
+    private static final String REPLACE_TOKEN =
+            "run 'rollcall-gateway reset-admin-token' at the gateway, or get a new file from an administrator";
+
     /** Waits before the next attempt to connect. */
     interface Pause {
         /** @param failures the number of attempts so far */
@@ -58,8 +62,11 @@ final class AdminClient {
     private final Pause pause;
     private final HttpClient http;
     private final Route route;
+    private final Output warnings;
+    private boolean hasWarned;
 
-    AdminClient(AdminFile file, Pause pause) {
+    AdminClient(AdminFile file, Pause pause, Output warnings) {
+        this.warnings = warnings;
         this.file = file;
         this.pause = pause;
         URI url = URI.create(file.url() + "/");
@@ -76,6 +83,9 @@ final class AdminClient {
             if (file.authorities().isEmpty()) {
                 return SSLContext.getDefault();
             }
+            // If the handshake lists the gateway's CA (RFC 8446 §4.2.4), the console presents a certificate from that
+            // CA instead of console-certificate. The JDK reads this property only once, before its first handshake.
+            System.getProperties().putIfAbsent("jdk.tls.client.enableCAExtension", "true");
             SSLContext tls = SSLContext.getInstance("TLS");
             tls.init(null, new TrustManager[] {ServerTrust.trustManager(file.authorities())}, null);
             return tls;
@@ -84,8 +94,8 @@ final class AdminClient {
         }
     }
 
-    boolean uses(AdminFile credentials) {
-        return file.equals(credentials);
+    AdminFile file() {
+        return file;
     }
 
     /** @param path the path below {@code /api/v1} */
@@ -139,6 +149,14 @@ final class AdminClient {
     }
 
     private JsonNode body(HttpResponse<byte[]> response) {
+        Optional<String> expiry = response.headers().firstValue("Rollcall-Token-Expires");
+        if (expiry.isPresent() && !hasWarned) {
+            hasWarned = true;
+            warnings.warn(
+                    "the API token in " + file.path() + " expires at " + expiry.get() + "; " + REPLACE_TOKEN, Map.of());
+        }
+        warnings.warnIfStale(
+                Duration.ofSeconds(response.headers().firstValueAsLong("Age").orElse(0)));
         int status = response.statusCode();
         if (status == 407) {
             throw cannotConnect("the proxy requires a valid user and password (HTTP status 407)");
@@ -159,19 +177,20 @@ final class AdminClient {
             throw notTheApi(status);
         }
         String message = body.path("message").asText();
+        String reason = body.path("error").asText("refused");
         throw switch (status) {
-            case 400 -> new AdminException(ExitCode.USAGE, message);
+            case 400 -> new AdminException(ExitCode.USAGE, reason, message);
             case 401 ->
                 new AdminException(
                         ExitCode.CREDENTIALS,
-                        "the API token in " + file.path()
-                                + " is unknown or has expired; create a new one in the console, under Account > API tokens");
+                        reason,
+                        "the API token in " + file.path() + " is unknown or has expired; " + REPLACE_TOKEN);
             case 403 ->
                 new AdminException(
-                        ExitCode.REFUSED, message + " The API token in " + file.path() + " lacks that role.");
-            case 404 -> new AdminException(ExitCode.NOT_FOUND, message);
-            case 503 -> new AdminException(ExitCode.UNREACHABLE, message);
-            default -> new AdminException(ExitCode.REFUSED, message);
+                        ExitCode.REFUSED, reason, message + " The API token in " + file.path() + " lacks that role.");
+            case 404 -> new AdminException(ExitCode.NOT_FOUND, reason, message);
+            case 503 -> new AdminException(ExitCode.UNREACHABLE, reason, message);
+            default -> new AdminException(ExitCode.REFUSED, reason, message);
         };
     }
 
@@ -208,7 +227,7 @@ final class AdminClient {
             return new AdminException(
                     ExitCode.CREDENTIALS,
                     "the certificate of " + file.url() + " is not from a trusted CA; set ca in " + file.path()
-                            + " to the CA of the console's certificate");
+                            + " to the gateway's CA");
         }
         if (causedBy(failure, CertificateException.class)) {
             return new AdminException(
@@ -232,6 +251,7 @@ final class AdminClient {
     private AdminException noResponse(HttpRequest request, String cause) {
         return new AdminException(
                 ExitCode.UNREACHABLE,
+                request.method().equals("GET") ? "unreachable" : "outcome_unknown",
                 "no response from " + file.url() + " (" + cause + ")"
                         + (request.method().equals("GET") ? "" : ", so the change may have been applied anyway") + "; "
                         + checkUrl());

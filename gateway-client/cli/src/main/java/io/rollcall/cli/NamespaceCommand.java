@@ -31,7 +31,10 @@ final class NamespaceCommand {
 
     @Command(
             name = "create",
-            description = "Creates a namespace with its own CA, a 5s heartbeat-interval and a 30s node-timeout.",
+            description = {
+                "Creates a namespace with its own CA, a 5s heartbeat-interval and a 30s node-timeout.",
+                "If you set only one of these two, the other follows. If the namespace exists and has the given settings, the command changes nothing."
+            },
             footer = {
                 "  rollcall namespace create alpha",
                 "  rollcall namespace create cache --bootstrap-policy when-empty",
@@ -46,7 +49,9 @@ final class NamespaceCommand {
             Map<String, @Nullable Object> body = options.fields();
             body.put("name", namespace);
             JsonNode created = api.send("POST", "/namespaces", body);
-            output.print(Json.fields(created), "namespace " + namespace + " created");
+            output.print(
+                    Json.fields(created),
+                    "namespace " + namespace + (created.path("changed").asBoolean() ? " created" : " unchanged"));
             output.note(
                     created.hasNonNull("kubernetes_join_token")
                             ? "Pods enroll with this join token, which contains no secret: "
@@ -125,7 +130,7 @@ final class NamespaceCommand {
             name = "rotate-ca",
             description = {
                 "Replaces a namespace's CA without interrupting its nodes.",
-                "The new CA signs after one credential lifetime, when all running nodes trust it. The old CA is retired after another lifetime."
+                "The new CA signs as soon as every holder of an unexpired certificate trusts it. The old CA is retired as soon as no holder uses it."
             },
             footer = "  rollcall namespace rotate-ca alpha")
     static final class RotateCa extends NamespacedCommand {
@@ -135,10 +140,15 @@ final class NamespaceCommand {
                         "Signs with the new CA without waiting until all nodes trust it. This recovers a namespace whose master key was lost or replaced.")
         private boolean immediately;
 
+        @Option(
+                names = "--force",
+                description = "Takes the next step of the current rotation without waiting for outdated nodes.")
+        private boolean force;
+
         @Override
         void run(AdminClient api) {
             ManagedNamespaceFormat.print(
-                    output, api.send("POST", path("rotate-ca"), Map.of("immediately", immediately)));
+                    output, api.send("POST", path("rotate-ca"), Map.of("immediately", immediately, "force", force)));
             output.note("The rotation completes automatically. To follow it, run: rollcall node list " + namespace
                     + adminOption());
         }

@@ -78,20 +78,25 @@ final class Output {
     }
 
     /** Prints an error after which the command continues. */
-    void error(String message, int exitCode) {
-        new ErrorHandler(isJson ? "--json" : "").fail(command.commandLine(), message, exitCode);
+    void error(String message, int exitCode, String reason) {
+        new ErrorHandler(isJson ? "--json" : "")
+                .fail(command.commandLine(), message, exitCode, Map.of("reason", reason));
     }
 
     /** Prints a warning to standard error unless the age of the gateway's state is zero. */
     void warnIfStale(Duration age) {
-        if (age.isZero()) {
-            return;
+        if (!age.isZero()) {
+            warn(Formats.staleness(age), Formats.age(age));
         }
+    }
+
+    /** Prints a warning to standard error. Only JSON includes the details. */
+    void warn(String text, Map<String, ?> details) {
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("warning", Formats.staleness(age));
-        json.putAll(Formats.age(age));
+        json.put("warning", text);
+        json.putAll(details);
         PrintWriter err = command.commandLine().getErr();
-        err.println(isJson ? Json.line(json) : "rollcall: warning: " + Formats.staleness(age));
+        err.println(isJson ? Json.line(json) : "rollcall: warning: " + Printable.line(text));
         err.flush();
     }
 

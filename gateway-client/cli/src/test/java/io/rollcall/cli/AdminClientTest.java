@@ -69,18 +69,21 @@ class AdminClientTest {
         try (ServerSocket free = new ServerSocket(0, 1, loopback)) {
             port = free.getLocalPort();
         }
-        AdminFile file = new AdminFile(Path.of("admin.json"), "https://127.0.0.1:" + port, List.of(), "token");
+        AdminFile file = new AdminFile(Path.of("admin.json"), "https://127.0.0.1:" + port, List.of(), null, "token");
         AtomicInteger pauses = new AtomicInteger();
-        assertThatThrownBy(() -> new AdminClient(file, pauses::set).get("/namespaces"))
+        assertThatThrownBy(() -> new AdminClient(file, pauses::set, new Output()).get("/namespaces"))
                 .hasMessageContaining("start the gateway");
         assertThat(pauses).hasValue(AdminClient.MAX_CONNECT_ATTEMPTS - 1);
 
-        AdminClient client = new AdminClient(file, failures -> {
-            pauses.set(failures);
-            if (failures == 2) {
-                closeOneConnection(loopback, port);
-            }
-        });
+        AdminClient client = new AdminClient(
+                file,
+                failures -> {
+                    pauses.set(failures);
+                    if (failures == 2) {
+                        closeOneConnection(loopback, port);
+                    }
+                },
+                new Output());
         assertThatThrownBy(() -> client.send("POST", "/namespaces", Map.of()))
                 .isInstanceOf(AdminException.class)
                 .hasMessageNotContaining("start the gateway");

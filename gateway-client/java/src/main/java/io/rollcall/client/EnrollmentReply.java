@@ -21,8 +21,10 @@ final class EnrollmentReply {
     private final Map<String, String> files = new LinkedHashMap<>();
     private final Map<String, Object> state = new LinkedHashMap<>();
     private final String identity;
+    private final X509Certificate certificate;
 
     private EnrollmentReply(JsonFields reply, String namespace, X509Certificate certificate, Instant now) {
+        this.certificate = certificate;
         identity = reply.text("identity");
         files.put(EnrollmentDirectory.CERTIFICATE, reply.text("certificate"));
         files.put(EnrollmentDirectory.TOKEN, reply.text("token") + "\n");
@@ -32,6 +34,7 @@ final class EnrollmentReply {
         state.put("identity", identity);
         state.put("targets", reply.addresses("targets"));
         state.put("enroll_addresses", reply.addresses("enroll_addresses"));
+        state.put("version", reply.text("version"));
         // If this machine's clock is ahead, the credentials expire early here. The renewal must still come before that.
         long remaining = certificate.getNotAfter().toInstant().getEpochSecond() - now.getEpochSecond();
         long delay = Math.min(reply.seconds("renew_after"), remaining * 3 / 4);
@@ -89,8 +92,28 @@ final class EnrollmentReply {
         }
     }
 
-    String identity() {
-        return identity;
+    void requireIdentity(String expected) {
+        if (!identity.equals(expected)) {
+            throw EnrollmentException.permanent(
+                    EnrollmentException.INVALID_REPLY,
+                    "the gateway now assigns " + identity + " to the key of " + expected
+                            + ", but a directory cannot change its identity; enroll again in an empty directory");
+        }
+    }
+
+    /**
+     * Returns whether the installed credentials are due or outdated. If the reply to a new enrollment was lost, the
+     * version may be unchanged, although the namespace was recreated or the node has become ephemeral.
+     */
+    boolean supersedes(EnrollmentState installed, Instant now) {
+        byte[] bundle = CredentialFile.read(installed.files().certificate().resolveSibling(EnrollmentDirectory.BUNDLE));
+        X509Certificate old =
+                CredentialFile.certificates(installed.files().certificate()).get(0);
+        return !installed.isValidAt(now)
+                || !old.getSubjectX500Principal().equals(certificate.getSubjectX500Principal())
+                || !now.isBefore(installed.renewAt())
+                || !installed.version().equals(state.get("version"))
+                || !new String(bundle, StandardCharsets.UTF_8).equals(files.get(EnrollmentDirectory.BUNDLE));
     }
 
     /** Returns the content of each file in the {@code issued-…} directory, by name. */

@@ -49,8 +49,8 @@ public final class GatewayClientBuilder {
     }
 
     /**
-     * Makes {@link #build} enroll the directory with a join token, unless the directory is already enrolled in the
-     * token's namespace. An application can therefore pass the same token at every start, even after it has expired.
+     * Makes {@link #build} enroll the directory by the rule of {@link Enrollment#enroll(String, EnrollmentOptions)}.
+     * An application can pass the same join token at every start, even after it has expired.
      * The client renews the credentials automatically, and needs no {@link #target}.
      *
      * @param directory where the key and the credentials are stored. It is created if it does not exist.
@@ -111,7 +111,7 @@ public final class GatewayClientBuilder {
 
     /**
      * Sets the client's credential files. If they belong to an enrolled directory, the client renews them
-     * automatically, and the targets default to those that the gateway announced at the latest renewal.
+     * automatically, and follows the addresses that the gateways announce unless targets are set.
      */
     public GatewayClientBuilder credentials(NodeCredentials credentials) {
         this.credentials = credentials;
@@ -176,16 +176,17 @@ public final class GatewayClientBuilder {
 
     /**
      * Reads the credential files and builds the client, which connects when it makes its first call. This method blocks
-     * for about one {@link #deadline} if it has to enroll, or to renew credentials that have expired. If that renewal
-     * reaches no gateway, the client is still built, and its calls fail as in any other outage.
+     * for about one {@link #deadline} if it has a join token, and for another to renew expired credentials. If an
+     * enrolled directory reaches no gateway, the client is still built, and its calls fail as in any other outage.
      *
      * @throws CredentialsException if a file cannot be used
-     * @throws EnrollmentException if the enrollment fails, or the renewal of expired credentials is refused
+     * @throws EnrollmentException if the enrollment fails, or a renewal fails permanently
      * @throws IllegalStateException if no credentials were set, or no target for a directory that is not enrolled
      */
     public GatewayClient build() {
         if (joinRequest != null) {
-            joinRequest.enrollIfNeeded(limits.deadline());
+            Enrollment.in(joinRequest.directory(), limits.deadline())
+                    .enroll(joinRequest.token(), joinRequest.options(), targets);
         }
         NodeCredentials files = credentials;
         Optional<EnrollmentDirectory> enrolled = Optional.ofNullable(files).flatMap(EnrollmentDirectory::containing);
@@ -222,7 +223,8 @@ public final class GatewayClientBuilder {
     /** Builds a client that renews its directory. The certificate may have expired, because a renewal replaces it. */
     private GatewayClient renewing(
             EnrollmentDirectory directory, NodeCredentials files, Function<NodeCredentials, TlsDialer> reader) {
-        Renewer renewer = Enrollment.in(directory.path(), limits.deadline()).clientRenewer();
+        List<Target> explicit = targets;
+        Renewer renewer = Enrollment.in(directory.path(), limits.deadline()).clientRenewer(explicit);
         renewer.renewIfInvalid();
         SpiffeId identity = reader.apply(renewer.state().files()).identity();
         List<Target> addresses = targets.isEmpty() ? parse(renewer.state().targets()) : targets;
@@ -233,7 +235,9 @@ public final class GatewayClientBuilder {
                     files.key(),
                     files.caCertificates(),
                     state.files().token());
-            return new EnrolledDialer(reader.apply(issued).requireIdentity(identity), state, renewer);
+            List<Target> announced =
+                    explicit.isEmpty() ? TargetOrder.order(parse(state.targets()), identity.uri()) : List.of();
+            return new EnrolledDialer(reader.apply(issued).requireIdentity(identity), state, announced, renewer);
         });
         ChannelPool pool = pool(addresses, identity, files, dialers);
         renewer.start(
@@ -245,7 +249,9 @@ public final class GatewayClientBuilder {
                     }
                 },
                 false);
-        return new GatewayClient(identity, pool, limits, renewer::close);
+        GatewayClient client = new GatewayClient(identity, pool, limits, renewer::close);
+        renewer.checkForUpdates(client::report);
+        return client;
     }
 
     /** @param reader reads the files again after they have changed */
@@ -265,7 +271,7 @@ public final class GatewayClientBuilder {
     }
 
     private GatewayClient plaintext(int nodeId) {
-        SpiffeId identity = new SpiffeId("spiffe://test/ns/test/node/" + nodeId, "test", OptionalInt.of(nodeId));
+        SpiffeId identity = new SpiffeId("spiffe://test/ns/test/node/" + nodeId, "test", OptionalInt.of(nodeId), false);
         Dialer dialer = new PlaintextDialer(limits, List.copyOf(interceptors));
         for (Target target : targets) {
             if (!target.isLoopback()) {

@@ -76,13 +76,17 @@ public final class ApiTokens {
                 .toList();
     }
 
+    public boolean expiresSoon(ApiToken token) {
+        return token.expiresSoon(clock.instant());
+    }
+
     /** Returns the tokens with this name. */
     List<ApiToken> named(String name) {
         return tokens.all().stream().filter(token -> token.name().equals(name)).toList();
     }
 
     /** Returns whether a token with this name exists and has not expired. */
-    boolean isTaken(String name) {
+    public boolean isTaken(String name) {
         return named(name).stream().anyMatch(token -> !token.isExpired(clock.instant()));
     }
 
@@ -119,6 +123,7 @@ public final class ApiTokens {
 
     /**
      * Stores a token whose secret was generated elsewhere. A token that already exists keeps its roles and lifetime.
+     * The same transaction removes the other tokens of its creator.
      *
      * @throws WriteConflictException if the token was imported before
      */
@@ -126,7 +131,16 @@ public final class ApiTokens {
         Change imported = new Change(
                 Kind.IMPORTED_TOKEN, fingerprint, null, token.createdAt().toString());
         ApiToken existing = tokens.get(fingerprint).orElse(null);
-        tokens.replace(fingerprint, existing, existing == null ? token : existing, List.of(imported));
+        Map<String, ApiToken> replaced =
+                tokens.matching(old -> old.createdBy().equals(token.createdBy()) && !old.equals(existing));
+        List<Change> others = new ArrayList<>(List.of(imported));
+        for (Map.Entry<String, ApiToken> old : replaced.entrySet()) {
+            others.add(tokens.change(old.getKey(), old.getValue(), null));
+        }
+        tokens.replace(fingerprint, existing, existing == null ? token : existing, others);
+        for (String key : replaced.keySet()) {
+            tokens.refresh(key);
+        }
     }
 
     void remove(ApiToken token, Actor actor) throws IOException {

@@ -1,11 +1,14 @@
 package io.rollcall.server.admin.api;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.google.common.collect.Streams;
 import io.javalin.config.RoutesConfig;
+import io.javalin.http.BadRequestResponse;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.rollcall.server.admin.actions.EnrollmentOperations;
 import io.rollcall.server.admin.page.AuditedActions;
+import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.admin.viewer.RoleBindings;
@@ -50,13 +53,24 @@ public final class ManagedNamespaceApi {
         return Viewer.of(ctx).managedNamespace(ctx.pathParam("name"));
     }
 
+    record Created(@JsonUnwrapped ManagedNamespaceJson namespace, boolean changed) {}
+
     private void create(Context ctx) throws ActionRefusedException {
         JsonBody body = body(ctx, "name");
         String name = body.parsed("name", RoleBindings::requireValidName).orElseThrow(() -> body.missing("name"));
 
-        actions.perform(
-                ctx, EnrollmentOperations.createNamespace(name, settings(body, IssuanceRules.DEFAULT), own(body)), "");
-        respond(ctx.status(HttpStatus.CREATED), Viewer.of(ctx).managedNamespace(name));
+        Operation<?> creation =
+                EnrollmentOperations.createNamespace(name, settings(body, IssuanceRules.DEFAULT), own(body));
+        actions.requireRole(ctx, creation);
+        EnrollmentFacade facade = Viewer.of(ctx).facade().enrollment();
+        // Only the given settings are compared, because the same script may go on to configure others.
+        boolean isNew = !facade.hasSettings(name, own(body), current -> settings(body, current));
+        if (isNew) {
+            actions.perform(ctx, creation, "");
+            ctx.status(HttpStatus.CREATED);
+        }
+        ctx.json(new Created(
+                ManagedNamespaceJson.of(Viewer.of(ctx).managedNamespace(name), facade, clock.instant()), isNew));
     }
 
     private void configure(Context ctx) throws ActionRefusedException {
@@ -65,10 +79,15 @@ public final class ManagedNamespaceApi {
         IssuanceRules issuing = ISSUING.stream().anyMatch(body::has)
                 ? settings(body, requested(ctx).settings())
                 : null;
-        actions.perform(
-                ctx, EnrollmentOperations.configureNamespace(previous, own(body), issuing), body.optionalReason());
+        Operation<?> change = EnrollmentOperations.configureNamespace(previous, own(body), issuing);
+        String reason = body.optionalReason();
+        actions.requireRole(ctx, change);
+        EnrollmentFacade facade = Viewer.of(ctx).facade().enrollment();
+        if (!facade.hasSettings(previous.name(), own(body), issuing == null ? null : current -> issuing)) {
+            actions.perform(ctx, change, reason);
+        }
         if (previous.issued() == null) {
-            EnrollmentFacade facade = Viewer.of(ctx).facade().enrollment();
+
             ctx.json(Map.of("name", previous.name(), "settings", NamespaceJson.settings(previous.name(), facade)));
         } else {
             respond(ctx, requested(ctx));
@@ -93,13 +112,15 @@ public final class ManagedNamespaceApi {
     }
 
     private void rotateCa(Context ctx) throws ActionRefusedException {
-        JsonBody body = JsonBody.of(ctx, "immediately", JsonBody.REASON);
-        respond(
-                ctx,
-                actions.perform(
-                        ctx,
-                        EnrollmentOperations.rotateCa(requested(ctx).name(), body.flag("immediately")),
-                        body.optionalReason()));
+        JsonBody body = JsonBody.of(ctx, "immediately", "force", JsonBody.REASON);
+        String name = requested(ctx).name();
+        if (body.flag("force") && body.flag("immediately")) {
+            throw new BadRequestResponse("force and immediately cannot be combined");
+        }
+        Operation<ManagedNamespace> rotation = body.flag("force")
+                ? EnrollmentOperations.forceRotation(name)
+                : EnrollmentOperations.rotateCa(name, body.flag("immediately"));
+        respond(ctx, actions.perform(ctx, rotation, body.optionalReason()));
     }
 
     private void respond(Context ctx, ManagedNamespace namespace) {

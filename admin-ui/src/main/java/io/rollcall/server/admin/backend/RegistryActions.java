@@ -42,7 +42,7 @@ public final class RegistryActions {
     /**
      * @param remote forwards actions for namespaces that another gateway owns
      * @param noOwnerRetry the retry policy for namespaces that currently have no owner
-     * @param lacksEnrollment tests whether a node is revoked or forgotten
+     * @param lacksEnrollment tests whether a node is revoked, is forgotten or has an external CA
      */
     public RegistryActions(
             Registry registry,
@@ -73,17 +73,18 @@ public final class RegistryActions {
             }
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RefusedException refused) {
-                throw ActionRefusedException.unchanged(refused.getMessage());
+                throw ActionRefusedException.unchanged(refused.refusal().name(), refused.getMessage());
             }
             if (e.getCause() instanceof TimeoutException) {
-                throw new ActionRefusedException(TIMEOUT_MESSAGE);
+                throw new ActionRefusedException("outcome_unknown", TIMEOUT_MESSAGE);
             }
             throw new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
-            throw new ActionRefusedException(TIMEOUT_MESSAGE);
+            throw new ActionRefusedException("outcome_unknown", TIMEOUT_MESSAGE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ActionRefusedException(
+                    "outcome_unknown",
                     "The gateway is shutting down. After it restarts, check whether the change was applied.");
         }
     }

@@ -22,10 +22,13 @@ import io.rollcall.server.tenant.state.KubernetesRule;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +88,30 @@ public final class EnrollmentFacade {
                         .isPresent();
     }
 
+    /**
+     * Returns whether an editable namespace already has these settings in the store. Blocks.
+     *
+     * @param issuing computes the requested rules from those of a managed namespace, or is null for any namespace
+     */
+    public boolean hasSettings(String name, NamespaceSettings own, @Nullable UnaryOperator<IssuanceRules> issuing) {
+        try {
+            return exists(name)
+                    && deleter.unserved().stream()
+                            .noneMatch(other -> other.name().value().equals(name))
+                    && record(name)
+                            .filter(found -> found.source() == NamespaceRecord.Source.API)
+                            .filter(found ->
+                                    found.settings().merge(own, defaults()).equals(found.settings()))
+                            .filter(found -> issuing == null
+                                    || (found.issued() != null
+                                            && issuing.apply(found.issued().settings())
+                                                    .equals(found.issued().settings())))
+                            .isPresent();
+        } catch (IOException | IllegalArgumentException e) {
+            return false; // The attempt to change the namespace reports and audits the cause.
+        }
+    }
+
     /** See {@link NamespaceEditor#apply}. Requires an administrator of all namespaces. */
     public NamespaceEditor.Result applyNamespace(
             Actor actor, NamespaceDefinition definition, boolean trustOnly, NamespaceEditor.Step last)
@@ -95,7 +122,7 @@ public final class EnrollmentFacade {
                     .editor()
                     .apply(actor.administrator(), definition, trustOnly, last, deleter::requireAvailable);
         } catch (ChangeRefusedException | IllegalArgumentException e) {
-            throw ActionRefusedException.unchanged(e.getMessage());
+            throw refusal(e);
         }
     }
 
@@ -124,7 +151,7 @@ public final class EnrollmentFacade {
             }
             enrollment.editor().configure(actor.administrator(), previous, changes, issuing);
         } catch (ChangeRefusedException | IllegalArgumentException e) {
-            throw ActionRefusedException.unchanged(e.getMessage());
+            throw refusal(e);
         }
         enrollment.applyChanges();
     }
@@ -157,7 +184,7 @@ public final class EnrollmentFacade {
                     .namespaces()
                     .create(actor.administrator(), parse(name), settings, initial, deleter::requireUnused);
         } catch (ChangeRefusedException | IllegalArgumentException e) {
-            throw ActionRefusedException.unchanged(e.getMessage());
+            throw refusal(e);
         }
         enrollment.applyChanges();
     }
@@ -182,7 +209,7 @@ public final class EnrollmentFacade {
         try {
             return deleter.delete(actor.administrator(), parse(namespace));
         } catch (ChangeRefusedException e) {
-            throw ActionRefusedException.unchanged(e.getMessage());
+            throw refusal(e);
         }
     }
 
@@ -210,6 +237,28 @@ public final class EnrollmentFacade {
                 managed -> enrollment.state().namespaces().rotateCa(actor.administrator(), managed, immediately));
         enrollment.applyChanges();
         return rotated;
+    }
+
+    /**
+     * Takes the next step of a CA rotation now. Requires an administrator of the namespace.
+     *
+     * @throws ActionRefusedException if no rotation is in progress
+     */
+    public ManagedNamespace forceRotation(Actor actor, String namespace) throws IOException, ActionRefusedException {
+        access.require(Role.ADMINISTRATOR, namespace);
+        ManagedNamespace advanced = change(
+                namespace, managed -> enrollment.state().namespaces().forceRotation(actor.administrator(), managed));
+        enrollment.applyChanges();
+        return advanced;
+    }
+
+    /** Returns a test for the identities that can renew, but have not installed the current addresses and CAs. */
+    public Predicate<EnrolledIdentity> outdated(String namespace, Instant now) {
+        Optional<String> current =
+                enrollment.rollout().flatMap(rollout -> namespace(namespace).map(rollout::version));
+        return identity -> current.isPresent()
+                && identity.state(now) == EnrolledIdentity.State.ENROLLED
+                && !identity.version().equals(current.get());
     }
 
     /** Returns the join token for pods, which has no secret, or empty if the namespace has no Kubernetes rule. */
@@ -272,6 +321,16 @@ public final class EnrollmentFacade {
                 .toList();
     }
 
+    /** Returns the first of the user's namespaces in which a machine has this name, ignoring case. */
+    public Optional<String> namespaceOfMachine(String machine) {
+        return enrollment.state().identities().named(machine).stream()
+                .map(EnrolledIdentity::namespace)
+                .filter(ref ->
+                        namespace(ref.name()).filter(it -> it.ref().equals(ref)).isPresent())
+                .map(ManagedNamespace.Ref::name)
+                .min(Comparator.naturalOrder());
+    }
+
     public Optional<EnrolledIdentity> identity(String namespace, IdentityName name) {
         return access.canView(namespace) ? enrollment.state().identity(namespace, name) : Optional.empty();
     }
@@ -326,6 +385,11 @@ public final class EnrollmentFacade {
         name.nodeId().ifPresent(node -> removeIfListed(actor, namespace, node));
     }
 
+    private static ActionRefusedException refusal(Exception cause) {
+        String reason = cause instanceof ChangeRefusedException refused ? refused.reason() : "invalid_settings";
+        return ActionRefusedException.unchanged(reason, cause.getMessage());
+    }
+
     private interface NamespaceChange<T> {
         T apply(ManagedNamespace namespace) throws IOException, ChangeRefusedException;
     }
@@ -339,7 +403,7 @@ public final class EnrollmentFacade {
                     .orElseThrow(() -> new ChangeRefusedException(namespace + " is not a managed namespace; if it has"
                             + " its own CA, that CA issues and revokes its credentials")));
         } catch (ChangeRefusedException e) {
-            throw ActionRefusedException.unchanged(e.getMessage());
+            throw refusal(e);
         }
     }
 }

@@ -43,6 +43,9 @@ paths:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/NewNamespace"}}}
       responses:
+        "200":
+          description: The namespace exists, and has the settings in the request.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ManagedNamespace"}}}
         "201":
           description: Created
           content: {application/json: {schema: {$ref: "#/components/schemas/ManagedNamespace"}}}
@@ -126,7 +129,7 @@ paths:
       tags: [enrollment]
       summary: Start the rotation of the CA of a managed namespace
       description: >-
-        The rotation completes automatically, on the schedule in the response. Requires an administrator of the
+        The rotation completes automatically, at the latest on the schedule in the response. Requires an administrator of the
         namespace.
       requestBody:
         required: true
@@ -179,58 +182,6 @@ paths:
         content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
       responses:
         "204": {$ref: "#/components/responses/Done"}
-        default: {$ref: "#/components/responses/Error"}
-
-  /namespaces/{name}/identities:
-    parameters:
-      - $ref: "#/components/parameters/namespace"
-    get:
-      operationId: listIdentities
-      tags: [enrollment]
-      summary: List the enrolled and revoked identities
-      responses:
-        "200":
-          description: OK
-          content: {application/json: {schema: {$ref: "#/components/schemas/IdentityList"}}}
-        default: {$ref: "#/components/responses/Error"}
-
-  /namespaces/{name}/identities/{kind}/{id}:
-    parameters:
-      - $ref: "#/components/parameters/namespace"
-      - $ref: "#/components/parameters/identityKind"
-      - $ref: "#/components/parameters/identityId"
-    delete:
-      operationId: forgetIdentity
-      tags: [enrollment]
-      summary: Delete an identity
-      description: >-
-        The identity's credentials stop working, and its name can be enrolled again, even if it was revoked. Requires
-        an administrator of the namespace.
-      requestBody:
-        content: {application/json: {schema: {$ref: "#/components/schemas/OptionalReason"}}}
-      responses:
-        "204": {$ref: "#/components/responses/Done"}
-        default: {$ref: "#/components/responses/Error"}
-
-  /namespaces/{name}/identities/{kind}/{id}/revoke:
-    parameters:
-      - $ref: "#/components/parameters/namespace"
-      - $ref: "#/components/parameters/identityKind"
-      - $ref: "#/components/parameters/identityId"
-    post:
-      operationId: revokeIdentity
-      tags: [enrollment]
-      summary: Revoke an identity
-      description: >-
-        Closes the identity's connections within five seconds, and blocks its name until it is deleted. Requires an
-        administrator of the namespace.
-      requestBody:
-        required: true
-        content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
-      responses:
-        "200":
-          description: OK
-          content: {application/json: {schema: {$ref: "#/components/schemas/RevokedIdentity"}}}
         default: {$ref: "#/components/responses/Error"}
 
   /namespaces/{name}/history:
@@ -312,12 +263,12 @@ paths:
     get:
       operationId: listNodes
       tags: [nodes]
-      summary: List the registered nodes
+      summary: List the registered and enrolled nodes, and the enrolled operators and readers
       parameters:
-        - {name: state, in: query, schema: {type: string, enum: [active, suspected, failed]}}
+        - $ref: "#/components/parameters/nodeState"
         - {name: capability, in: query, schema: {type: string}}
         - {name: text, in: query, schema: {type: string}, description: Text to search for.}
-        - {name: order, in: query, schema: {type: string, enum: [node, state, address, heartbeat, joined]}}
+        - {name: order, in: query, schema: {type: string, enum: [node, name, state, address, heartbeat, joined]}}
         - {name: descending, in: query, schema: {type: boolean}}
         - {name: page, in: query, schema: {type: integer, minimum: 1}, description: Omit this to get all nodes.}
         - {name: size, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
@@ -333,12 +284,12 @@ paths:
     get:
       operationId: exportNodes
       tags: [nodes]
-      summary: List the registered nodes as CSV
+      summary: Export the node list as CSV
       parameters:
-        - {name: state, in: query, schema: {type: string, enum: [active, suspected, failed]}}
+        - $ref: "#/components/parameters/nodeState"
         - {name: capability, in: query, schema: {type: string}}
         - {name: text, in: query, schema: {type: string}, description: Text to search for.}
-        - {name: order, in: query, schema: {type: string, enum: [node, state, address, heartbeat, joined]}}
+        - {name: order, in: query, schema: {type: string, enum: [node, name, state, address, heartbeat, joined]}}
         - {name: descending, in: query, schema: {type: boolean}}
         - {name: page, in: query, schema: {type: integer, minimum: 1}, description: Omit this to get all nodes.}
         - {name: size, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
@@ -399,20 +350,45 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/JoinProgress"}}}
         default: {$ref: "#/components/responses/Error"}
 
-  /namespaces/{name}/nodes/{id}/remove:
+  /namespaces/{name}/remove-nodes:
     parameters:
       - $ref: "#/components/parameters/namespace"
-      - $ref: "#/components/parameters/nodeId"
     post:
-      operationId: removeNode
+      operationId: removeNodes
       tags: [nodes]
-      summary: Remove a node and end its session
-      description: The node can register again if it is restarted. Requires an operator of the namespace.
+      summary: Remove nodes and free their ids
+      description: >-
+        An enrolled node loses its key, and its id can be enrolled again, even if it was revoked. If it is running, it
+        may stay in its cluster. This requires an administrator of the namespace. A node with an external CA leaves its
+        cluster, and can register again if it is restarted. This requires an operator.
       requestBody:
         required: true
-        content: {application/json: {schema: {$ref: "#/components/schemas/Reason"}}}
+        content: {application/json: {schema: {$ref: "#/components/schemas/NodeSelection"}}}
       responses:
-        "204": {$ref: "#/components/responses/Done"}
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/ChangedNodes"}}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /namespaces/{name}/revoke-nodes:
+    parameters:
+      - $ref: "#/components/parameters/namespace"
+    post:
+      operationId: revokeNodes
+      tags: [nodes]
+      summary: Lock out nodes
+      description: >-
+        Closes each node's connections within five seconds, so that a running member leaves its cluster. An enrolled
+        node's id stays blocked until it is removed. With an external CA, only the certificates with which the node is
+        connected to this gateway are blocked, and a node without a connection gets status 409. Requires an
+        administrator of the namespace.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/NodeSelection"}}}
+      responses:
+        "200":
+          description: OK
+          content: {application/json: {schema: {$ref: "#/components/schemas/ChangedNodes"}}}
         default: {$ref: "#/components/responses/Error"}
 
   /security:
@@ -654,9 +630,11 @@ components:
   parameters:
     namespace: {name: name, in: path, required: true, schema: {type: string}}
     nodeId: {name: id, in: path, required: true, schema: {type: integer, minimum: 0}}
+    nodeState:
+      name: state
+      in: query
+      schema: {type: string, enum: [active, suspected, failed, offline, ephemeral, outdated, expired, revoked]}
     joinTokenId: {name: id, in: path, required: true, schema: {type: string}}
-    identityKind: {name: kind, in: path, required: true, schema: {type: string, enum: [node, operator, reader]}}
-    identityId: {name: id, in: path, required: true, schema: {type: string}, description: A node id or a name.}
     event: {name: event, in: path, required: true, schema: {type: string}}
     gatewayId: {name: id, in: path, required: true, schema: {type: string}}
     user: {name: user, in: path, required: true, schema: {type: string}}
@@ -685,11 +663,6 @@ components:
       required: [reason]
       properties:
         reason: {type: string, minLength: 1, maxLength: 200, description: The reason for the audit log.}
-    OptionalReason:
-      type: object
-      additionalProperties: false
-      properties:
-        reason: {type: string, minLength: 1, maxLength: 200}
     BootstrapPolicy:
       type: string
       enum: [once, when-empty]
@@ -708,7 +681,7 @@ components:
           type: integer
           minimum: 30
           maximum: 604800
-          description: The lifetime of certificates and tokens. Initially 3600.
+          description: The lifetime of certificates and tokens. Initially 86400. Pods and ephemeral nodes get at most 3600.
         discovery_credentials:
           type: string
           enum: [both, certificate]
@@ -729,7 +702,7 @@ components:
           type: integer
           minimum: 30
           maximum: 604800
-          description: The lifetime of certificates and tokens. Initially 3600.
+          description: The lifetime of certificates and tokens. Initially 86400. Pods and ephemeral nodes get at most 3600.
         discovery_credentials:
           type: string
           enum: [both, certificate]
@@ -761,6 +734,10 @@ components:
       type: object
       additionalProperties: false
       properties:
+        force:
+          type: boolean
+          default: false
+          description: Whether to take the next step of the current rotation now, instead of starting a rotation.
         immediately:
           type: boolean
           default: false
@@ -783,6 +760,13 @@ components:
           description: The range from which each node gets the lowest free id.
         max_uses: {type: integer, minimum: 1, maximum: 10000, default: 1}
         lifetime: {type: integer, minimum: 1, maximum: 31622400, default: 3600}
+        ephemeral:
+          type: boolean
+          default: false
+          description: >-
+            Whether each identity is forgotten once its node is gone and its last certificate has expired. Cannot be
+            combined with identity.
+        description: {type: string, maxLength: 200, default: ""}
     BootstrapReset:
       type: object
       additionalProperties: false
@@ -882,7 +866,7 @@ components:
       type: object
       required: [error, message]
       properties:
-        error: {type: string, description: "The name of the HTTP status, such as not_found."}
+        error: {type: string, description: "A stable reason, such as not_found or already_exists."}
         message: {type: string}
     NamespaceList:
       type: object
@@ -989,8 +973,9 @@ components:
     ManagedNamespace:
       type: object
       required: [name, created_by, created_at, credential_lifetime, discovery_credentials, settings, kubernetes,
-        kubernetes_join_token, cas, identities, identities_on_old_ca]
+        kubernetes_join_token, cas, identities, outdated_identities]
       properties:
+        changed: {type: boolean, description: Only in the response to a creation. False if the namespace existed.}
         name: {type: string}
         created_by: {type: string}
         created_at: {type: string, format: date-time}
@@ -1003,9 +988,9 @@ components:
           description: The join token for pods, which contains no secret.
         cas: {type: array, items: {$ref: "#/components/schemas/Ca"}, description: "The trusted CAs, oldest first."}
         identities: {type: integer, description: The number of identities in the state enrolled.}
-        identities_on_old_ca:
+        outdated_identities:
           type: integer
-          description: The number of those identities whose last certificate is not from the newest CA.
+          description: The number of those identities that have not installed the current gateway addresses and CAs.
     Ca:
       type: object
       required: [generation, state, certificate, signs_from, retires_at]
@@ -1023,12 +1008,14 @@ components:
     JoinToken:
       type: object
       required: [id, state, identity, node_ids, uses, max_uses, last_enrolled, created_by, created_at, expires_at,
-        revocation]
+        revocation, ephemeral, description]
       properties:
         id: {type: string}
         state: {type: string, enum: [usable, used, expired, revoked]}
         identity: {type: [string, "null"]}
         node_ids: {type: [string, "null"]}
+        ephemeral: {type: boolean}
+        description: {type: string}
         uses: {type: integer}
         max_uses: {type: integer}
         last_enrolled: {type: [string, "null"], description: The identity that the token enrolled last.}
@@ -1042,17 +1029,12 @@ components:
       required: [token]
       properties:
         token: {type: string, description: "The argument for rollcall enroll, which cannot be retrieved again."}
-    IdentityList:
+    NodeEnrollment:
       type: object
-      required: [identities]
+      required: [state, ephemeral, key_fingerprint, join_token_id, pod, enrolled_at, renewed_at, ca_generation,
+        outdated, revocation]
       properties:
-        identities: {type: array, items: {$ref: "#/components/schemas/Identity"}}
-    Identity:
-      type: object
-      required: [identity, state, key_fingerprint, join_token_id, pod, enrolled_at, renewed_at, ca_generation,
-        on_old_ca, revocation]
-      properties:
-        identity: {type: string, description: "A name such as node/3, operator/ana or reader/prometheus."}
+        ephemeral: {type: boolean}
         state:
           type: string
           enum: [enrolled, expired, revoked]
@@ -1065,10 +1047,12 @@ components:
           type: string
           format: date-time
           description: >-
-            The last renewal. After a restart, or if another gateway renewed the identity, this time can be up to a
-            day behind.
+            The last renewal. After a restart, or if another gateway renewed the identity, this time can be up to ten
+            minutes behind.
         ca_generation: {type: integer, description: The CA that issued the last certificate.}
-        on_old_ca: {type: boolean}
+        outdated:
+          type: boolean
+          description: Whether the identity can renew, but has not installed the current gateway addresses and CAs.
         revocation: {oneOf: [{$ref: "#/components/schemas/Revocation"}, {type: "null"}]}
     Revocation:
       type: object
@@ -1077,7 +1061,26 @@ components:
         by: {type: string}
         at: {type: string, format: date-time}
         reason: {type: string}
-    RevokedIdentity:
+    NodeSelection:
+      type: object
+      additionalProperties: false
+      required: [nodes, reason]
+      description: >-
+        Nothing is changed unless all nodes are listed and the caller may change them. The nodes are then changed in
+        order, until one fails or 20 seconds have passed. The error then names the nodes that were changed.
+      properties:
+        nodes:
+          type: array
+          minItems: 1
+          maxItems: 100
+          items: {type: string, description: "A node id, node/ID, operator/NAME or reader/NAME."}
+        reason: {type: string, minLength: 1, maxLength: 200, description: The reason for the audit log.}
+    ChangedNodes:
+      type: object
+      required: [nodes]
+      properties:
+        nodes: {type: array, items: {$ref: "#/components/schemas/ChangedNode"}}
+    ChangedNode:
       type: object
       required: [identity, revoked_join_token_id]
       properties:
@@ -1085,7 +1088,7 @@ components:
         revoked_join_token_id:
           type: [string, "null"]
           description: >-
-            The identity's join token, if it was still usable. It is revoked too, because the node could use it to
+            A revoked node's join token, if it was still usable. It is revoked too, because the node could use it to
             enroll under another id.
     History:
       type: object
@@ -1140,14 +1143,26 @@ components:
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
     Node:
       type: object
-      required: [node_id, ip_address, port, capabilities, status, last_seen, join_timestamp, metadata, leader,
-        bootstrap_node, heartbeat_age, revision, leader_claim, likely_cause, ready, joining, leader_ineligible, waiting]
+      description: The optional fields are present while the node is registered. An offline node also has node_id.
+      required: [identity, name, status, enrollment, certificate_expires_at]
       properties:
+        identity: {type: string, description: "For example, node/3, operator/ana or reader/prometheus."}
+        name:
+          type: [string, "null"]
+          description: The pod's name, or the unverified name that the machine reported when it enrolled.
+        enrollment: {oneOf: [{$ref: "#/components/schemas/NodeEnrollment"}, {type: "null"}]}
+        certificate_expires_at:
+          type: [string, "null"]
+          format: date-time
+          description: Null unless the node has an external CA and is connected to this gateway.
         node_id: {type: integer}
         ip_address: {type: string}
         port: {type: integer}
         capabilities: {type: array, items: {type: string}}
-        status: {type: string, enum: [active, suspected, failed]}
+        status:
+          type: string
+          enum: [active, suspected, failed, offline, operator, reader]
+          description: An offline node is enrolled but not registered. Operators and readers never register.
         last_seen: {type: string, format: date-time}
         join_timestamp: {type: string, format: date-time}
         metadata: {type: object, additionalProperties: {type: string}}
@@ -1189,7 +1204,7 @@ components:
     NodeDetails:
       allOf: [{$ref: "#/components/schemas/Node"}]
       type: object
-      required: [namespace, status_since, epoch, incarnation, connections, heartbeats]
+      required: [namespace]
       properties:
         namespace: {type: string}
         status_since: {type: string, format: date-time}

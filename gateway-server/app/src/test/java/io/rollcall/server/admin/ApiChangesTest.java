@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 /** Tests that a change through the API is parsed strictly, and has the roles, limits and audit of the pages. */
 class ApiChangesTest extends GatewayConsoleTest {
 
-    private static final String REMOVE = "/namespaces/alpha/nodes/1/remove";
-    private static final String REASON = "{'reason': '100% broken'}";
+    private static final String REMOVE = "/namespaces/alpha/remove-nodes";
+    private static final String REASON = "{'nodes': ['1'], 'reason': '100% broken'}";
     private static final String NEW_TOKEN = "{'name': 'more', 'role': 'administrator', 'all_namespaces': true}";
 
     private Browser client;
@@ -49,12 +49,14 @@ class ApiChangesTest extends GatewayConsoleTest {
             {REMOVE, "{'reason': 'a', 'reason': 'b'}", "has a duplicate field (line 1"},
             {REMOVE, "{'reason': 'a'} {}", "not valid JSON"},
             {REMOVE, "[".repeat(5_000), "not valid JSON"},
+            {REMOVE, "{'reason': 'a'}", "Select 1 to 100 nodes"},
+            {REMOVE, "{'reason': 'a', 'nodes': [1]}", "nodes: invalid value"},
+            {REMOVE, "{'reason': 'a', 'nodes': ['1', 'x']}", "invalid node id"},
             {REMOVE, "[]", "must be a JSON object"},
             {"/certificates/block", "{'member': 'x', 'serial': '1', 'reason': 'x'}", "member: "},
             {"/tokens", "{'name': 'a', 'role': 'root', 'all_namespaces': true}", "role: unknown role"},
             {"/tokens", "{'name': 'a', 'role': 'viewer', 'namespaces': []}", "namespaces: either list"},
             {"/tokens", "{'name': 'a', 'role': 'viewer', 'namespaces': [1]}", "namespaces: invalid value"},
-            {"/tokens", "{'name': 'job', 'role': 'viewer', 'namespaces': ['a']}", "name: A token named job already"},
             {"/accounts", "{'user': 'a', 'role': 'viewer', 'namespaces': ['a'], 'all_namespaces': true}", "either list"}
         }) {
             assertRefused(post(admin, example[0], example[1]), 400, example[2]);
@@ -79,18 +81,22 @@ class ApiChangesTest extends GatewayConsoleTest {
                 client.sendJson("DELETE", "/api/v1/accounts/admin", "", "Authorization", "Bearer " + admin),
                 409,
                 "The last account");
-        assertThat(post(operator, REMOVE, REASON).statusCode()).isEqualTo(204);
+        assertThat(post(operator, REMOVE, REASON).statusCode()).isEqualTo(200);
         assertRefused(post(operator, REMOVE, REASON), 404, "");
         assertThat(fixture.audit.entries())
                 .contains(
                         "action refused: token/look from 127.0.0.1: remove-node: FORBIDDEN",
-                        "action: token/ops from 127.0.0.1: remove-node node 1 of alpha: 100% broken");
+                        "action: token/ops from 127.0.0.1: remove-node node/1 of alpha: 100% broken");
 
         String reset = "{'epoch': 1, 'reason': 'x'}";
         for (int i = 0; i < 100; i++) {
             assertRefused(post(operator, "/namespaces/alpha/reset", reset), 409, "still running");
         }
         assertRefused(post(operator, "/namespaces/alpha/reset", reset), 429, "100 times");
+        for (int i = 0; i <= 100; i++) {
+            assertRefused(post(admin, "/namespaces/alpha/reset", reset), 409, "still running");
+        }
+        assertRefused(post(admin, "/tokens", NEW_TOKEN.replace("more", "job")), 409, "token named job already");
         assertThat(fixture.console.mayOperate("token/ops", "alpha")).isTrue();
         assertThat(fixture.console.mayOperate("token/ops", "beta")).isFalse();
         assertThat(fixture.console.mayOperate("token/look", "alpha")).isFalse();

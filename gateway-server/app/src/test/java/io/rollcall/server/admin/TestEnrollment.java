@@ -77,6 +77,11 @@ public record TestEnrollment(GatewayFixture fixture) {
         return record(name).issued();
     }
 
+    /** Returns the version with which an identity is not outdated. */
+    public String version(String name) {
+        return fixture.gateway.rollout().version(namespace(name));
+    }
+
     NamespaceRecord record(String name) {
         return get(Kind.NAMESPACE, name, NamespaceRecord.class);
     }
@@ -97,7 +102,8 @@ public record TestEnrollment(GatewayFixture fixture) {
 
     /** Adds a token for the next free node ids, which expires an hour after it was created. */
     public JoinTokenRecord addToken(String namespace, String id, int maxUses, Duration age) {
-        JoinTokenOptions options = new JoinTokenOptions(null, NodeIdRange.DEFAULT, maxUses, Duration.ofHours(1));
+        JoinTokenOptions options = new JoinTokenOptions(
+                null, NodeIdRange.DEFAULT, maxUses, Duration.ofHours(1), false, "Machines of " + namespace);
         return put(new JoinTokenRecord(
                 namespace(namespace).ref(),
                 id,
@@ -123,9 +129,13 @@ public record TestEnrollment(GatewayFixture fixture) {
                 token.id(),
                 token.createdBy(),
                 null,
+                "host-" + identity.name(),
+                token.options().ephemeral(),
+                null,
                 time,
                 time,
                 1,
+                "",
                 null));
     }
 

@@ -46,10 +46,10 @@ class PageWalkIT extends ChromiumIT {
             "/namespaces",
             "/namespaces/vision-train",
             "/namespaces/vision-train/nodes/11",
-            "/namespaces/vision-train/nodes/17/remove",
+            "/namespaces/vision-train/remove-nodes?node=17",
             "/namespaces/vision-train/reset",
             "/namespaces/vision-train/clear-leader",
-            "/namespaces/vision-train/quotas",
+            "/namespaces/vision-train/events",
             "/namespaces/vision-train/settings",
             "/certificates/block?member=vision-train/node/11&serial=1f2e",
             "/certificates/unblock?member=vision-train/node/11&serial=77aa01",
@@ -58,13 +58,14 @@ class PageWalkIT extends ChromiumIT {
             "/gateways",
             "/connect?namespace=vision-train&node=17",
             "/create-namespace",
-            "/namespaces/managed/enrollment",
+            "/namespaces/managed/join-tokens",
+            "/namespaces/managed/settings",
             "/namespaces/managed/configure",
             "/namespaces/managed/delete",
             "/namespaces/managed/rotate-ca",
             "/namespaces/managed/join-tokens/usable000000/revoke",
-            "/namespaces/managed/identities/node/2/revoke",
-            "/namespaces/managed/identities/node/2/forget",
+            "/namespaces/managed/revoke-nodes?node=2",
+            "/namespaces/managed/remove-nodes?node=1&node=2&node=4&node=10",
             "/account",
             "/accounts",
             "/accounts/admin",
@@ -135,7 +136,11 @@ class PageWalkIT extends ChromiumIT {
         visit("empty-", "/", "/namespaces", "/accounts/admin");
         visit("empty-", "/connect");
         new TestEnrollment(fixture).create("managed");
-        visit("empty-", "/namespaces/managed/enrollment", "/connect?namespace=managed");
+        visit(
+                "empty-",
+                "/namespaces/managed/join-tokens",
+                "/namespaces/managed/settings",
+                "/connect?namespace=managed");
         addManaged();
         visit("", "/namespaces/managed", "/namespaces/managed/nodes/2", "/namespaces/managed/nodes/4");
         visit("", "/connect?namespace=managed&identity=3", "/connect?namespace=managed&token=expired00000");
@@ -225,18 +230,31 @@ class PageWalkIT extends ChromiumIT {
         fixture.register(name, 3, nodes(1, 3, 0));
         TestEnrollment enrollment = new TestEnrollment(fixture);
         enrollment.configure(name, new IssuanceRules(Duration.ofHours(1), false, rule));
-        enrollment.startRotation(name);
         enrollment.addToken(name, "expired00000", 1, day);
         enrollment.put(enrollment.addToken(name, "revoked00000", 1, day).revoked(revocation));
         enrollment.enroll(enrollment.addToken(name, "used00000000", 1, day), "reader/" + "long".repeat(15), day);
         JoinTokenRecord usable = enrollment.addToken(name, "usable000000", 20, Duration.ofMinutes(5));
         enrollment.put(enrollment.enroll(usable, "node/1", day).renewed(now, 2));
         enrollment.enroll(usable, "node/2", Duration.ofMinutes(4));
+        enrollment.startRotation(name);
         enrollment.enroll(usable, "node/3", day.multipliedBy(35));
         enrollment.put(enrollment.enroll(usable, "node/4", day).revoked(revocation));
         EnrolledIdentity.Pod pod = new EnrolledIdentity.Pod("raft-0", "uid", now);
         enrollment.put(new EnrolledIdentity(
-                usable.namespace(), IdentityName.node(10), "key", null, null, pod, now, now, 2, null));
+                usable.namespace(),
+                IdentityName.node(10),
+                "key",
+                null,
+                null,
+                pod,
+                pod.name(),
+                false,
+                null,
+                now,
+                now,
+                2,
+                "",
+                null));
     }
 
     private void addTypicalNamespaces() {

@@ -28,9 +28,11 @@ final class Attempt {
     private final String address;
     private final Map<String, String> details = new LinkedHashMap<>();
     private String key = "";
+    private String version = "";
     private @Nullable ManagedNamespace namespace;
     private @Nullable IdentityName identity;
     private @Nullable String joinTokenId;
+    private @Nullable String machineName;
 
     Attempt(String address) {
         this.address = address;
@@ -45,9 +47,24 @@ final class Attempt {
         return key;
     }
 
+    void named(@Nullable String name) {
+        machineName = name;
+    }
+
+    @Nullable
+    String machineName() {
+        return machineName;
+    }
+
     /** Records that the request has a genuine proof for the namespace, although the proof may no longer be usable. */
-    void provenFor(ManagedNamespace proven) {
+    void provenFor(ManagedNamespace proven, String currentVersion) {
         namespace = proven;
+        version = currentVersion;
+    }
+
+    /** Returns the version with which a new identity starts, so that an enrollment needs only one write. */
+    String version() {
+        return version;
     }
 
     void concerns(IdentityName name) {
@@ -100,6 +117,9 @@ final class Attempt {
                 .with("caller", caller)
                 .with("from", address)
                 .with("key", key);
+        if (namespace != null && machineName != null) {
+            event.with("name", machineName);
+        }
         details.forEach(event::with);
         return event;
     }

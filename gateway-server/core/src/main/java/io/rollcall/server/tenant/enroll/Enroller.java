@@ -1,6 +1,7 @@
 package io.rollcall.server.tenant.enroll;
 
 import io.rollcall.join.JoinToken;
+import io.rollcall.server.access.https.limits.FairPool;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
@@ -16,6 +17,8 @@ import io.rollcall.server.tenant.state.JoinTokenRecord;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import java.io.IOException;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -23,10 +26,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles each request on the enrollment port: verifies its proof, determines the identity, and issues credentials.
- * A renewal reads only memory, so it works while the store is down, unless the gateway is behind (R2). Thread-safe.
+ * A renewal reads only memory, so it works while the store is down, unless the gateway is behind (R2) or the
+ * identity is ephemeral. Thread-safe.
  */
 public final class Enroller {
     private static final Logger log = LoggerFactory.getLogger(Enroller.class);
+    private static final Duration MIN_WRITE_INTERVAL = Duration.ofSeconds(5);
 
     private final EnrollmentState state;
     private final TokenEnrollment tokenEnrollment;
@@ -42,14 +47,15 @@ public final class Enroller {
             EnrollmentState state,
             KubernetesKeys kubernetesKeys,
             CredentialIssuer issuer,
+            IdentityCollector collector,
             EnrollmentLimits limits,
             EnrollmentAudit audit,
             Predicate<ManagedNamespace> isServed,
             Freshness freshness,
             Clock clock) {
         this.state = state;
-        this.tokenEnrollment = new TokenEnrollment(state.tokens(), state.identities(), limits, audit, clock);
-        this.podEnrollment = new PodEnrollment(kubernetesKeys, state.identities(), limits, audit, clock);
+        this.tokenEnrollment = new TokenEnrollment(state.tokens(), state.identities(), collector, limits, audit, clock);
+        this.podEnrollment = new PodEnrollment(kubernetesKeys, state.identities(), collector, limits, audit, clock);
         this.issuer = issuer;
         this.limits = limits;
         this.audit = audit;
@@ -90,6 +96,7 @@ public final class Enroller {
     private IssuedCredentials issue(EnrollmentRequest request, Attempt attempt)
             throws IOException, EnrollmentRefusedException {
         attempt.signedBy(request.key());
+        attempt.named(request.machineName());
         if (freshness.isBehind()) {
             throw Reason.UNAVAILABLE.because("this gateway may have missed a revocation; use another gateway");
         }
@@ -101,12 +108,28 @@ public final class Enroller {
         if (request.proof() instanceof RenewalProof renewal) {
             proven = renew(request.namespace(), renewal.identity(), attempt);
         } else if (request.proof() instanceof JoinProof join) {
-            proven = join(request.namespace(), join.secret(), attempt);
+            proven = join(request.namespace(), join, attempt);
         } else {
             proven = pod(request.namespace(), ((PodProof) request.proof()).token(), attempt);
         }
         limits.countIssuance(proven.namespace().ref(), proven.identity().name());
-        return issuer.issue(proven.namespace(), proven.identity(), request.key());
+        return issuer.issue(proven.namespace(), storeIfEphemeral(proven.identity()), request);
+    }
+
+    /** Every gateway must know when an ephemeral identity's last certificate expires, before it reuses the id (E6). */
+    private EnrolledIdentity storeIfEphemeral(EnrolledIdentity identity)
+            throws IOException, EnrollmentRefusedException {
+        Instant now = clock.instant();
+        if (!identity.ephemeral() || now.isBefore(identity.renewedAt().plus(MIN_WRITE_INTERVAL))) {
+            return identity;
+        }
+        requireCurrentState();
+        EnrolledIdentity renewed = identity.renewed(now, identity.authority());
+        FairPool.Permit permit = limits.startWrite(identity.namespace());
+        try (permit) {
+            state.identities().put(identity, renewed);
+        }
+        return renewed;
     }
 
     private record Proven(ManagedNamespace namespace, EnrolledIdentity identity) {}
@@ -119,8 +142,8 @@ public final class Enroller {
         if (identity.isEmpty()) {
             requireCurrentState();
             throw Reason.NOT_ENROLLED.because("this key is not enrolled as " + claimed + ": another key has replaced"
-                    + " it, the identity was forgotten, or the namespace was deleted; delete the credentials"
-                    + " directory, and enroll again with a new join token");
+                    + " it, the identity was forgotten, or the namespace was deleted; unless it was replaced,"
+                    + " enroll the directory again with a new join token");
         }
         attempt.concerns(claimed);
         accept(namespace.orElseThrow(), attempt);
@@ -132,8 +155,8 @@ public final class Enroller {
         return new Proven(namespace.get(), identity.get());
     }
 
-    private Proven join(String name, JoinToken.Secret secret, Attempt attempt)
-            throws IOException, EnrollmentRefusedException {
+    private Proven join(String name, JoinProof proof, Attempt attempt) throws IOException, EnrollmentRefusedException {
+        JoinToken.Secret secret = proof.secret();
         requireCurrentState();
         if (findToken(name, secret).isEmpty() && limits.mayLookUp()) {
             // A script may have created the token at another gateway only milliseconds ago.
@@ -146,7 +169,7 @@ public final class Enroller {
         JoinTokenRecord token = state.tokens().find(namespace.ref(), secret).orElseThrow(TokenEnrollment::unknownToken);
         attempt.presents(token);
         accept(namespace, attempt);
-        return new Proven(namespace, tokenEnrollment.enroll(namespace, token, attempt));
+        return new Proven(namespace, tokenEnrollment.enroll(namespace, token, proof.identity(), attempt));
     }
 
     /**
@@ -176,7 +199,7 @@ public final class Enroller {
 
     /** Continues with a request whose proof is genuine. Only such a request may learn about the namespace. */
     private void accept(ManagedNamespace namespace, Attempt attempt) throws EnrollmentRefusedException {
-        attempt.provenFor(namespace);
+        attempt.provenFor(namespace, issuer.version(namespace));
         if (!isServed.test(namespace)) {
             throw Reason.UNAVAILABLE.because("this gateway does not serve the namespace yet; retry shortly");
         }

@@ -17,6 +17,7 @@ import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.base.threads.Watchdog;
 import io.rollcall.server.registry.Freshness;
 import io.rollcall.server.store.DamagedRecords;
+import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.store.audit.Audit;
 import io.rollcall.server.store.records.StoredRecords;
 import io.rollcall.server.tenant.kubernetes.KubernetesKeys;
@@ -35,10 +36,12 @@ import io.rollcall.server.tenant.state.MasterKey;
 import io.rollcall.server.tenant.state.NamespaceRecord;
 import io.rollcall.server.tenant.state.Namespaces;
 import io.rollcall.server.tenant.state.RenewalLog;
+import io.rollcall.server.tenant.state.Uptime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +64,9 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     private final NamespaceEditor editor;
     private final KubernetesKeys kubernetesKeys;
     private final Optional<Issuing> issuing;
+    private final Optional<ServerChainGuard> chainGuard;
+    private final Optional<Uptime> uptime;
+    private final IdentityCollector collector;
     private final RequestCounts counts = new RequestCounts();
 
     /** Runs the background writes, which may wait for the store. */
@@ -73,7 +79,7 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     private volatile Runnable onNamespaceChange = () -> {};
 
     /** The parts that need a master key. */
-    public record Issuing(Enroller enroller, PublicEndpoint endpoint) {}
+    public record Issuing(Enroller enroller, PublicEndpoint endpoint, Rollout rollout) {}
 
     /**
      * Loads the stored records. None is served before {@link ServedNamespaces#update} is called.
@@ -112,7 +118,9 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         JoinTokens tokens = new JoinTokens(store, changed, random, clock);
         Identities identities = new Identities(
                 store, tokens, changed, name -> loader.policies().advanceGeneration(new NamespaceName(name)), clock);
-        state = new EnrollmentState(namespaces, tokens, identities, new RenewalLog(identities), store);
+        Instant restoredAt = RestoreRecord.find(store).map(RestoreRecord::time).orElse(Instant.MIN);
+        state = new EnrollmentState(namespaces, tokens, identities, new RenewalLog(identities, restoredAt), store);
+        uptime = authorities.isEmpty() ? Optional.empty() : Optional.of(new Uptime(store, identities, clock));
         served = new ServedNamespaces(state, loader, quotas, () -> config, reports.alarms(), clock);
         editor = new NamespaceEditor(records, served, loader, () -> config, random, clock);
 
@@ -122,17 +130,37 @@ public final class Enrollment implements Reloadable, AutoCloseable {
                 base.threads().timers,
                 base.threads().fetchers,
                 base.ticker());
-        issuing = authorities.map(keys -> new Issuing(
-                new Enroller(
-                        state,
-                        kubernetesKeys,
-                        new CredentialIssuer(keys, state.renewals(), identity, random, clock),
-                        new EnrollmentLimits(quotas::of, base.ticker()),
-                        new EnrollmentAudit(audit, identity, counts, clock),
-                        served::isServed,
-                        freshness,
-                        clock),
-                new PublicEndpoint(() -> config, reports)));
+        EnrollmentLimits limits = new EnrollmentLimits(quotas::of, base.ticker());
+        EnrollmentAudit enrollmentAudit = new EnrollmentAudit(audit, identity, counts, clock);
+        collector = new IdentityCollector(state, limits, enrollmentAudit, clock, base.ticker());
+        issuing = authorities.map(keys -> {
+            PublicEndpoint endpoint = new PublicEndpoint(() -> config, reports);
+            Rollout rollout = new Rollout(state, endpoint, limits, clock);
+            Enroller enroller = new Enroller(
+                    state,
+                    kubernetesKeys,
+                    new CredentialIssuer(keys, state.renewals(), rollout, identity, random, clock),
+                    collector,
+                    limits,
+                    enrollmentAudit,
+                    served::isServed,
+                    freshness,
+                    clock);
+            return new Issuing(enroller, endpoint, rollout);
+        });
+        chainGuard = issuing.map(parts -> new ServerChainGuard(store, state, parts.endpoint(), clock));
+        acceptServerCertificate(config.get(Setting.TLS_CERTIFICATE), config.get(Setting.TLS_KEY));
+    }
+
+    /**
+     * Must be called before the ports present a certificate. Blocks on the store if its CA has changed.
+     *
+     * @throws IllegalArgumentException if enrolled nodes could not verify the certificate
+     */
+    public void acceptServerCertificate(Path certificate, Path key) throws IOException {
+        if (chainGuard.isPresent()) {
+            chainGuard.get().accept(certificate, key, config);
+        }
     }
 
     /** Loads the master key as a start would, without reading the store. */
@@ -148,7 +176,20 @@ public final class Enrollment implements Reloadable, AutoCloseable {
         updater.scheduleWithFixedDelay(this::applyChanges, 1, 1, TimeUnit.SECONDS);
         watchdog.watch(updater.heartbeat());
         writer.scheduleWithFixedDelay(state.renewals()::flush, 1, 1, TimeUnit.SECONDS);
-        writer.scheduleWithFixedDelay(state::prune, PRUNE_INTERVAL_SECONDS, PRUNE_INTERVAL_SECONDS, TimeUnit.SECONDS);
+        rollout().ifPresent(rollout -> writer.scheduleWithFixedDelay(rollout::flush, 1, 1, TimeUnit.SECONDS));
+        writer.scheduleWithFixedDelay(this::maintain, PRUNE_INTERVAL_SECONDS, PRUNE_INTERVAL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Performs the periodic writes and deletions now. Blocks while it writes to the store. */
+    public void maintain() {
+        collector.sweep();
+        uptime.ifPresent(Uptime::update);
+        rollout().ifPresent(Rollout::flush);
+        state.prune();
+    }
+
+    public IdentityCollector collector() {
+        return collector;
     }
 
     public EnrollmentState state() {
@@ -170,6 +211,11 @@ public final class Enrollment implements Reloadable, AutoCloseable {
     /** Returns empty if the gateway has no master key. */
     public Optional<Issuing> issuing() {
         return issuing;
+    }
+
+    /** Returns empty if the gateway has no master key. */
+    public Optional<Rollout> rollout() {
+        return issuing.map(Issuing::rollout);
     }
 
     /** Returns the first of the {@code public-addresses}, or the host on which the gateway listens if there is none. */

@@ -9,6 +9,7 @@ import com.nimbusds.jose.crypto.ECDSAVerifier;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import io.rollcall.join.JoinToken;
+import io.rollcall.join.MachineName;
 import io.rollcall.server.access.cert.SignatureProviders;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
@@ -25,12 +26,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for credentials, whose signature proves that the sender has the private key. The request cannot choose an
- * identity (E1): it only presents a proof.
+ * A request for credentials, whose signature proves that the sender has the private key. The request's proof limits
+ * which identity it can get (E1).
  *
  * @param namespace a valid namespace name, which need not exist
+ * @param machineName a valid {@link MachineName}, or null if the request has none
+ * @param installedVersion the {@linkplain Rollout version} that the client has now, or null if the reply counts as
+ *     installed
  */
-public record EnrollmentRequest(PublicKey key, String namespace, Proof proof) {
+public record EnrollmentRequest(
+        PublicKey key,
+        String namespace,
+        Proof proof,
+        @Nullable String machineName,
+        @Nullable String installedVersion) {
     private static final JOSEObjectType TYPE = new JOSEObjectType("rollcall-enroll+jwt");
     private static final String AUDIENCE = "rollcall-enrollment";
     private static final List<String> PROOFS = List.of("join_token", "kubernetes_token", "identity");
@@ -42,7 +51,9 @@ public record EnrollmentRequest(PublicKey key, String namespace, Proof proof) {
     /** The reason why the key should get credentials. */
     public sealed interface Proof {}
 
-    public record JoinProof(JoinToken.Secret secret) implements Proof {}
+    /** @param identity the unverified identity that the sender had before and must keep, or null if it had none */
+    public record JoinProof(
+            JoinToken.Secret secret, @Nullable IdentityName identity) implements Proof {}
 
     /** @param token a pod's service account token, which {@code toString} omits */
     public record PodProof(String token) implements Proof {
@@ -76,7 +87,15 @@ public record EnrollmentRequest(PublicKey key, String namespace, Proof proof) {
         }
         Proof proof = proof(claims);
         requireRecent(claims.get("iat"), now);
-        return new EnrollmentRequest(key, namespace, proof);
+        String installed = claims.get("installed_version") instanceof String version ? version : null;
+        return new EnrollmentRequest(key, namespace, proof, machineName(claims.get("name")), installed);
+    }
+
+    private static @Nullable String machineName(@Nullable Object claim) throws EnrollmentRefusedException {
+        if (claim == null || (claim instanceof String name && MachineName.isValid(name))) {
+            return (String) claim;
+        }
+        throw malformed("claim name is invalid (expected: " + MachineName.EXPECTED + ")");
     }
 
     private static JWSObject parseJws(String body) throws EnrollmentRefusedException {
@@ -121,20 +140,25 @@ public record EnrollmentRequest(PublicKey key, String namespace, Proof proof) {
                 && token.get("id") instanceof String id
                 && TOKEN_ID.matcher(id).matches()
                 && token.get("secret") instanceof String secret) {
-            return new JoinProof(new JoinToken.Secret(id, secret));
+            Object kept = token.get("identity");
+            return new JoinProof(new JoinToken.Secret(id, secret), kept == null ? null : identity(kept));
         }
         if (claims.get("kubernetes_token") instanceof String token) {
             return new PodProof(token);
         }
         if (claims.get("identity") instanceof String identity) {
-            try {
-                return new RenewalProof(IdentityName.parse(identity));
-            } catch (IllegalArgumentException e) {
-                throw malformed(String.valueOf(e.getMessage()));
-            }
+            return new RenewalProof(identity(identity));
         }
         throw malformed("the proof has the wrong form (expected: join_token as an object with id and secret, or"
                 + " kubernetes_token or identity as a string)");
+    }
+
+    private static IdentityName identity(Object claim) throws EnrollmentRefusedException {
+        try {
+            return IdentityName.parse(claim instanceof String text ? text : "");
+        } catch (IllegalArgumentException e) {
+            throw malformed(String.valueOf(e.getMessage()));
+        }
     }
 
     private static void requireRecent(@Nullable Object issuedAt, Instant now) throws EnrollmentRefusedException {

@@ -16,6 +16,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the enrolled identities and their keys, and revokes them. Thread-safe. */
@@ -55,7 +57,7 @@ public final class Identities {
         return new EnrolledKeys() {
             @Override
             public Optional<String> fingerprintOf(Caller caller) {
-                return identity(caller)
+                return find(namespace, caller)
                         .filter(found -> found.revocation() == null)
                         .map(EnrolledIdentity::key);
             }
@@ -63,7 +65,7 @@ public final class Identities {
             @Override
             public boolean isRevoked(Caller caller, PublicKey publicKey) {
                 String key = KeyFingerprint.of(publicKey);
-                return identity(caller)
+                return find(namespace, caller)
                                 .filter(found -> found.revocation() != null
                                         && found.key().equals(key))
                                 .isPresent()
@@ -71,12 +73,12 @@ public final class Identities {
                                 .filter(EnrolledKey::revoked)
                                 .isPresent();
             }
-
-            private Optional<EnrolledIdentity> identity(Caller caller) {
-                return records.get(namespace.key(
-                        caller.toString().substring(namespace.name().length() + 1)));
-            }
         };
+    }
+
+    public Optional<EnrolledIdentity> find(Ref namespace, Caller caller) {
+        return records.get(
+                namespace.key(caller.toString().substring(namespace.name().length() + 1)));
     }
 
     public Optional<EnrolledIdentity> find(Ref namespace, IdentityName name) {
@@ -93,6 +95,12 @@ public final class Identities {
     public Optional<EnrolledKey> findKey(Ref namespace, String key) throws IOException {
         keys.refresh(namespace.key(key));
         return keys.get(namespace.key(key));
+    }
+
+    /** Returns the identities of all namespaces whose machine has this name, ignoring case. */
+    public Collection<EnrolledIdentity> named(String machine) {
+        return records.matching(identity -> machine.equalsIgnoreCase(identity.machineName()))
+                .values();
     }
 
     /** Returns a namespace's identities, in no particular order. */
@@ -118,14 +126,18 @@ public final class Identities {
         return Optional.empty();
     }
 
-    /** @throws ChangeRefusedException if a join token with these options could not enroll any key now */
+    /** @throws ChangeRefusedException if a join token with these options could enroll no key without an administrator */
     public void requireCanEnroll(ManagedNamespace namespace, JoinTokenOptions options) throws ChangeRefusedException {
         IdentityName name = options.identity();
         NodeIdRange range = options.nodeIds();
         NodeIdRange podIds = namespace.settings().podIds();
-        if (range != null && firstFree(namespace.ref(), range, podIds).isEmpty()) {
+        if (range != null
+                && firstFree(namespace.ref(), range, podIds).isEmpty()
+                && all(namespace.ref()).stream()
+                        .filter(this::isTemporary)
+                        .noneMatch(identity -> range.contains(identity.name(), podIds))) {
             throw new ChangeRefusedException("all node ids from " + range.first() + " to " + range.last()
-                    + " are taken or reserved for pods; choose another range, or forget unused nodes");
+                    + " are taken or reserved for pods; choose another range, or remove unused nodes");
         }
         if (name != null && podIds != null && podIds.contains(name)) {
             throw new ChangeRefusedException(name + " is reserved for the pods of the namespace's Kubernetes rule");
@@ -134,20 +146,49 @@ public final class Identities {
                 && find(namespace.ref(), name)
                         .filter(identity -> identity.revocation() != null)
                         .isPresent()) {
-            throw new ChangeRefusedException(name + " is revoked; to enroll it again, first forget it");
+            throw new ChangeRefusedException(name + " is revoked; to enroll it again, first remove it");
         }
+    }
+
+    private boolean isTemporary(EnrolledIdentity identity) {
+        return identity.revocation() == null
+                && (identity.ephemeral() || identity.state(clock.instant()) == EnrolledIdentity.State.EXPIRED);
+    }
+
+    /** Returns one list for each namespace that has ephemeral identities. */
+    public Collection<List<EnrolledIdentity>> ephemeralByNamespace() {
+        return records.all().stream()
+                .filter(EnrolledIdentity::ephemeral)
+                .collect(Collectors.groupingBy(EnrolledIdentity::namespace))
+                .values();
+    }
+
+    /** Deletes an unrevoked identity and its key in one transaction, unless the identity has changed. */
+    public void delete(EnrolledIdentity identity) throws IOException {
+        String id = identity.namespace().key(identity.key());
+        // A pod's key has no record, unless a join token has enrolled the same key as another identity.
+        Optional<EnrolledKey> key =
+                findKey(identity.namespace(), identity.key()).filter(found -> identity.pod() == null);
+        records.replace(
+                key(identity), identity, null, key.isEmpty() ? List.of() : List.of(keys.change(id, key.get(), null)));
+        keys.refresh(id);
     }
 
     /**
      * Stores an identity and its key, and counts a use of the token, all in one transaction (E2).
      *
+     * @param known the key's record as the caller has seen it, or null if there was none
      * @param previous the identity whose key is replaced, or null if the name is free
      */
-    public void enroll(JoinTokenRecord token, @Nullable EnrolledIdentity previous, EnrolledIdentity identity)
+    public void enroll(
+            JoinTokenRecord token,
+            @Nullable EnrolledKey known,
+            @Nullable EnrolledIdentity previous,
+            EnrolledIdentity identity)
             throws IOException {
         Ref namespace = identity.namespace();
         EnrolledKey key = new EnrolledKey(namespace, identity.key(), identity.name(), token.id(), false);
-        Change addKey = keys.change(namespace.key(key.key()), null, key);
+        Change addKey = keys.change(namespace.key(key.key()), known, key);
         withToken(token, token.usedBy(identity.name()), previous, identity, List.of(addKey));
         keys.refresh(namespace.key(key.key()));
     }
@@ -161,6 +202,19 @@ public final class Identities {
         records.replace(key(identity), previous, identity, List.of());
     }
 
+    /** Restarts the lifetime of the matching keys. Other gateways may do the same concurrently. */
+    void resume(Predicate<EnrolledIdentity> filter) throws IOException {
+        for (String key : records.matching(filter).keySet()) {
+            Conflicts.retry(() -> {
+                Optional<EnrolledIdentity> identity = records.get(key).filter(filter);
+                if (identity.isPresent()) {
+                    put(identity.get(), identity.get().resumed(clock.instant()));
+                }
+                return key;
+            });
+        }
+    }
+
     /**
      * Revokes an identity, and also its join token if that is still usable, because the holder knows its secret (E4).
      *
@@ -171,8 +225,10 @@ public final class Identities {
         return Conflicts.retry(() -> {
             EnrolledIdentity identity = require(namespace, name);
             if (identity.revocation() != null) {
-                throw new ChangeRefusedException(name + " was already revoked by "
-                        + identity.revocation().by());
+                throw new ChangeRefusedException(
+                        "already_revoked",
+                        name + " was already revoked by "
+                                + identity.revocation().by());
             }
             EnrolledIdentity revoked = identity.revoked(new Revocation(by.name(), clock.instant(), reason));
             Optional<JoinTokenRecord> token = identity.joinToken() == null
@@ -190,8 +246,8 @@ public final class Identities {
     }
 
     /**
-     * Deletes an identity. Its key remains unusable for as long as the join token that enrolled it is stored. A revoked
-     * key remains so permanently, because enrolling the same directory again would also readmit a thief's copy (E4).
+     * Deletes an identity. Its key can enroll again with a usable join token, unless it was revoked. A revoked key
+     * stays blocked permanently, because enrolling the same directory again would also readmit a thief's copy (E4).
      */
     public void forget(Administrator by, Ref namespace, IdentityName name) throws IOException, ChangeRefusedException {
         Conflicts.retry(() -> {

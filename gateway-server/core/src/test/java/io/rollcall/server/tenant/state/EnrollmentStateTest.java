@@ -53,7 +53,7 @@ class EnrollmentStateTest {
                         clock),
                 tokens,
                 identities,
-                new RenewalLog(identities),
+                new RenewalLog(identities, Instant.MIN),
                 new DamagedRecords(store));
     }
 
@@ -85,12 +85,20 @@ class EnrollmentStateTest {
                 token.id(),
                 token.createdBy(),
                 null,
+                null,
+                false,
+                null,
                 clock.instant(),
                 clock.instant(),
                 1,
+                "",
                 null);
         state.identities()
-                .enroll(token, state.identities().find(namespace.ref(), name).orElse(null), identity);
+                .enroll(
+                        token,
+                        null,
+                        state.identities().find(namespace.ref(), name).orElse(null),
+                        identity);
         return identity;
     }
 
@@ -106,14 +114,14 @@ class EnrollmentStateTest {
     }
 
     @Test
-    void aRenewal_isStoredOnceADay_orWhenTheCaHasChanged() throws Exception {
+    void aRenewal_isStoredEveryTenMinutes_orWhenTheCaHasChanged() throws Exception {
         EnrolledIdentity identity = enroll(create("alpha"), "key");
 
-        assertThat(renewAfter(Duration.ofHours(23), 1, identity)).isEqualTo(identity);
+        assertThat(renewAfter(Duration.ofMinutes(9), 1, identity)).isEqualTo(identity);
         assertThat(state.renewals().withLastRenewal(identity).renewedAt()).isEqualTo(clock.instant());
-        EnrolledIdentity nextDay = renewAfter(Duration.ofHours(1), 1, identity);
-        assertThat(nextDay.renewedAt()).isEqualTo(clock.instant());
-        assertThat(renewAfter(Duration.ofMinutes(1), 2, nextDay).authority()).isEqualTo(2);
+        EnrolledIdentity later = renewAfter(Duration.ofMinutes(1), 1, identity);
+        assertThat(later.renewedAt()).isEqualTo(clock.instant());
+        assertThat(renewAfter(Duration.ofMinutes(1), 2, later).authority()).isEqualTo(2);
     }
 
     @Test
@@ -187,10 +195,21 @@ class EnrollmentStateTest {
         ManagedNamespace rotated = state.namespaces()
                 .rotateCa(ADMIN, state.namespaces().find("alpha").orElseThrow(), false);
 
-        assertThat(rotated.newest().signsFrom()).isEqualTo(start.plus(Duration.ofHours(1)));
-        clock.advance(Duration.ofMinutes(61));
+        assertThat(rotated.newest().signsFrom()).isEqualTo(start.plus(Duration.ofHours(24)));
+        clock.advance(Duration.ofHours(24).plusMinutes(1));
         state.prune();
         assertThat(state.namespaces().find("alpha").orElseThrow().authorities()).containsExactly(rotated.newest());
+    }
+
+    @Test
+    void afterARestore_anIdentityMayHoldACertificateThatTheBackupLacks() throws Exception {
+        ManagedNamespace alpha = create("alpha");
+        EnrolledIdentity identity = enroll(alpha, "key");
+        clock.advance(Duration.ofDays(3));
+
+        assertThat(state.renewals().lastExpiry(alpha, identity)).isBefore(clock.instant());
+        assertThat(new RenewalLog(state.identities(), clock.instant()).lastExpiry(alpha, identity))
+                .isEqualTo(clock.instant().plus(Duration.ofDays(1)));
     }
 
     @Test
