@@ -168,8 +168,8 @@ class RolloutIT {
         admin.admin().rotateCa(ADMIN, namespace, false);
         String current = enroll(namespace).field("version");
         try (MemberChannel node = own.connect(gateway);
-                MemberChannel stranger = enroll(admin.newNamespace()).connect(gateway)) {
-            assertThat(report(stranger, current)).isNotEmpty();
+                MemberChannel neighbor = enroll(admin.newNamespace()).connect(gateway)) {
+            assertThat(report(neighbor, current)).isNotEmpty();
             assertThat(report(node, own.field("version")))
                     .containsExactly(own.body().at("/enroll_addresses/0").asText());
             assertThat(outdated()).containsExactly("node/1", "node/2");
