@@ -208,6 +208,8 @@ class EphemeralIT {
         assertThat(api().ok("GET /namespaces/" + namespace).toString())
                 .containsPattern("such as node (.) \\(web-\\1\\)");
         pass(24 * 60);
+        Reply earlierHolder = new EnrollmentClient(namespace).enrollAs(gateway, token, "node/1");
+        assertThat(earlierHolder.error()).isEqualTo("identity_in_use");
         new Machine(token, "newcomer").register();
         pass(24 * 60);
         assertThat(enrolled()).containsExactly(1, 2, 3, 4);

@@ -201,6 +201,19 @@ class JoinTokenIT {
     }
 
     @Test
+    void e4_aReplacedKey_staysBlocked_afterItsTokenIsDeletedAndItsSuccessorHasExpired() throws Exception {
+        EnrollmentClient replaced = newKey();
+        replaced.enroll(gateway, admin.token(namespace, "node/1")).identity();
+        newKey().enroll(gateway, admin.token(namespace, "node/1")).identity();
+        gateway.clock().stepWallClock(Duration.ofDays(32));
+        gateway.maintainEnrollment();
+        JoinToken token = token("1-9", 1);
+
+        assertThat(replaced.enrollAs(gateway, token, "node/1").error()).isEqualTo("identity_in_use");
+        assertThat(newKey().enrollAs(gateway, token, "node/1").identity()).isEqualTo("node/1");
+    }
+
+    @Test
     void theConnectionOfAReplacedKey_isNotReportedAsRevoked() throws Exception {
         try (MemberChannel old =
                 newKey().enroll(gateway, admin.token(namespace, 1)).connect(gateway)) {

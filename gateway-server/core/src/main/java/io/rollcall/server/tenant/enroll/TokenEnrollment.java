@@ -96,7 +96,7 @@ final class TokenEnrollment {
         IdentityName required = kept == null ? token.options().identity() : kept;
         IdentityName name = chooseName(namespace, token, required);
         attempt.concerns(name);
-        if (required != null && known == null) {
+        if (required != null && known == null && mayReclaim(namespace, name, kept != null)) {
             collector.reclaim(namespace, name::equals);
         }
         EnrolledIdentity previous = required == null
@@ -136,6 +136,19 @@ final class TokenEnrollment {
     }
 
     /**
+     * A returning directory displaces only an expired key, because an ephemeral holder may merely have lost the gateway
+     * (E6). A token for one identity replaces a holder that is not ephemeral, which blocks that holder's key.
+     */
+    private boolean mayReclaim(ManagedNamespace namespace, IdentityName name, boolean isReturning) {
+        return identities
+                .find(namespace.ref(), name)
+                .filter(holder -> isReturning
+                        ? holder.state(clock.instant()) == EnrolledIdentity.State.EXPIRED
+                        : holder.ephemeral())
+                .isPresent();
+    }
+
+    /**
      * Handles a key that has enrolled before, and refuses it if it was revoked or replaced.
      *
      * @return the identity if the key can still renew it, as after a lost reply. This is not a use of the token.
@@ -146,6 +159,9 @@ final class TokenEnrollment {
         if (key.revoked()) {
             throw Reason.IDENTITY_REVOKED.because("this key of " + key.identity() + " was revoked, and stays blocked;"
                     + " enroll in an empty credentials directory");
+        }
+        if (key.replaced()) {
+            throw replaced(key.identity());
         }
         Optional<EnrolledIdentity> identity = identities.findLatest(key.namespace(), key.identity());
         if (identity.isPresent()) {
@@ -159,9 +175,13 @@ final class TokenEnrollment {
     private static void requireHolder(EnrolledIdentity identity, Attempt attempt) throws EnrollmentRefusedException {
         IdentityRules.requireNotRevoked(identity);
         if (!identity.key().equals(attempt.key())) {
-            throw Reason.IDENTITY_IN_USE.because("another key has replaced this key as " + identity.name()
-                    + "; if this machine should still have access, enroll it in an empty credentials directory");
+            throw replaced(identity.name());
         }
+    }
+
+    private static EnrollmentRefusedException replaced(IdentityName name) {
+        return Reason.IDENTITY_IN_USE.because("another key has replaced this key as " + name
+                + "; if this machine should still have access, enroll it in an empty credentials directory");
     }
 
     private static void requirePermits(JoinTokenRecord token, IdentityName name) throws EnrollmentRefusedException {

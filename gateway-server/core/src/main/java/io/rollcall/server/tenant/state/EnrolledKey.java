@@ -9,13 +9,19 @@ import java.util.Objects;
  *
  * @param key the key's fingerprint
  * @param revoked whether the key's identity was revoked and then forgotten, in which case the record never expires
+ * @param replaced whether a join token for the identity has enrolled another key. This record never expires either.
  */
-public record EnrolledKey(Ref namespace, String key, IdentityName identity, String joinToken, boolean revoked) {
+public record EnrolledKey(
+        Ref namespace, String key, IdentityName identity, String joinToken, boolean revoked, boolean replaced) {
     public EnrolledKey {
         Objects.requireNonNull(namespace);
     }
 
     EnrolledKey asRevoked() {
-        return new EnrolledKey(namespace, key, identity, joinToken, true);
+        return new EnrolledKey(namespace, key, identity, joinToken, true, replaced);
+    }
+
+    EnrolledKey asReplaced() {
+        return new EnrolledKey(namespace, key, identity, joinToken, revoked, true);
     }
 }

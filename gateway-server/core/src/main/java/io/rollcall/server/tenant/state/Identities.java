@@ -178,7 +178,7 @@ public final class Identities {
      * Stores an identity and its key, and counts a use of the token, all in one transaction (E2).
      *
      * @param known the key's record as the caller has seen it, or null if there was none
-     * @param previous the identity whose key is replaced, or null if the name is free
+     * @param previous the identity whose key is replaced and blocked, or null if the name is free
      */
     public void enroll(
             JoinTokenRecord token,
@@ -187,10 +187,19 @@ public final class Identities {
             EnrolledIdentity identity)
             throws IOException {
         Ref namespace = identity.namespace();
-        EnrolledKey key = new EnrolledKey(namespace, identity.key(), identity.name(), token.id(), false);
-        Change addKey = keys.change(namespace.key(key.key()), known, key);
-        withToken(token, token.usedBy(identity.name()), previous, identity, List.of(addKey));
-        keys.refresh(namespace.key(key.key()));
+        EnrolledKey key = new EnrolledKey(namespace, identity.key(), identity.name(), token.id(), false, false);
+        List<Change> changes = new ArrayList<>(List.of(keys.change(namespace.key(key.key()), known, key)));
+        EnrolledKey replaced =
+                previous == null || previous.pod() != null || previous.key().equals(identity.key())
+                        ? null
+                        : findKey(namespace, previous.key()).orElse(null);
+        if (replaced != null) {
+            changes.add(keys.change(namespace.key(replaced.key()), replaced, replaced.asReplaced()));
+        }
+        withToken(token, token.usedBy(identity.name()), previous, identity, changes);
+        for (Change change : changes) {
+            keys.refresh(change.key());
+        }
     }
 
     /**
@@ -284,7 +293,7 @@ public final class Identities {
         }
     }
 
-    /** Deletes the records of deleted namespaces, and of unrevoked keys that have neither an identity nor a token. */
+    /** Deletes the records of deleted namespaces, and of forgotten keys whose token is gone. */
     void prune(RecordPruner.DeletedNamespaces deleted) throws IOException {
         for (EnrolledIdentity identity : records.all()) {
             if (deleted.contains(identity.namespace())) {
@@ -292,7 +301,7 @@ public final class Identities {
             }
         }
         for (EnrolledKey key : keys.all()) {
-            if (key.revoked() ? deleted.contains(key.namespace()) : isUnused(key)) {
+            if ((key.revoked() || key.replaced()) ? deleted.contains(key.namespace()) : isUnused(key)) {
                 keys.replace(key.namespace().key(key.key()), key, null, List.of());
             }
         }

@@ -133,19 +133,21 @@ class EnrollmentStateTest {
     }
 
     @Test
-    void aReplacedKey_isRememberedForAsLongAsItsToken() throws Exception {
+    void aForgottenKey_isDeletedWithItsToken_butAReplacedKeyIsNot() throws Exception {
         ManagedNamespace alpha = create("alpha");
+        state.identities().forget(ADMIN, alpha.ref(), enroll(alpha, "forgotten").name());
         enroll(alpha, "replaced");
         enroll(alpha, "current");
 
         clock.advance(Duration.ofDays(7));
         state.prune();
-        assertThat(stored(Kind.ENROLLED_KEY)).hasSize(2);
+        assertThat(stored(Kind.ENROLLED_KEY)).hasSize(3);
 
         clock.advance(Duration.ofDays(1));
         state.prune();
         assertThat(stored(Kind.JOIN_TOKEN)).isEmpty();
-        assertThat(stored(Kind.ENROLLED_KEY)).containsExactly(alpha.ref().key("current"));
+        assertThat(stored(Kind.ENROLLED_KEY))
+                .containsOnly(alpha.ref().key("replaced"), alpha.ref().key("current"));
     }
 
     @Test
