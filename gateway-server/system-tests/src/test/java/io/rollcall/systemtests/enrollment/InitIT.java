@@ -207,6 +207,7 @@ class InitIT {
             Files.writeString(file, renamed.certificatePem() + renamed.keyPem());
             gateway.awaitLogged("is not valid for localhost, to which enrolled nodes connect");
         }
+        assertThatThrownBy(() -> builder.start().close()).hasMessageContaining("is not valid for localhost");
     }
 
     private Credential replaceCa() throws IOException {

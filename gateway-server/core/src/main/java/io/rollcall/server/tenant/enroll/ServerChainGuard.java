@@ -1,10 +1,9 @@
 package io.rollcall.server.tenant.enroll;
 
-import com.google.common.collect.Iterables;
+import com.google.common.base.CharMatcher;
 import io.rollcall.server.access.cert.ServerCertificate;
 import io.rollcall.server.access.https.PemIdentity;
 import io.rollcall.server.base.config.GatewayConfig;
-import io.rollcall.server.base.config.PublicAddress;
 import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
@@ -19,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Refuses a server certificate that enrolled nodes could not verify. Nodes receive a new CA in {@code tls-ca} while the
@@ -49,11 +49,18 @@ final class ServerChainGuard {
                 .chain()
                 .get(0));
         X509Certificate ca = ServerCertificate.requireIssuedBy(endpoint.caFile(), certificate, key);
-        for (PublicAddress address :
-                Iterables.concat(config.get(Setting.PUBLIC_ADDRESSES), config.get(Setting.ENROLL_ADDRESSES))) {
-            if (previous.test(address.host()) && !names.test(address.host())) {
-                throw new IllegalArgumentException("tls-certificate: " + certificate + " is not valid for "
-                        + address.host() + ", to which enrolled nodes connect; add that name to the certificate");
+        List<String> hosts = Stream.of(Setting.PUBLIC_ADDRESSES, Setting.ENROLL_ADDRESSES)
+                .flatMap(setting -> config.get(setting).stream())
+                .map(address -> CharMatcher.is('.').trimTrailingFrom(address.host()))
+                .toList();
+        // A start has no previous certificate. One name is then enough, because the others may be other gateways'.
+        boolean locksOutAll = !config.issuesServerCertificate()
+                && hosts.stream().noneMatch(names)
+                && enrolled().findAny().isPresent();
+        for (String host : hosts) {
+            if (locksOutAll || (previous.test(host) && !names.test(host))) {
+                throw new IllegalArgumentException("tls-certificate: " + certificate + " is not valid for " + host
+                        + ", to which enrolled nodes connect; add that name to the certificate");
             }
         }
         String id = PublicEndpoint.idOf(ca);
@@ -71,10 +78,14 @@ final class ServerChainGuard {
         endpoint.presenting(ca);
     }
 
-    private void requireDistributed(String id) {
-        List<String> lacking = state.namespaces().all().stream()
+    private Stream<EnrolledIdentity> enrolled() {
+        return state.namespaces().all().stream()
                 .flatMap(namespace -> state.identities().all(namespace.ref()).stream())
-                .filter(identity -> identity.state(clock.instant()) == EnrolledIdentity.State.ENROLLED)
+                .filter(identity -> identity.state(clock.instant()) == EnrolledIdentity.State.ENROLLED);
+    }
+
+    private void requireDistributed(String id) {
+        List<String> lacking = enrolled()
                 .filter(identity -> !identity.version().contains(id))
                 .map(identity -> identity.namespace().name() + "/" + identity.name())
                 .toList();
