@@ -131,6 +131,12 @@ class EnrolledDirectory:
             sync_directory(self.path)
         self._delete_old(issued, previous)
 
+    def discard(self) -> None:
+        """Deletes the key, and marks the directory as not enrolled. The next enrollment deletes the old files."""
+        with self._writing():
+            (self.path / "current").unlink(missing_ok=True)
+            self.key.unlink(missing_ok=True)
+
     def _group_permission(self, permission: int) -> int:
         """Returns the permission if the directory is shared with its group and grants it, and otherwise 0."""
         mode = self.path.stat().st_mode

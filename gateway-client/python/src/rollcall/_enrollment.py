@@ -78,6 +78,23 @@ def enroll(
     return Credentials.from_directory(files.path)
 
 
+def enroll_with_any_id(join_token: str, directory: Path, timeout: float) -> Credentials:
+    """Like :func:`enroll`, but an ephemeral directory whose id has passed to another machine gets a new key and id.
+
+    No administrator can replace an ephemeral key, so this readmits no machine that was meant to be locked out.
+    """
+    files = EnrolledDirectory(directory)
+    try:
+        return enroll(join_token, directory, timeout=timeout)
+    except GatewayError as e:
+        issued = files.current() if e.reason == "identity_in_use" else None
+        if issued is None or not read_certificates(issued / "cert.pem")[0].is_ephemeral:
+            raise
+    _log.info("Enrolling %s with a new key, because another machine now has its ephemeral id", directory)
+    files.discard()
+    return enroll(join_token, directory, timeout=timeout)
+
+
 def _needs_token(
     directory: EnrolledDirectory,
     issued: Path,

@@ -24,7 +24,7 @@ from torch.distributed.elastic.rendezvous import (
     RendezvousTimeoutError,
 )
 
-from ._enrollment import enroll
+from ._enrollment import enroll_with_any_id
 from ._errors import CredentialsError, GatewayError
 from ._join_token import JoinToken
 from ._rendezvous import ClosedError, Job, Rendezvous, await_local_address
@@ -150,7 +150,7 @@ def _client_of(parameters: RendezvousParameters, timeout: float) -> GatewayClien
     if token := os.environ.get("ROLLCALL_JOIN_TOKEN", "").strip():
         # Hosts often share a home directory. With one key, they would be one node, and would end each other's sessions.
         parent = Path(credentials or Path.home() / ".rollcall" / JoinToken.parse(token).namespace)
-        credentials = enroll(token, parent / socket.gethostname(), timeout=timeout)
+        credentials = enroll_with_any_id(token, parent / socket.gethostname(), timeout)
     if not credentials:
         raise ValueError(
             "no credentials were given; set ROLLCALL_JOIN_TOKEN, pass --rdzv-conf credentials=DIR or set"
