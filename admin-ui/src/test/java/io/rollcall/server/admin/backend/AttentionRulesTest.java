@@ -150,7 +150,7 @@ class AttentionRulesTest {
         assertThat(shown(alpha, BootstrapPolicy.WHEN_EMPTY)).isEmpty();
 
         alpha.suspect(1);
-        assertWaitOfNodeTwo(alpha, 3, "node 1", "expires in 3 s", "'rollcall node remove alpha 1'");
+        assertWaitOfNodeTwo(alpha, 3, "node 1", "expires in 3 s", "'rollcall node remove alpha 1'", "loses its key");
         alpha.expire(1);
         assertWaitOfNodeTwo(
                 alpha, 2, "node 1 to reconnect", "starts in 2 s", "'rollcall reset-bootstrap alpha --force");

@@ -103,7 +103,8 @@ public record EpochWait(
                 ? "if the cluster is gone, run 'rollcall reset-bootstrap " + namespace + " --force --reason TEXT'"
                 : "if that node is gone for good, run 'rollcall node remove " + namespace + " " + leaseHolder.id()
                         + "'";
-        return advice + " with admin.json, or use the console";
+        return advice + " with admin.json, or use the console"
+                + (leaseHolder == null ? "" : "; an enrolled node then loses its key and its id");
     }
 
     /** Identifies the sessions to probe. A member that returns and expires again has another session. */
