@@ -17,9 +17,14 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the node list and its actions. The namespace alpha is managed, and the namespace files has an external CA. */
 class NodeListTest extends GatewayConsoleTest {
@@ -106,6 +111,39 @@ class NodeListTest extends GatewayConsoleTest {
         assertThat(listed("")).contains("node/9", "node/2");
         assertThat(post("alpha/remove", Collections.nCopies(100, "9").toArray(String[]::new)))
                 .startsWith("200");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"alpha/revoke", "alpha/remove"})
+    void i4_eachNodeOfASelection_countsAgainstATenantsLimitOfActions(String action) throws IOException {
+        String[] page = IntStream.range(100, 200).mapToObj(id -> "node/" + id).toArray(String[]::new);
+        Stream.of(page).forEach(name -> enrollment.enroll(token, name, Duration.ZERO));
+
+        assertThat(post(action, page)).startsWith("200");
+        assertThat(post(action, "2")).startsWith("429").contains("100 times");
+
+        secret = fixture.createToken("other", "administrator", "alpha");
+        assertThat(post(action, "2")).startsWith("200");
+    }
+
+    @Test
+    void i4_theJoinTokensTab_hasABoundedSize_andUnreadCopiesDelayNoOtherUser() throws IOException {
+        for (int i = 0; i < 150; i++) {
+            enrollment.addToken("alpha", "flood%07d".formatted(i), 1, Duration.ZERO);
+        }
+        String tab = "/namespaces/alpha/join-tokens?text=flood";
+        Browser ann = fixture.signedIn("ann", "viewer", "alpha");
+        assertThat(Pattern.compile("flood\\d{7}")
+                        .matcher(ann.get(tab).body())
+                        .results()
+                        .map(MatchResult::group)
+                        .distinct())
+                .hasSize(100);
+
+        try (StalledClient stalled = new StalledClient(fixture.certificates.tls(), fixture.console.port())) {
+            assertThat(stalled.get(tab, "__Host-rollcall=" + ann.cookie(), 160)).containsOnly(200, 429);
+            assertThat(admin.get(tab).statusCode()).isEqualTo(200);
+        }
     }
 
     @Test
