@@ -70,24 +70,6 @@ public record EnrolledIdentity(
         return resumedAt == null ? renewedAt : Comparators.max(renewedAt, resumedAt);
     }
 
-    EnrolledIdentity resumed(Instant time) {
-        return new EnrolledIdentity(
-                namespace,
-                name,
-                key,
-                joinToken,
-                invitedBy,
-                pod,
-                machineName,
-                ephemeral,
-                time,
-                enrolledAt,
-                renewedAt,
-                authority,
-                version,
-                revocation);
-    }
-
     public State state(Instant now) {
         if (revocation != null) {
             return State.REVOKED;
@@ -95,43 +77,29 @@ public record EnrolledIdentity(
         return now.isBefore(idleSince().plus(KEY_LIFETIME)) ? State.ENROLLED : State.EXPIRED;
     }
 
+    EnrolledIdentity resumed(Instant time) {
+        return copy(time, renewedAt, authority, version, revocation);
+    }
+
     public EnrolledIdentity renewed(Instant time, int generation) {
-        return new EnrolledIdentity(
-                namespace,
-                name,
-                key,
-                joinToken,
-                invitedBy,
-                pod,
-                machineName,
-                ephemeral,
-                resumedAt,
-                enrolledAt,
-                time,
-                generation,
-                version,
-                revocation);
+        return copy(resumedAt, time, generation, version, revocation);
     }
 
     public EnrolledIdentity withVersion(String installed) {
-        return new EnrolledIdentity(
-                namespace,
-                name,
-                key,
-                joinToken,
-                invitedBy,
-                pod,
-                machineName,
-                ephemeral,
-                resumedAt,
-                enrolledAt,
-                renewedAt,
-                authority,
-                installed,
-                revocation);
+        return copy(resumedAt, renewedAt, authority, installed, revocation);
     }
 
     public EnrolledIdentity revoked(Revocation by) {
+        return copy(resumedAt, renewedAt, authority, version, by);
+    }
+
+    /** Only these fields change after the enrollment. */
+    private EnrolledIdentity copy(
+            @Nullable Instant resumedAt,
+            Instant renewedAt,
+            int authority,
+            String version,
+            @Nullable Revocation revocation) {
         return new EnrolledIdentity(
                 namespace,
                 name,
@@ -146,6 +114,6 @@ public record EnrolledIdentity(
                 renewedAt,
                 authority,
                 version,
-                by);
+                revocation);
     }
 }
