@@ -1,7 +1,6 @@
 package io.rollcall.server.tenant.enroll;
 
 import com.github.benmanes.caffeine.cache.Ticker;
-import com.google.common.collect.Comparators;
 import io.rollcall.server.base.identity.NamespaceName;
 import io.rollcall.server.base.identity.NodeId;
 import io.rollcall.server.registry.ApplyLeaseVerdicts;
@@ -12,13 +11,11 @@ import io.rollcall.server.registry.Node;
 import io.rollcall.server.registry.NodeStatus;
 import io.rollcall.server.registry.Registry;
 import io.rollcall.server.registry.SessionEnd;
-import io.rollcall.server.store.RestoreRecord;
 import io.rollcall.server.tenant.enroll.EnrollmentRefusedException.Reason;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.EnrolledIdentity.State;
 import io.rollcall.server.tenant.state.EnrollmentState;
 import io.rollcall.server.tenant.state.IdentityName;
-import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import java.io.IOException;
 import java.time.Clock;
@@ -66,7 +63,6 @@ public final class IdentityCollector {
     private final EnrollmentAudit audit;
     private final Clock clock;
     private final Ticker ticker;
-    private final Instant restoredAt;
     private volatile @Nullable Registry registry;
 
     /** The monotonic time at which this gateway started, or last could not store a renewal. */
@@ -81,15 +77,13 @@ public final class IdentityCollector {
      */
     private record Sighting(int clusterSize, long cutOffAt) {}
 
-    IdentityCollector(EnrollmentState state, EnrollmentLimits limits, EnrollmentAudit audit, Clock clock, Ticker ticker)
-            throws IOException {
+    IdentityCollector(
+            EnrollmentState state, EnrollmentLimits limits, EnrollmentAudit audit, Clock clock, Ticker ticker) {
         this.state = state;
         this.limits = limits;
         this.audit = audit;
         this.clock = clock;
         this.ticker = ticker;
-        this.restoredAt =
-                RestoreRecord.find(state.damaged()).map(RestoreRecord::time).orElse(Instant.MIN);
     }
 
     /** Nothing is forgotten before this call. */
@@ -144,10 +138,7 @@ public final class IdentityCollector {
         if (!identity.ephemeral()) {
             return state.renewals().withLastRenewal(identity).state(clock.instant()) == State.EXPIRED;
         }
-        // A backup lacks the later renewals.
-        Instant renewedAt = Comparators.max(identity.renewedAt(), restoredAt);
-        Instant expiry =
-                Comparators.min(namespace.lastExpiry(renewedAt), renewedAt.plus(IssuanceRules.MAX_SHORT_LIFETIME));
+        Instant expiry = state.renewals().lastExpiry(namespace, identity, identity.renewedAt());
         return clock.instant().isAfter(expiry) && ticker.read() - unavailableAt > RETURN_NANOS;
     }
 

@@ -19,7 +19,7 @@ public record IssuanceRules(
 
     public static final Duration MAX_CREDENTIAL_LIFETIME = Duration.ofDays(7);
     private static final Duration MIN_CREDENTIAL_LIFETIME = Duration.ofSeconds(30);
-    public static final Duration MAX_SHORT_LIFETIME = Duration.ofHours(1);
+    private static final Duration MAX_SHORT_LIFETIME = Duration.ofHours(1);
     public static final IssuanceRules DEFAULT = new IssuanceRules(Duration.ofHours(24), false, null);
 
     /** @throws IllegalArgumentException if the lifetime is out of range */

@@ -54,8 +54,13 @@ public final class RenewalLog {
 
     /** Returns the time by which the identity's certificates have expired, whichever gateway issued them. */
     Instant lastExpiry(ManagedNamespace namespace, EnrolledIdentity stored) {
-        Instant issuedBy = Comparators.max(withLastRenewal(stored).renewedAt().plus(WRITE_INTERVAL), restoredAt);
-        return Comparators.min(namespace.lastExpiry(issuedBy), issuedBy.plus(IssuanceRules.maxLifetimeOf(stored)));
+        return lastExpiry(namespace, stored, withLastRenewal(stored).renewedAt().plus(WRITE_INTERVAL));
+    }
+
+    /** Returns the latest expiry of the identity's certificates from before {@code renewedBy} or the last restore. */
+    public Instant lastExpiry(ManagedNamespace namespace, EnrolledIdentity identity, Instant renewedBy) {
+        Instant issuedBy = Comparators.max(renewedBy, restoredAt);
+        return Comparators.min(namespace.lastExpiry(issuedBy), issuedBy.plus(IssuanceRules.maxLifetimeOf(identity)));
     }
 
     /** Writes the renewals that are due. A write that fails is repeated by the next call. */
