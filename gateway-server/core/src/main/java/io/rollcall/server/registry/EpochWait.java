@@ -40,8 +40,7 @@ public record EpochWait(
                     .map(node -> forLease(node, " to bootstrap the cluster"))
                     .or(() -> Optional.of(forReset("a node to bootstrap the cluster")));
         }
-        Optional<Node> member = state.liveNodes()
-                .filter(node -> node.role().isMember() && node.epoch() == bootstrap.epoch())
+        Optional<Node> member = state.liveMembers()
                 .max(Comparator.comparing(Node::revision)); // The last one to be suspected usually expires last.
         if (policy == BootstrapPolicy.ONCE || bootstrap.hasDisks()) {
             String example = member.map(Node::session)

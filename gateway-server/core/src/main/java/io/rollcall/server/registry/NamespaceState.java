@@ -193,17 +193,12 @@ public record NamespaceState(
 
     /** Returns whether the cluster of the current epoch was bootstrapped, but no member holds a lease (B4). */
     public boolean isClusterGone() {
-        return bootstrap.confirmed() && !hasLiveNode(NodeRole.MEMBER) && !hasLiveNode(NodeRole.UNREADY);
+        return bootstrap.confirmed() && liveMembers().findAny().isEmpty();
     }
 
-    /** Returns whether a node of the current epoch has this role and holds a lease. */
-    public boolean hasLiveNode(NodeRole role) {
-        for (Node node : nodes.values()) {
-            if (node.role() == role && node.isLive() && node.epoch() == bootstrap.epoch()) {
-                return true;
-            }
-        }
-        return false;
+    /** Returns the ready and unready members of the current epoch that hold a lease. */
+    Stream<Node> liveMembers() {
+        return liveNodes().filter(node -> node.role().isMember() && node.epoch() == bootstrap.epoch());
     }
 
     NamespaceState with(Node node) {
