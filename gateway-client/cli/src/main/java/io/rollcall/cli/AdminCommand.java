@@ -25,6 +25,9 @@ abstract class AdminCommand implements Callable<Integer> {
     @Mixin
     Output output = new Output();
 
+    /** A command sets this field to fail without an exception. */
+    int exitCode = ExitCode.OK;
+
     private @Nullable AdminClient client;
 
     abstract void run(AdminClient api);
@@ -32,7 +35,7 @@ abstract class AdminCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         run(client());
-        return ExitCode.OK;
+        return exitCode;
     }
 
     /** Reads the credentials on each call, because they may be replaced while a command runs. */

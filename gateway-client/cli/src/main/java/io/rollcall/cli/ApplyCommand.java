@@ -32,15 +32,12 @@ final class ApplyCommand extends AdminCommand {
             description = "Keeps running, and applies changed files. Updates only the trust of existing namespaces.")
     private boolean isWatching;
 
-    private int exitCode = ExitCode.OK;
-
     @Override
     public Integer call() throws Exception {
         if (isWatching) {
             return StopSignal.run(this::watch);
         }
-        super.call();
-        return exitCode;
+        return super.call();
     }
 
     @Override

@@ -23,8 +23,6 @@ abstract class ClusterCommand extends AdminCommand {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    int exitCode = ExitCode.OK;
-
     abstract void run(GatewayClient client);
 
     @Override

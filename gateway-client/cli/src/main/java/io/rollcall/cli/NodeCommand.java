@@ -49,7 +49,7 @@ final class NodeCommand {
                     node -> List.of(
                             text(node, "identity"),
                             text(node, "name"),
-                            text(node, "status") + flag(node, "leader", "leader"),
+                            text(node, "status") + flag(node, "leader"),
                             node.has("port")
                                     ? HostPort.text(
                                             text(node, "ip_address"),
@@ -61,12 +61,12 @@ final class NodeCommand {
 
         private static String credentials(JsonNode enrollment) {
             return enrollment.path("state").asText("external")
-                    + flag(enrollment, "ephemeral", "ephemeral")
-                    + flag(enrollment, "outdated", "outdated");
+                    + flag(enrollment, "ephemeral")
+                    + flag(enrollment, "outdated");
         }
 
-        private static String flag(JsonNode object, String field, String label) {
-            return object.path(field).asBoolean() ? "," + label : "";
+        private static String flag(JsonNode object, String field) {
+            return object.path(field).asBoolean() ? "," + field : "";
         }
     }
 
