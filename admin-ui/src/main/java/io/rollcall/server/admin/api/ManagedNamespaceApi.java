@@ -87,7 +87,6 @@ public final class ManagedNamespaceApi {
             actions.perform(ctx, change, reason);
         }
         if (previous.issued() == null) {
-
             ctx.json(Map.of("name", previous.name(), "settings", NamespaceJson.settings(previous.name(), facade)));
         } else {
             respond(ctx, requested(ctx));

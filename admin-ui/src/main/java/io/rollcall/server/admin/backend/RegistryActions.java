@@ -36,24 +36,24 @@ public final class RegistryActions {
     private final Registry registry;
     private final ActionHandler remote;
     private final NoOwnerRetry noOwnerRetry;
-    private final Predicate<Caller> lacksEnrollment;
+    private final Predicate<Caller> hasNoEnrolledKey;
     private final Clock clock;
 
     /**
      * @param remote forwards actions for namespaces that another gateway owns
      * @param noOwnerRetry the retry policy for namespaces that currently have no owner
-     * @param lacksEnrollment tests whether a node is revoked, is forgotten or has an external CA
+     * @param hasNoEnrolledKey tests whether a node is revoked, is forgotten or has an external CA
      */
     public RegistryActions(
             Registry registry,
             ActionHandler remote,
             NoOwnerRetry noOwnerRetry,
-            Predicate<Caller> lacksEnrollment,
+            Predicate<Caller> hasNoEnrolledKey,
             Clock clock) {
         this.registry = registry;
         this.remote = remote;
         this.noOwnerRetry = noOwnerRetry;
-        this.lacksEnrollment = lacksEnrollment;
+        this.hasNoEnrolledKey = hasNoEnrolledKey;
         this.clock = clock;
     }
 
@@ -124,7 +124,7 @@ public final class RegistryActions {
             case REMOVE_REVOKED_NODE -> {
                 NodeId node = NodeId.of(action.getRemoveRevokedNode().getNodeId());
                 // A forgotten id is free, so a new node may already have it.
-                yield lacksEnrollment.test(new Caller.NodeCaller(namespace.name(), node))
+                yield hasNoEnrolledKey.test(new Caller.NodeCaller(namespace.name(), node))
                         ? namespace
                                 .submit(identity, new RemoveNode(node, 0, true, true, clock.instant()))
                                 .thenApply(done -> outcome(""))

@@ -168,7 +168,10 @@ public final class AdminFacade {
         for (EnrolledIdentity identity : identities) {
             Optional<NodeView> node =
                     Optional.ofNullable(rows.get(identity.name())).flatMap(NodeRow::registration);
-            IdentityRow enrolled = IdentityRow.of(identity, outdated, backend.startedAt(), isClustered, now);
+            // The store receives a renewal at most every ten minutes, so only those that this gateway has served
+            // since it started are exact. In a gateway cluster, another gateway may have served a later one.
+            boolean isExact = !isClustered && !identity.renewedAt().isBefore(backend.startedAt());
+            IdentityRow enrolled = new IdentityRow(identity, identity.state(now), outdated.test(identity), isExact);
             rows.put(identity.name(), new NodeRow(identity.name(), node, Optional.of(enrolled), Optional.empty()));
         }
         return List.copyOf(rows.values());
@@ -183,12 +186,9 @@ public final class AdminFacade {
                     .flatMap(Optional::stream)
                     .map(backend.views().in(found.name(), state))
                     .toList();
-            return rows(
-                            name,
-                            node,
-                            enrollment().identity(name, identity).stream().toList())
-                    .stream()
-                    .findFirst();
+            List<EnrolledIdentity> enrolled =
+                    enrollment().identity(name, identity).stream().toList();
+            return rows(name, node, enrolled).stream().findFirst();
         });
     }
 

@@ -371,8 +371,8 @@ public final class EnrollmentFacade {
     }
 
     /**
-     * Deletes an enrolled or revoked identity, so that its name can be enrolled again with a new key. Its credentials
-     * stop working. Requires an administrator of the namespace.
+     * Deletes an enrolled or revoked identity, so that its name can be enrolled again. Its credentials stop working.
+     * Requires an administrator of the namespace.
      *
      * @throws ActionRefusedException if the identity is not enrolled
      */
