@@ -135,7 +135,7 @@ class RegistryActionsTest {
 
         assertThat(committing.get()).hasFieldOrPropertyWithValue("isNew", true);
         assertThat(removal.get().getRefusal()).isEmpty();
-        assertThatThrownBy(late::get).hasMessageContaining("revoked");
+        assertThatThrownBy(late::get).hasMessageContaining("certificate is no longer accepted");
         assertThat(state().node(NodeId.of(3))).isEmpty();
         assertThat(state().endedSessions().byNode().get(NodeId.of(3)).get(0).expiredMember())
                 .as("B4: the node may still be running")
