@@ -19,7 +19,7 @@ import java.io.IOException;
 final class LostConnectionInterceptor implements ClientInterceptor {
     private final Runnable onUnavailable;
 
-    /** @param onUnavailable runs when a call fails with UNAVAILABLE, before the caller is notified */
+    /** @param onUnavailable runs when a call fails with UNAVAILABLE and no trailers, before the caller is notified */
     LostConnectionInterceptor(Runnable onUnavailable) {
         this.onUnavailable = onUnavailable;
     }
@@ -34,7 +34,10 @@ final class LostConnectionInterceptor implements ClientInterceptor {
                             @Override
                             public void onClose(Status status, Metadata trailers) {
                                 Status reported = corrected(status);
-                                if (reported.getCode() == Status.Code.UNAVAILABLE) {
+                                // Trailers show that the connection works. The channel's state does not, because a
+                                // first call can complete before that state changes to READY.
+                                if (reported.getCode() == Status.Code.UNAVAILABLE
+                                        && trailers.keys().isEmpty()) {
                                     onUnavailable.run();
                                 }
                                 super.onClose(reported, trailers);
