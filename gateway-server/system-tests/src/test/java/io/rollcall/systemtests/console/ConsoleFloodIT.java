@@ -61,18 +61,17 @@ class ConsoleFloodIT {
             String betaBefore = other.page("/api/v1/namespaces/beta");
             assertThat(attacker.page(NODES + ".csv").length()).isGreaterThan(15_000_000);
 
+            String selection =
+                    IntStream.rangeClosed(1, 100).mapToObj(id -> "node=" + id).collect(Collectors.joining("&"));
             for (Flood flood : List.of(
                     new Flood(NODES + ".csv", 100),
                     new Flood(NODES + "?page=1&size=5", 150),
                     new Flood("/api/v1/events", 200),
                     new Flood("/namespaces/alpha/settings", 100),
                     new Flood("/namespaces/alpha/events", 100),
-                    new Flood(
-                            "/namespaces/alpha/revoke-nodes?"
-                                    + IntStream.rangeClosed(1, 100)
-                                            .mapToObj(id -> "node=" + id)
-                                            .collect(Collectors.joining("&")),
-                            100),
+                    new Flood("/namespaces/alpha/revoke-nodes?" + selection, 100),
+                    new Flood("/namespaces/alpha/remove-nodes?" + selection, 100),
+                    new Flood("/namespaces/alpha?text=xxy&order=name", 100),
                     new Flood("/namespaces/alpha?size=1000", 100))) {
                 run(flood, gateway, attacker, other);
             }

@@ -8,6 +8,8 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.util.concurrent.Futures;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.rollcall.join.JoinToken;
 import io.rollcall.net.HostPort;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
@@ -19,8 +21,11 @@ import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
 import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayProcess;
 import io.rollcall.systemtests.harness.JvmSetup;
+import io.rollcall.systemtests.harness.MemberChannel;
 import io.rollcall.systemtests.harness.MemberNode;
+import io.rollcall.systemtests.harness.NodeCalls;
 import io.rollcall.systemtests.harness.RunningGateway;
+import io.rollcall.v1.HealthCheckRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -78,8 +83,11 @@ class EnrollmentFloodIT {
             assertThat(victimKey.enroll(admin.gateway(), admin.token(victim, 1)).identity())
                     .isEqualTo("node/1");
         }
-        ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+        ExecutorService threads = Executors.newCachedThreadPool();
         try (GatewayProcess gateway = builder.startProcess();
+                MemberChannel outdated = new EnrollmentClient(attacker.namespace())
+                        .enroll(gateway, attacker)
+                        .connect(gateway);
                 MemberNode node = new MemberNode(
                         List.of(gateway.target()),
                         gateway.certs().namespace("alpha").nodeDirectory(1))) {
@@ -87,8 +95,9 @@ class EnrollmentFloodIT {
             Instant end = Instant.now().plus(DURATION);
             Multiset<String> results = ConcurrentHashMultiset.create();
             List<Future<?>> floods = new ArrayList<>();
-            for (int i = 0; i < THREADS; i++) {
-                Callable<String> request = request(i, gateway, attacker, victim);
+            for (int i = 0; i <= THREADS; i++) {
+                Callable<String> request =
+                        i == THREADS ? () -> reportInventedVersion(outdated) : request(i, gateway, attacker, victim);
                 floods.add(threads.submit(() -> {
                     for (int count = 0;
                             count < MAX_REQUESTS_PER_THREAD && Instant.now().isBefore(end);
@@ -108,7 +117,14 @@ class EnrollmentFloodIT {
             floods.forEach(Futures::getUnchecked);
 
             System.out.println("Flood: " + results + "; slowest renewal: " + slowestRenewal.toMillis() + " ms");
-            assertThat(results.elementSet()).contains("handshake", "join_token_unknown", "issued", "too_many_requests");
+            assertThat(results.elementSet())
+                    .contains(
+                            "handshake",
+                            "join_token_unknown",
+                            "issued",
+                            "too_many_requests",
+                            "renewal requested",
+                            "renewal deferred");
             assertThat(node.client().stats().revision().number())
                     .as("alpha's revision, which a suspicion changes")
                     .isEqualTo(revision);
@@ -204,6 +220,20 @@ class EnrollmentFloodIT {
                         .named("n".repeat(253))
                         .enroll(gateway, attacker));
         };
+    }
+
+    private static String reportInventedVersion(MemberChannel node) {
+        HealthCheckRequest report = HealthCheckRequest.newBuilder()
+                .setEnrollmentVersion(System.nanoTime() + "v".repeat(1_000))
+                .build();
+        try {
+            return NodeCalls.stub(node).healthCheck(report).getRenewalAddressesCount() > 0
+                    ? "renewal requested"
+                    : "renewal deferred";
+        } catch (StatusRuntimeException e) {
+            assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+            return "report refused";
+        }
     }
 
     private static String result(Reply reply) {
