@@ -2,7 +2,6 @@
 
 import contextlib
 import itertools
-import json
 import logging
 import os
 import queue
@@ -28,14 +27,9 @@ from harness import (
 )
 from rollcall import CredentialsError, EpochFile, GatewayClient, GatewayError, SessionState, enroll
 from rollcall._enrollment import enroll_with_any_id
-from test_renewal import make_due, renew_now
+from test_renewal import edit_state, make_due, renew_now
 from test_sessions import RecordingListener
 from test_shared_cases import cases
-
-
-def edit_state(directory, **fields):
-    state = directory / "enrollment.json"
-    state.write_text(json.dumps({**json.loads(state.read_text()), **fields}))
 
 
 def contents(directory):
@@ -168,7 +162,7 @@ class EnrollmentTest(GatewayCase):
 
         try:
             with mock.patch("rollcall._enrollment._log") as log:
-                enroll(token, directory, timeout=TIMEOUT, replace=kind == "replace")
+                enroll(token, directory, timeout=TIMEOUT, replace=kind in ("replace", "other-namespace"))
             self.assertIn(expected, ("unverified",) if log.warning.called else ("kept", "renewed", "enrolled"))
         except (GatewayError, CredentialsError) as e:
             self.assertIn(expected, str(e).replace("enrolled", ""))

@@ -1,5 +1,6 @@
 """Tests when the client renews its credentials, and how it behaves if they have expired."""
 
+import contextlib
 import json
 import os
 import threading
@@ -30,10 +31,14 @@ def renew_now(path):
     renew(directory, EnrollmentState.read(directory.current()), TIMEOUT, threading.Event())
 
 
+def edit_state(directory, **fields):
+    state = directory / "enrollment.json"
+    state.write_text(json.dumps({**json.loads(state.read_text()), **fields}))
+
+
 def make_due(directory):
     """Makes the next client that opens the directory renew immediately."""
-    state = directory / "enrollment.json"
-    state.write_text(json.dumps({**json.loads(state.read_text()), "renew_at": 0}))
+    edit_state(directory, renew_at=0)
 
 
 class RenewalScheduleTest(unittest.TestCase):
@@ -184,8 +189,8 @@ class RenewalTest(FakeEnrollmentCase):
     @mock.patch("rollcall._update_check._INTERVAL", (0.02, 0.02))
     @mock.patch("rollcall._update_check._REPORT_DELAY", 0.02)
     def test_a_client_that_only_watches_follows_a_move_and_reports_it(self):
-        self.server.fields["enroll_addresses"] = ["localhost:1"]
         self.enroll()
+        edit_state(self.directory, enroll_addresses=["localhost:1"])
         moved = self.move()
         self.client().watch()
         eventually(lambda: len(self.gateway.requests) >= 3, "checks that find no change")
@@ -202,20 +207,32 @@ class RenewalTest(FakeEnrollmentCase):
         eventually(lambda: client.stats() and moved.requests, "a call at the new address")
 
     def test_explicit_targets_stay_and_let_a_node_return_after_a_move(self):
-        self.server.fields["enroll_addresses"] = [f"127.0.0.2:{self.server.port}"]
         self.enroll_expired()
+        edit_state(self.directory, enroll_addresses=[f"127.0.0.2:{self.server.port}"])
         moved = self.move()
         with GatewayClient(self.gateway.target, self.directory, timeout=TIMEOUT) as client:
             client.stats()
         self.assertEqual((1, 0), (len(self.gateway.requests), len(moved.requests)))
 
-    @mock.patch("rollcall._update_check._INTERVAL", (0.02, 0.02))
-    def test_an_unavailable_node_port_causes_one_renewal(self):
+    @mock.patch("rollcall._update_check._INTERVAL", (86_400, 86_400))
+    def test_an_unavailable_node_port_causes_a_renewal_at_the_second_check_and_then_at_every_eighth(self):
         self.enroll()
         self.gateway.refuse("UNAVAILABLE")
+        client, renewals = self.client(), []
+        for _ in range(10):
+            with contextlib.suppress(GatewayError):
+                client._update_check.check()
+            renewals.append(len(self.server.claims) - 1)
+        self.assertEqual([0, *[1] * 8, 2], renewals)
+
+    @mock.patch("rollcall._update_check._INTERVAL", (0.02, 0.02))
+    def test_a_client_returns_once_mistyped_addresses_are_corrected(self):
+        self.server.fields = {"targets": ["localhost:1"], "enroll_addresses": ["localhost:1"]}
+        self.enroll()
         self.client()
-        eventually(lambda: len(self.gateway.requests) >= 6, "several checks")
-        self.assertEqual(2, len(self.server.claims))
+        self.await_requests(2)
+        corrected = self.move()
+        eventually(lambda: corrected.requests, "a check at the corrected address")
 
     def test_a_clock_that_is_ahead_shortens_the_time_to_the_renewal(self):
         self.server.clock_offset, self.server.lifetime = -280, 480

@@ -42,7 +42,7 @@ def enroll(
     An application can pass a token at every start. An enrolled directory uses it only if a gateway responds that the
     key is unknown or has expired, and then keeps its key and its identity. The gateway refuses that if either was
     revoked, or another key has the identity. While the gateways are down, an enrolled directory is used with a warning.
-    Credentials from another namespace, or from a gateway with another CA, are replaced only if ``replace`` is true.
+    Credentials from a gateway with another CA, as after a reinstallation, are replaced only if ``replace`` is true.
 
     ``name`` labels the machine, and defaults to the host name. Several processes may enroll one directory concurrently.
     A pod passes the namespace's join token for Kubernetes, and the path of its service account token.
@@ -105,13 +105,16 @@ def _needs_token(
 ) -> bool:
     """Returns whether an enrolled directory must enroll again. Raises if it can neither renew nor use the token."""
     state = EnrollmentState.read(issued)
-    if state.namespace != token.namespace or _is_for_another_gateway(token, issued, replace, timeout):
+    enrolled = f"{directory.path} is enrolled as {state.identity} of namespace {state.namespace}"
+    # A directory keeps its key, and another namespace would not know that the key was revoked.
+    if state.namespace != token.namespace:
+        raise CredentialsError(f"{enrolled}, but the join token is for {token.namespace}; choose an empty directory")
+    if _is_for_another_gateway(token, issued, replace, timeout):
         if replace:
             return True
         raise CredentialsError(
-            f"{directory.path} is enrolled as {state.identity} of namespace {state.namespace}, but the join token is"
-            " for another namespace, or for a gateway with another CA, as after a reinstallation; to replace the"
-            " credentials, pass replace=True or run 'rollcall enroll --replace' with this token"
+            f"{enrolled}, but the join token is for a gateway with another CA, as after a reinstallation; to replace"
+            " the credentials, pass replace=True or run 'rollcall enroll --replace' with this token"
         )
     if pod_token and state.kubernetes_token_file:  # The pod may now mount its token elsewhere.
         state = dataclasses.replace(state, kubernetes_token_file=pod_token)

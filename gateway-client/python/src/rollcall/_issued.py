@@ -44,11 +44,13 @@ class Issued:
             if not all(text.isascii() for text in files.values()):
                 raise ValueError("a certificate is not in PEM format")
             latest = _MAX_SHARE_BEFORE_RENEWAL * (leaf.not_after.timestamp() - now)
+            # If the announced addresses are mistyped, only the address that has just worked leads to their correction.
+            addresses = dict.fromkeys([*address_list(reply["enroll_addresses"]), target])
             state = replace(
                 previous,
                 identity=reply["identity"],
                 targets=address_list(reply["targets"]),
-                enroll_addresses=address_list(reply["enroll_addresses"]),
+                enroll_addresses=tuple(addresses),
                 version=str(reply["version"]),
                 renew_at=round(now + max(1, min(reply["renew_after"], latest))),
             )

@@ -14,6 +14,9 @@ _log = logging.getLogger("rollcall")
 _INTERVAL = (30.0, 45.0)
 # A report can advance a CA rotation, so the other processes that read the directory get time to reload it.
 _REPORT_DELAY = 15.0
+# The numbers of missed checks before the first renewal of an outage, and between the later ones.
+_FIRST_RENEWAL = 2
+_RENEWAL_INTERVAL = 8
 
 
 class UpdateCheck:
@@ -26,7 +29,7 @@ class UpdateCheck:
         self._renewal = renewal
         self._calls = calls
         self._missed_checks = 0
-        self._has_renewed_since_reply = False
+        self._next_renewal = _FIRST_RENEWAL
         self._thread = threading.Thread(target=self._run, name="rollcall-update-check", daemon=True)
         self._thread.start()
 
@@ -48,14 +51,14 @@ class UpdateCheck:
         try:
             reply = self._calls.call(HEALTH_CHECK, pb.HealthCheckRequest(enrollment_version=version))
         except GatewayError as e:
-            # The node port may have moved while the enrollment port has not. One renewal is enough to find out.
+            # The node port may have moved while the enrollment port has not, or its address may have been corrected.
             self._missed_checks += 1
-            if self._missed_checks < 2 or self._has_renewed_since_reply or e.retry_after is not None:
+            if self._missed_checks < self._next_renewal or e.retry_after is not None:
                 raise
             self._renewal.renew_now()
-            self._has_renewed_since_reply = True
+            self._next_renewal = self._missed_checks + _RENEWAL_INTERVAL
             return False
-        self._missed_checks, self._has_renewed_since_reply = 0, False
+        self._missed_checks, self._next_renewal = 0, _FIRST_RENEWAL
         if reply.renewal_addresses:
             self._renewal.renew_now(address_list(list(reply.renewal_addresses)))
         return self._renewal.state().version != version

@@ -74,7 +74,7 @@ final class EnrollCommand implements Callable<Integer>, RenewalListener {
     @Option(names = "--name", paramLabel = "NAME", description = "The machine's label. Default: the host name.")
     private @Nullable String name;
 
-    @Option(names = "--replace", description = "Replaces credentials from a reinstalled gateway or another namespace.")
+    @Option(names = "--replace", description = "Replaces credentials from a reinstalled gateway.")
     private boolean shouldReplace;
 
     @Option(

@@ -107,7 +107,12 @@ public final class Enrollment {
         if (state == null) {
             return useToken(token, options, Optional.empty());
         }
-        if (state.namespace().equals(token.namespace()) && !isForAnotherGateway(token, state, options)) {
+        String enrolled = "is enrolled as " + state.identity() + " of namespace " + state.namespace();
+        // A directory keeps its key, and another namespace would not know that the key was revoked.
+        if (!state.namespace().equals(token.namespace())) {
+            throw inUse(enrolled + ", but the join token is for " + token.namespace() + "; choose an empty directory");
+        }
+        if (!isForAnotherGateway(token, state, options)) {
             try {
                 return verify(state, options, addresses(state, List.of(), explicit), token.addresses());
             } catch (EnrollmentException e) {
@@ -117,8 +122,7 @@ public final class Enrollment {
                 log.info("Enrolling {} again, because its renewal was refused ({})", directory.path(), e.reason());
             }
         } else if (!options.replace()) {
-            throw inUse("is enrolled as " + state.identity() + " of namespace " + state.namespace()
-                    + ", but the join token is for another namespace, or for a gateway with another CA, as after a"
+            throw inUse(enrolled + ", but the join token is for a gateway with another CA, as after a"
                     + " reinstallation; to replace the credentials, run 'rollcall enroll --replace' with this token");
         }
         return useToken(token, options, Optional.of(state.identity()));

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param kubernetesToken the file with a pod's service account token, which each renewal reads again. It requires the
  *     namespace's join token for pods, which has no secret.
  * @param name the unverified label that the gateway stores if the join token is used, or empty for the host name
- * @param replace whether to replace credentials from another namespace, or from a gateway with another CA
+ * @param replace whether to replace credentials from a gateway with another CA, as after a reinstallation
  */
 public record EnrollmentOptions(Optional<Path> kubernetesToken, Optional<String> name, boolean replace) {
     public static final EnrollmentOptions DEFAULT = new EnrollmentOptions(Optional.empty(), Optional.empty(), false);

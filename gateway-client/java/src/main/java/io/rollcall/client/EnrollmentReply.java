@@ -12,9 +12,11 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** A successful reply to {@code POST /v1/enroll}. It is validated first, so that it cannot replace working files. */
 final class EnrollmentReply {
@@ -23,7 +25,8 @@ final class EnrollmentReply {
     private final String identity;
     private final X509Certificate certificate;
 
-    private EnrollmentReply(JsonFields reply, String namespace, X509Certificate certificate, Instant now) {
+    private EnrollmentReply(
+            JsonFields reply, HostPort gateway, String namespace, X509Certificate certificate, Instant now) {
         this.certificate = certificate;
         identity = reply.text("identity");
         files.put(EnrollmentDirectory.CERTIFICATE, reply.text("certificate"));
@@ -33,7 +36,10 @@ final class EnrollmentReply {
         state.put("namespace", namespace);
         state.put("identity", identity);
         state.put("targets", reply.addresses("targets"));
-        state.put("enroll_addresses", reply.addresses("enroll_addresses"));
+        // If the announced addresses are mistyped, only the address that has just worked leads to their correction.
+        Set<String> addresses = new LinkedHashSet<>(reply.addresses("enroll_addresses"));
+        addresses.add(gateway.toString());
+        state.put("enroll_addresses", addresses);
         state.put("version", reply.text("version"));
         // If this machine's clock is ahead, the credentials expire early here. The renewal must still come before that.
         long remaining = certificate.getNotAfter().toInstant().getEpochSecond() - now.getEpochSecond();
@@ -54,7 +60,7 @@ final class EnrollmentReply {
                     .get(0);
             certificates(reply, "gateway_ca");
             certificates(reply, "bundle");
-            parsed = new EnrollmentReply(reply, request.namespace(), certificate, now);
+            parsed = new EnrollmentReply(reply, gateway, request.namespace(), certificate, now);
             String uri = SpiffeId.of(certificate, Path.of("the certificate")).uri();
             if (!uri.endsWith("/ns/" + request.namespace() + "/" + parsed.identity)) {
                 throw new IllegalArgumentException("the certificate is for another identity");

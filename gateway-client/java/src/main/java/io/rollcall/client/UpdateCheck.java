@@ -24,6 +24,11 @@ final class UpdateCheck {
     /** A report can advance a CA rotation, so the other processes that read the directory get time to reload it. */
     private static final Duration REPORT_DELAY = Duration.ofSeconds(15);
 
+    /** The numbers of missed checks before the first renewal of an outage, and between the later ones. */
+    private static final int FIRST_RENEWAL = 2;
+
+    private static final int RENEWAL_INTERVAL = 8;
+
     private final Supplier<Optional<EnrollmentState>> directory;
     private final Function<EnrollmentState, List<String>> gateway;
     private final Consumer<List<String>> renewal;
@@ -31,7 +36,7 @@ final class UpdateCheck {
     private final RandomGenerator random;
 
     private int missedChecks;
-    private boolean hasRenewedSinceReply;
+    private int nextRenewal = FIRST_RENEWAL;
 
     /**
      * @param directory returns empty if this process cannot renew the directory
@@ -74,16 +79,16 @@ final class UpdateCheck {
         try {
             addresses = gateway.apply(state);
         } catch (GatewayException e) {
-            // The node port may have moved while the enrollment port has not. One renewal is enough to find out.
-            if (++missedChecks < 2 || hasRenewedSinceReply || e.retryAfter().isPresent()) {
+            // The node port may have moved while the enrollment port has not, or its address may have been corrected.
+            if (++missedChecks < nextRenewal || e.retryAfter().isPresent()) {
                 throw e;
             }
             renewal.accept(List.of());
-            hasRenewedSinceReply = true;
+            nextRenewal = missedChecks + RENEWAL_INTERVAL;
             return;
         }
         missedChecks = 0;
-        hasRenewedSinceReply = false;
+        nextRenewal = FIRST_RENEWAL;
         if (!addresses.isEmpty()) {
             renewal.accept(addresses);
         }

@@ -88,13 +88,16 @@ class UpdateCheckTest {
     }
 
     @Test
-    void anUnavailableNodePort_causesOneRenewalPerOutage() {
+    void anUnavailableNodePort_causesARenewalAtTheSecondCheck_andThenAtEveryEighth() {
         for (int outage = 0; outage < 2; outage++) {
             isNodePortUp = false;
             run(1);
-            assertThat(renewals).hasSize(outage);
-            run(10);
-            assertThat(renewals).hasSize(outage + 1);
+            assertThat(renewals).isEmpty();
+            run(8);
+            assertThat(renewals).hasSize(1);
+            run(1);
+            assertThat(renewals).hasSize(2);
+            renewals.clear();
             isNodePortUp = true;
             run(1);
         }

@@ -5,11 +5,11 @@ import io.rollcall.server.admin.page.Operation;
 import io.rollcall.server.admin.page.Operation.Effect;
 import io.rollcall.server.admin.page.Parameters;
 import io.rollcall.server.admin.view.ActionRefusedException;
+import io.rollcall.server.admin.view.IdentityRow;
 import io.rollcall.server.admin.view.NodeRow;
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.AdminFacade;
 import io.rollcall.server.admin.viewer.Role;
-import io.rollcall.server.store.records.WriteConflictException;
 import io.rollcall.server.tenant.state.MemberCertificate;
 import java.io.IOException;
 import java.util.HashSet;
@@ -42,15 +42,8 @@ public enum NodeAction {
 
     private static Effect<Optional<String>> removal(String namespace, NodeRow row) {
         return (gateway, actor, reason) -> {
-            // While the earlier nodes of a selection were processed, another machine may have received this id.
-            String current = gateway.row(namespace, row.identity())
-                    .map(NodeRow::keyVersion)
-                    .orElse("");
-            if (!current.equals(row.keyVersion())) {
-                throw new WriteConflictException();
-            }
             if (row.enrollment().isPresent()) {
-                gateway.enrollment().forget(actor, namespace, row.identity());
+                gateway.enrollment().forget(actor, row.enrollment().get().identity());
             } else {
                 gateway.actions()
                         .removeNode(actor, namespace, row.identity().nodeId().orElseThrow());
@@ -66,7 +59,10 @@ public enum NodeAction {
             if (gateway.enrollment().namespace(namespace).isEmpty() && node.isPresent()) {
                 blockCertificates(gateway, actor, namespace, node.getAsInt(), reason);
             } else if (!row.isRevoked()) {
-                return gateway.enrollment().revoke(actor, namespace, row.identity(), reason);
+                IdentityRow enrolled = row.enrollment()
+                        .orElseThrow(() ->
+                                ActionRefusedException.unchanged(row.identity() + " is not enrolled in " + namespace));
+                return gateway.enrollment().revoke(actor, enrolled.identity(), reason);
             }
             if (row.registration().isPresent()) {
                 deregister(gateway, actor, namespace, node.orElseThrow());

@@ -341,15 +341,15 @@ public final class EnrollmentFacade {
      *
      * @return the id of the identity's join token, if that token was still usable. It is revoked too, because the
      *     revoked node could use it to enroll under another id.
-     * @throws ActionRefusedException if the identity is not enrolled or is already revoked
+     * @throws ActionRefusedException if the identity has since been revoked, removed or given to another machine
      */
-    public Optional<String> revoke(Actor actor, String namespace, IdentityName name, String reason)
+    public Optional<String> revoke(Actor actor, EnrolledIdentity seen, String reason)
             throws IOException, ActionRefusedException {
+        String namespace = seen.namespace().name();
         access.require(Role.ADMINISTRATOR, namespace);
         Optional<String> token = change(
-                namespace,
-                managed -> enrollment.state().identities().revoke(actor.administrator(), managed.ref(), name, reason));
-        name.nodeId().ifPresent(node -> removeIfListed(actor, namespace, node));
+                namespace, managed -> enrollment.state().identities().revoke(actor.administrator(), seen, reason));
+        seen.name().nodeId().ifPresent(node -> removeIfListed(actor, namespace, node));
         return token;
     }
 
@@ -374,15 +374,16 @@ public final class EnrollmentFacade {
      * Deletes an enrolled or revoked identity, so that its name can be enrolled again. Its credentials stop working.
      * Requires an administrator of the namespace.
      *
-     * @throws ActionRefusedException if the identity is not enrolled
+     * @throws ActionRefusedException if the identity has since been revoked, removed or given to another machine
      */
-    public void forget(Actor actor, String namespace, IdentityName name) throws IOException, ActionRefusedException {
+    public void forget(Actor actor, EnrolledIdentity seen) throws IOException, ActionRefusedException {
+        String namespace = seen.namespace().name();
         access.require(Role.ADMINISTRATOR, namespace);
         change(namespace, managed -> {
-            enrollment.state().identities().forget(actor.administrator(), managed.ref(), name);
-            return name;
+            enrollment.state().identities().forget(actor.administrator(), seen);
+            return seen;
         });
-        name.nodeId().ifPresent(node -> removeIfListed(actor, namespace, node));
+        seen.name().nodeId().ifPresent(node -> removeIfListed(actor, namespace, node));
     }
 
     private static ActionRefusedException refusal(Exception cause) {

@@ -221,7 +221,7 @@ class AdminApiIT {
     private void populate(String namespace) throws Exception {
         IdentityName node = IdentityName.node(1);
         if (backend.admin().identity(namespace, node).isPresent()) {
-            backend.admin().forget(EnrollingGateway.ADMIN, namespace, node);
+            backend.forget(namespace, node);
         }
         try (MemberChannel channel = new EnrollmentClient(namespace)
                 .enroll(gateway, backend.token(namespace, "node/1"))

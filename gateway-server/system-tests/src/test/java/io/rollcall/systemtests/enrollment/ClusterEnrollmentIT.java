@@ -172,7 +172,7 @@ class ClusterEnrollmentIT {
                 await().until(() -> tryRegister(node, 1, 11).isEmpty());
                 gate.set(new CountDownLatch(1));
 
-                admin.admin().revoke(ADMIN, namespace, IdentityName.node(1), "stolen");
+                admin.revoke(namespace, IdentityName.node(1));
 
                 assertThat(tryRegister(node, 1, 12)).isEqualTo("UNAVAILABLE GATEWAY_BEHIND");
                 assertThat(NodeCalls.listed(reader)).isEmpty();
@@ -220,7 +220,7 @@ class ClusterEnrollmentIT {
                 .toList();
         try {
             await().until(() -> incarnations.get() > 20);
-            admin.admin().revoke(ADMIN, namespace, IdentityName.node(id), "stolen");
+            admin.revoke(namespace, IdentityName.node(id));
         } finally {
             isRevoked.set(true);
         }
@@ -252,7 +252,7 @@ class ClusterEnrollmentIT {
             assertThat(watch.next().hasSnapshot()).isTrue();
             Stopwatch elapsed = Stopwatch.createStarted();
 
-            admin.admin().revoke(ADMIN, namespace, IdentityName.node(1), "stolen");
+            admin.revoke(namespace, IdentityName.node(1));
 
             assertThatThrownBy(() -> watch.forEachRemaining(event -> {}))
                     .extracting(LongLivedClient::reason)

@@ -89,7 +89,7 @@ class DamagedRecordsIT {
             }
             revoked = new EnrollmentClient("bad-revocation")
                     .enroll(gateway.gateway(), gateway.token("bad-revocation", 1));
-            gateway.admin().revoke(ADMIN, "bad-revocation", IdentityName.node(2), "stolen");
+            gateway.revoke("bad-revocation", IdentityName.node(2));
         }
         for (String name : List.of("bad-ca", "bad-ca-field", "bad-definition")) {
             damage.apply(Kind.NAMESPACE, name);

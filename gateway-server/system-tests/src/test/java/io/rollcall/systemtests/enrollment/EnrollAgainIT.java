@@ -1,6 +1,5 @@
 package io.rollcall.systemtests.enrollment;
 
-import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -119,7 +118,9 @@ class EnrollAgainIT {
         Path issued = EnrolledFiles.current(node);
         int uses = uses();
 
-        String output = kind.equals("replace") ? enroll(token.format(), "--replace") : enroll(token.format());
+        String output = Set.of("replace", "other-namespace").contains(kind)
+                ? enroll(token.format(), "--replace")
+                : enroll(token.format());
 
         assertThat(uses() - uses).as(output).isEqualTo(outcome.equals("enrolled") ? 1 : 0);
         assertThat(!EnrolledFiles.current(node).equals(issued))
@@ -137,7 +138,7 @@ class EnrollAgainIT {
             }
             default -> {
                 assertThat(output)
-                        .startsWith(outcome.equals("--replace") ? "2 " : "4 ")
+                        .startsWith(outcome.equals("--replace") || kind.equals("other-namespace") ? "2 " : "4 ")
                         .contains(outcome);
                 if (!kind.equals("replace")) {
                     assertThatThrownBy(() -> client(token)).hasMessageContaining(outcome);
@@ -148,8 +149,8 @@ class EnrollAgainIT {
 
     private void cause(String event) throws Exception {
         switch (event) {
-            case "revoked" -> admin.admin().revoke(ADMIN, namespace, NODE, "stolen");
-            case "forgotten" -> admin.admin().forget(ADMIN, namespace, NODE);
+            case "revoked" -> admin.revoke(namespace, NODE);
+            case "forgotten" -> admin.forget(namespace, NODE);
             case "replaced" ->
                 new EnrollmentClient(namespace)
                         .enroll(gateway, token("same-id"))

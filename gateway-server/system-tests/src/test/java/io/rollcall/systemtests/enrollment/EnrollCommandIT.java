@@ -230,7 +230,7 @@ class EnrollCommandIT {
 
         EnrolledFiles.setEnrollAddress(node, gateway.enrollAddress());
         EnrolledFiles.expire(node);
-        admin.admin().forget(ADMIN, namespace, IdentityName.parse("node/1"));
+        admin.forget(namespace, IdentityName.parse("node/1"));
         assertThat(run(CHECK_FAILED, "doctor")).contains("WARN  enrollment:", "FAIL  renewal:", "not_enrolled");
     }
 
@@ -239,7 +239,7 @@ class EnrollCommandIT {
         run(OK, "enroll", token.format());
         Path issued = EnrolledFiles.current(node);
         String other = admin.token(admin.newNamespace(), 1).format();
-        assertThat(run(USAGE, "enroll", other)).contains("is enrolled as node/1", "--replace");
+        assertThat(run(USAGE, "enroll", other)).contains("is enrolled as node/1", "choose an empty directory");
         assertThat(EnrolledFiles.current(node)).isEqualTo(issued);
 
         node = Files.createDirectory(dir.resolve("foreign"));

@@ -1,6 +1,5 @@
 package io.rollcall.systemtests.enrollment;
 
-import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -174,7 +173,7 @@ class EphemeralIT {
         Machine leaving = new Machine(token, "leaving").register();
         new Machine(token, "staying").register();
         new Machine(token("1-4", true), "stolen");
-        admin.admin().revoke(ADMIN, namespace, IdentityName.node(3), "stolen");
+        admin.revoke(namespace, IdentityName.node(3));
         new Machine(token("1-4", false), "permanent");
         pass(30);
         leaving.renew().leave();
@@ -293,7 +292,7 @@ class EphemeralIT {
     void e6_expiredIdentities_doNotBlockARange_butRevokedOnesDo() throws Exception {
         start();
         new Machine(token("1-3", false), "stolen");
-        admin.admin().revoke(ADMIN, namespace, IdentityName.node(1), "stolen");
+        admin.revoke(namespace, IdentityName.node(1));
         new Machine(token("1-3", false), "retired");
         new Machine(token("1-3", true), "crashed").register();
         expireLeases();

@@ -267,10 +267,10 @@ class JavaEnrollmentIT {
         enroll();
         Files.writeString(disk.resolve("rollcall-epoch"), "epoch=1 state=ready");
         if (isRevoked) {
-            admin.admin().revoke(ADMIN, namespace, IdentityName.node(1), "stolen");
+            admin.revoke(namespace, IdentityName.node(1));
         }
         if (isForgotten) {
-            admin.admin().forget(ADMIN, namespace, IdentityName.node(1));
+            admin.forget(namespace, IdentityName.node(1));
         }
         Map<String, String> settings =
                 Map.of("credentials", dir.toString(), "targets", gateway.target() + ",127.0.0.1:1");
@@ -290,7 +290,7 @@ class JavaEnrollmentIT {
     @Test
     void e4_aRevokedNode_learnsWhyItIsRefused() throws Exception {
         enroll();
-        admin.admin().revoke(ADMIN, namespace, IdentityName.parse("node/1"), "stolen");
+        admin.revoke(namespace, IdentityName.parse("node/1"));
         try (GatewayClient client = builder().build()) {
             assertThatThrownBy(() -> client.register(NodeDescription.of("10.0.0.1", 5000)))
                     .hasMessageContaining("identity_revoked")

@@ -14,6 +14,7 @@ import io.rollcall.pem.Pem;
 import io.rollcall.pem.PemException;
 import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
@@ -157,7 +158,7 @@ class JoinTokenIT {
         JoinToken used = token("1-9", 2);
         holder.enroll(gateway, used).identity();
         newKey().enroll(gateway, used).identity();
-        admin.admin().revoke(ADMIN, namespace, IdentityName.node(2), "stolen");
+        admin.revoke(namespace, IdentityName.node(2));
         JoinToken token = token("1-9", 1);
         EnrollmentClient key = newKey();
 
@@ -187,7 +188,7 @@ class JoinTokenIT {
         JoinToken twice = token("5-9", 2);
         for (int use = 0; use < 2; use++) {
             assertThat(key.enrollAs(gateway, twice, "node/7").identity()).isEqualTo("node/7");
-            admin.admin().forget(ADMIN, namespace, IdentityName.node(7));
+            admin.forget(namespace, IdentityName.node(7));
         }
         assertThat(key.enrollAs(gateway, twice, "node/7").error()).isEqualTo("join_token_used");
         key.enrollAs(gateway, token("5-9", 1), "node/7").identity();
@@ -283,7 +284,7 @@ class JoinTokenIT {
         assertThat(foreign.in(namespace).renew(gateway, "node/1").error()).isEqualTo("not_enrolled");
 
         own.in(other).enroll(gateway, admin.token(other, "node/1")).identity();
-        admin.admin().revoke(ADMIN, other, IdentityName.node(1), "a test");
+        admin.revoke(other, IdentityName.node(1));
         assertThat(own.renew(gateway, "node/1").identity()).isEqualTo("node/1");
     }
 
@@ -330,8 +331,7 @@ class JoinTokenIT {
                     NodeCalls.stub(node).watchNodes(WatchNodesRequest.getDefaultInstance());
             assertThat(watch.next().hasSnapshot()).isTrue();
 
-            assertThat(admin.admin().revoke(ADMIN, namespace, IdentityName.node(1), "stolen"))
-                    .contains(id(token));
+            assertThat(admin.revoke(namespace, IdentityName.node(1))).contains(id(token));
 
             assertThatThrownBy(() -> watch.forEachRemaining(event -> {}))
                     .extracting(LongLivedClient::reason)
@@ -354,10 +354,25 @@ class JoinTokenIT {
             NodeCalls.register(node, 1, 11);
             assertThat(NodeCalls.listed(peer)).containsExactly(1);
 
-            admin.admin().forget(ADMIN, namespace, IdentityName.node(1));
+            admin.forget(namespace, IdentityName.node(1));
 
             assertThat(NodeCalls.listed(peer)).isEmpty();
         }
+    }
+
+    @Test
+    void aRevocationOrRemoval_sparesAMachineThatHasSinceReceivedTheId() throws Exception {
+        new EnrollmentClient(namespace).enroll(gateway, admin.token(namespace, "node/4"));
+        EnrolledIdentity seen = admin.admin().identities(namespace).get(0);
+        EnrollmentClient successor = new EnrollmentClient(namespace);
+        successor.enroll(gateway, admin.token(namespace, "node/4"));
+
+        assertThatThrownBy(() -> admin.admin().revoke(ADMIN, seen, "stolen"))
+                .hasMessageContaining("another request changed node/4");
+        assertThatThrownBy(() -> admin.admin().forget(ADMIN, seen))
+                .hasMessageContaining("another request changed node/4");
+
+        assertThat(successor.renew(gateway, "node/4").identity()).isEqualTo("node/4");
     }
 
     @Test
@@ -366,12 +381,11 @@ class JoinTokenIT {
         JoinToken spare = admin.token(namespace, "node/4");
         EnrollmentClient old = newKey();
         Reply credentials = old.enroll(gateway, first);
-        assertThat(admin.admin().revoke(ADMIN, namespace, IdentityName.node(4), "stolen"))
-                .isEmpty();
+        assertThat(admin.revoke(namespace, IdentityName.node(4))).isEmpty();
 
         assertThat(newKey().enroll(gateway, spare).error()).isEqualTo("identity_revoked");
         assertThatThrownBy(() -> admin.token(namespace, "node/4")).hasMessageContaining("node/4 is revoked");
-        admin.admin().forget(ADMIN, namespace, IdentityName.node(4));
+        admin.forget(namespace, IdentityName.node(4));
 
         assertRefused(credentials);
         assertThat(old.enroll(gateway, first).error()).isEqualTo("identity_revoked");

@@ -1,6 +1,5 @@
 package io.rollcall.systemtests.enrollment;
 
-import static io.rollcall.systemtests.harness.EnrollingGateway.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rollcall.server.tenant.state.IdentityName;
@@ -40,7 +39,7 @@ class LongOutageIT {
                     clock.stepWallClock(Duration.ofDays(32));
                 }
             }
-            admin.admin().revoke(ADMIN, namespace, IdentityName.node(2), "stolen");
+            admin.revoke(namespace, IdentityName.node(2));
             admin.gateway().maintainEnrollment();
             BackupCommands.run(0, builder, "backup", backup.toString());
         }

@@ -75,7 +75,7 @@ class MasterKeyIT {
                     .isEqualTo("join_token_used");
             assertThat(backups(gateway.dataDir()).backUp(backup))
                     .contains("1 managed namespace, 1 enrolled key, 1 join token", "does not contain the master key");
-            admin.admin().revoke(ADMIN, namespace, IdentityName.node(1), "after the backup");
+            admin.revoke(namespace, IdentityName.node(1));
             gateway.shutDown();
 
             assertThat(everythingWrittenBy(gateway, backup))

@@ -10,6 +10,7 @@ import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
 import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.KubernetesRule;
@@ -255,13 +256,15 @@ class PodEnrollmentIT {
 
     @Test
     void e4_aRevokedId_staysBlockedForEveryPod_untilItIsForgotten() throws Exception {
+        assertThat(send(newKey(), token("web-0", "earlier", 90)).identity()).isEqualTo("node/10");
+        EnrolledIdentity withEarlierKey = admin.admin().identities(namespace).get(0);
         EnrollmentClient key = newKey();
         assertThat(send(key, token("web-0", "a", 60)).identity()).isEqualTo("node/10");
 
-        admin.admin().revoke(ADMIN, namespace, IdentityName.node(10), "stolen");
+        admin.admin().revoke(ADMIN, withEarlierKey, "stolen");
         assertThat(send(key, token("web-0", "a", 30)).error()).isEqualTo("identity_revoked");
         assertThat(send(newKey(), token("web-0", "b", 0)).error()).isEqualTo("identity_revoked");
-        admin.admin().forget(ADMIN, namespace, IdentityName.node(10));
+        admin.forget(namespace, IdentityName.node(10));
         assertThat(send(newKey(), token("web-0", "b", 0)).identity()).isEqualTo("node/10");
     }
 
@@ -277,7 +280,7 @@ class PodEnrollmentIT {
 
         assertRefused(newKey(), token("web-0", "a", 0), "'rollcall node remove " + namespace + " node/10'");
         assertThat(machine.renew(gateway, "node/10").identity()).isEqualTo("node/10");
-        admin.admin().forget(ADMIN, namespace, IdentityName.node(10));
+        admin.forget(namespace, IdentityName.node(10));
         assertThat(send(newKey(), token("web-0", "a", 0)).identity()).isEqualTo("node/10");
         assertThat(newKey().enroll(gateway, earlierToken).error()).isEqualTo("no_free_node_id");
         assertThat(newKey().enrollAs(gateway, admin.token(namespace, 1), "node/11")

@@ -10,6 +10,8 @@ import io.rollcall.client.GatewayClient;
 import io.rollcall.client.GatewayClientBuilder;
 import io.rollcall.client.GatewayException;
 import io.rollcall.client.NodeCredentials;
+import io.rollcall.join.JoinToken;
+import io.rollcall.net.HostPort;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
 import io.rollcall.server.tenant.state.NodeIdRange;
@@ -17,6 +19,7 @@ import io.rollcall.systemtests.harness.ChildProcess;
 import io.rollcall.systemtests.harness.EnrollingGateway;
 import io.rollcall.systemtests.harness.EnrollmentClient;
 import io.rollcall.systemtests.harness.EnrollmentClient.Reply;
+import io.rollcall.systemtests.harness.GatewayBuilder;
 import io.rollcall.systemtests.harness.GatewayExtension;
 import io.rollcall.systemtests.harness.InProcessGateway;
 import io.rollcall.systemtests.harness.MemberChannel;
@@ -119,7 +122,7 @@ class RolloutIT {
         assertCas("1.2.2");
         first.renew();
         assertCas("1.2.2");
-        admin.admin().revoke(ADMIN, namespace, IdentityName.node(2), "stolen");
+        admin.revoke(namespace, IdentityName.node(2));
         assertCas("2.2.2");
     }
 
@@ -229,6 +232,19 @@ class RolloutIT {
         builder().target(gateway.target()).build().close();
 
         assertThat(enrollment.state().orElseThrow().targets()).containsExactly("localhost:" + gateway.port());
+    }
+
+    @Test
+    void aMistypedAddress_doesNotDisplaceTheOneThatWorked(@TempDir Path home) throws Exception {
+        try (EnrollingGateway mistyped =
+                EnrollingGateway.start(GatewayBuilder.in(home).options("--enroll-addresses=localhost:1"))) {
+            JoinToken token = mistyped.token(mistyped.newNamespace(), 1);
+            HostPort working = HostPort.parse(mistyped.gateway().enrollAddress(), 1);
+            Enrollment enrollment = Enrollment.in(dir, TIMEOUT);
+            enrollment.enroll(new JoinToken(List.of(working), token.namespace(), token.pin(), token.secret()).format());
+
+            assertThat(enrollment.renew().enrollAddresses()).containsExactly("localhost:1", working.toString());
+        }
     }
 
     @Test

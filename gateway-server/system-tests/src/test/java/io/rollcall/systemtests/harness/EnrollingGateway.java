@@ -1,10 +1,13 @@
 package io.rollcall.systemtests.harness;
 
+import static org.awaitility.Awaitility.await;
+
 import io.rollcall.join.JoinToken;
 import io.rollcall.server.admin.view.ActionRefusedException;
 import io.rollcall.server.admin.viewer.Actor;
 import io.rollcall.server.admin.viewer.EnrollmentFacade;
 import io.rollcall.server.base.config.NamespaceSettings;
+import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.IdentityName;
 import io.rollcall.server.tenant.state.IssuanceRules;
 import io.rollcall.server.tenant.state.JoinTokenOptions;
@@ -18,6 +21,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -75,6 +79,21 @@ public record EnrollingGateway(InProcessGateway gateway) implements AutoCloseabl
 
     public JoinToken token(String namespace, JoinTokenOptions options) throws IOException, ActionRefusedException {
         return admin().createJoinToken(ADMIN, namespace, options).token();
+    }
+
+    /** Revokes an identity, and returns the id of the join token that was revoked with it, if any. */
+    public Optional<String> revoke(String namespace, IdentityName name) throws IOException, ActionRefusedException {
+        return admin().revoke(ADMIN, awaitIdentity(namespace, name), "stolen");
+    }
+
+    public void forget(String namespace, IdentityName name) throws IOException, ActionRefusedException {
+        admin().forget(ADMIN, awaitIdentity(namespace, name));
+    }
+
+    /** The identity may have just enrolled at another gateway. */
+    private EnrolledIdentity awaitIdentity(String namespace, IdentityName name) {
+        return await().until(() -> admin().identity(namespace, name), Optional::isPresent)
+                .orElseThrow();
     }
 
     /** Enrolls a node, and returns the bootstrap policy that the gateway reports to that node. */

@@ -14,6 +14,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -227,12 +228,16 @@ public final class Identities {
     /**
      * Revokes an identity, and also its join token if that is still usable, because the holder knows its secret (E4).
      *
+     * @param seen the record on which the administrator decided
      * @return the id of the join token if it was revoked
      */
-    public Optional<String> revoke(Administrator by, Ref namespace, IdentityName name, String reason)
+    public Optional<String> revoke(Administrator by, EnrolledIdentity seen, String reason)
             throws IOException, ChangeRefusedException {
+        IdentityName name = seen.name();
         return Conflicts.retry(() -> {
-            EnrolledIdentity identity = require(namespace, name);
+            // A pod could otherwise evade its revocation by enrolling one new key after another.
+            EnrolledIdentity identity = require(
+                    seen, latest -> latest.key().equals(seen.key()) || (latest.pod() != null && seen.pod() != null));
             if (identity.revocation() != null) {
                 throw new ChangeRefusedException(
                         "already_revoked",
@@ -242,7 +247,7 @@ public final class Identities {
             EnrolledIdentity revoked = identity.revoked(new Revocation(by.name(), clock.instant(), reason));
             Optional<JoinTokenRecord> token = identity.joinToken() == null
                     ? Optional.empty()
-                    : tokens.findLatest(namespace, identity.joinToken()).filter(tokens::isUsable);
+                    : tokens.findLatest(seen.namespace(), identity.joinToken()).filter(tokens::isUsable);
             if (token.isEmpty()) {
                 records.replace(key(identity), identity, revoked, by.conditions());
             } else {
@@ -257,10 +262,16 @@ public final class Identities {
     /**
      * Deletes an identity. Its key can enroll again with a usable join token, unless it was revoked. A revoked key
      * stays blocked permanently, because enrolling the same directory again would also readmit a thief's copy (E4).
+     *
+     * @param seen the record on which the administrator decided
      */
-    public void forget(Administrator by, Ref namespace, IdentityName name) throws IOException, ChangeRefusedException {
+    public void forget(Administrator by, EnrolledIdentity seen) throws IOException, ChangeRefusedException {
+        Ref namespace = seen.namespace();
         Conflicts.retry(() -> {
-            EnrolledIdentity identity = require(namespace, name);
+            EnrolledIdentity identity = require(
+                    seen,
+                    latest ->
+                            latest.key().equals(seen.key()) && Objects.equals(latest.revocation(), seen.revocation()));
             Optional<EnrolledKey> key =
                     identity.revocation() == null ? Optional.empty() : findKey(namespace, identity.key());
             if (key.isPresent()) {
@@ -271,9 +282,13 @@ public final class Identities {
         });
     }
 
-    private EnrolledIdentity require(Ref namespace, IdentityName name) throws IOException, ChangeRefusedException {
-        return findLatest(namespace, name)
-                .orElseThrow(() -> new ChangeRefusedException(name + " is not enrolled in " + namespace.name()));
+    /** Reads the record again, because another machine may have received the id in the meantime. */
+    private EnrolledIdentity require(EnrolledIdentity seen, Predicate<EnrolledIdentity> isUnchanged)
+            throws IOException, ChangeRefusedException {
+        return findLatest(seen.namespace(), seen.name())
+                .filter(isUnchanged)
+                .orElseThrow(() -> new ChangeRefusedException(
+                        "conflict", "another request changed " + seen.name() + "; check the node, and try again"));
     }
 
     /** Changes a token and an identity in one transaction. */

@@ -127,7 +127,7 @@ class EnrollmentStateTest {
     @Test
     void e4_storingARenewal_doesNotUndoARevocationThatCameInBetween() throws Exception {
         EnrolledIdentity identity = enroll(create("alpha"), "key");
-        state.identities().revoke(ADMIN, identity.namespace(), identity.name(), "stolen");
+        state.identities().revoke(ADMIN, identity, "stolen");
 
         assertThat(renewAfter(Duration.ofDays(2), 1, identity).revocation()).isNotNull();
     }
@@ -135,7 +135,7 @@ class EnrollmentStateTest {
     @Test
     void aForgottenKey_isDeletedWithItsToken_butAReplacedKeyIsNot() throws Exception {
         ManagedNamespace alpha = create("alpha");
-        state.identities().forget(ADMIN, alpha.ref(), enroll(alpha, "forgotten").name());
+        state.identities().forget(ADMIN, enroll(alpha, "forgotten"));
         enroll(alpha, "replaced");
         enroll(alpha, "current");
 
@@ -153,12 +153,12 @@ class EnrollmentStateTest {
     @Test
     void e4_aRevokedKey_isRememberedUntilItsNamespaceIsDeleted_evenIfItsIdentityIsForgotten() throws Exception {
         ManagedNamespace alpha = create("alpha");
-        IdentityName name = enroll(alpha, "stolen").name();
+        EnrolledIdentity stolen = enroll(alpha, "stolen");
         clock.advance(Duration.ofDays(8));
         state.prune();
-        state.identities().revoke(ADMIN, alpha.ref(), name, "stolen");
+        state.identities().revoke(ADMIN, stolen, "stolen");
 
-        state.identities().forget(ADMIN, alpha.ref(), name);
+        state.identities().forget(ADMIN, state.identity("alpha", stolen.name()).orElseThrow());
         state.prune();
         assertThat(state.identities().findKey(alpha.ref(), "stolen")).isPresent();
 
