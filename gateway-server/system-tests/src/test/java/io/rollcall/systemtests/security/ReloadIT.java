@@ -35,6 +35,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -118,12 +119,16 @@ class ReloadIT {
     private static void sighupAndAwaitReload() throws Exception {
         int before = audit.all().size();
         gateway.sendSighup();
-        await().until(() -> auditedSince(before).stream()
+        await().until(() -> reloadedSince(before)
+                .containsAll(List.of("configuration ", "certificate ", "trust_policy alpha", "trust_policy beta")));
+    }
+
+    private static Set<String> reloadedSince(int before) {
+        return auditedSince(before).stream()
                 .filter(line -> line.path("event").asText().equals("configuration"))
                 .map(line -> line.path("type").asText() + " "
                         + line.path("namespace").asText())
-                .collect(Collectors.toSet())
-                .containsAll(List.of("configuration ", "certificate ", "trust_policy alpha", "trust_policy beta")));
+                .collect(Collectors.toSet());
     }
 
     private static List<JsonNode> auditedSince(int before) {
@@ -400,14 +405,20 @@ class ReloadIT {
     @Test
     void aChangedQuota_appliesToTheNextCall() throws Exception {
         TenantFiles.write(files.yaml, files.withAlphaSetting("quotas: {nodes: 1}"));
-        awaitLogged("reloaded the configuration file");
+        awaitImportOfAlpha();
         assertNodeQuotaExceeded(files.alpha.node(4), 4);
         assertThat(register(files.beta.node(4), 4)).isEqualTo("registered");
 
-        logLinesBefore = gateway.log().size();
+        rememberLogPositions();
         files.restore();
-        awaitLogged("reloaded the configuration file");
+        awaitImportOfAlpha();
         assertThat(register(files.alpha.node(4), 4)).isEqualTo("registered");
+    }
+
+    /** A namespace's section is imported only after the reload of the configuration file has been logged. */
+    private void awaitImportOfAlpha() {
+        awaitLogged("reloaded the configuration file");
+        await().until(() -> reloadedSince(auditLinesBefore).contains("trust_policy alpha"));
     }
 
     @Test
