@@ -155,6 +155,6 @@ public final class RegistryActions {
 
     private static CompletableFuture<ActionOutcome> refusal(String cause) {
         return CompletableFuture.completedFuture(
-                outcome("Nothing was changed: " + cause + (cause.endsWith(".") ? "" : ".")));
+                outcome(String.valueOf(ActionRefusedException.unchanged(cause).getMessage())));
     }
 }

@@ -25,12 +25,13 @@ public final class ActionRefusedException extends Exception {
         return reason;
     }
 
-    /** @param cause a clause without a final period */
+    /** @param cause a clause, whose final period is optional */
     public static ActionRefusedException unchanged(@Nullable String cause) {
         return unchanged("refused", cause);
     }
 
     public static ActionRefusedException unchanged(String reason, @Nullable String cause) {
-        return new ActionRefusedException(reason, "Nothing was changed: " + cause + ".");
+        String period = String.valueOf(cause).endsWith(".") ? "" : ".";
+        return new ActionRefusedException(reason, "Nothing was changed: " + cause + period);
     }
 }
