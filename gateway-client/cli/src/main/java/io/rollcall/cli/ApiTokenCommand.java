@@ -3,6 +3,7 @@ package io.rollcall.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -80,6 +82,8 @@ final class ApiTokenCommand {
                 } finally {
                     Files.deleteIfExists(unfinished);
                 }
+            } catch (NoSuchFileException e) {
+                throw new AdminException(ExitCode.WRITE_FAILED, "cannot write " + file + ": no such directory");
             } catch (IOException e) {
                 throw new AdminException(ExitCode.WRITE_FAILED, "cannot write " + file + ": " + e);
             }
@@ -96,8 +100,7 @@ final class ApiTokenCommand {
                 throw new AdminException(
                         ExitCode.REFUSED,
                         "already_exists",
-                        file
-                                + " exists, but no API token has this name and access; delete the file, or choose another");
+                        file + " exists, but no API token has this name and access; choose another file");
             }
             connect(AdminFile.readFirst(List.of(file))).get("/namespaces");
         }
@@ -113,7 +116,9 @@ final class ApiTokenCommand {
                     token -> List.of(
                             text(token, "name"),
                             time(token, "expires_at"),
-                            roles(token).toString()));
+                            roles(token).entrySet().stream()
+                                    .map(Object::toString)
+                                    .collect(Collectors.joining(","))));
         }
     }
 

@@ -40,9 +40,10 @@ final class ReloadOrder {
             ClusterPart gateways, TenantPart tenants, DeletionService deletion, ApiPart api, AdminPart admin) {
         ReloadReports reports = gateways.reports();
         List<Reloadable> features = new ArrayList<>(List.of(
-                // This check comes first, so that a refusal changes nothing.
+                // These checks come first, so that a refusal changes nothing.
                 new RestartCheck(
                         base.config(), (changed, problems) -> checkStart(changed, gateways.cluster(), problems)),
+                changed -> tenants.enrollment().rollout().ifPresent(rollout -> rollout.requireKeepsAnAddress(changed)),
                 changed -> LogLevel.set(changed.get(Setting.LOG_LEVEL)),
                 new CertificateRenewal(ownCertificates, reports),
                 new CertificateReloader(base.config(), certificateFiles, installer(tenants, api, admin), reports),

@@ -155,6 +155,33 @@ class InitIT {
     }
 
     @Test
+    void aReload_cannotReplaceAllAddressesOfEnrolledNodesAtOnce() throws Exception {
+        try (EnrollingGateway running = new EnrollingGateway(copy("a").start())) {
+            InProcessGateway gateway = running.gateway();
+            String namespace = running.newNamespace();
+            EnrollmentClient node = new EnrollmentClient(namespace);
+            node.enroll(gateway, running.token(namespace, 1));
+
+            setPublicAddresses(gateway, "localhost:1");
+            gateway.awaitLogged("add the new addresses first");
+            assertThat(node.renew(gateway, "node/1").body().path("targets").toString())
+                    .doesNotContain("\"localhost:1\"");
+
+            setPublicAddresses(gateway, "localhost:1, localhost");
+            gateway.awaitLogged("alarm cleared (was: the changed configuration file");
+            assertThat(node.renew(gateway, "node/1").body().at("/targets/0").asText())
+                    .isEqualTo("localhost:1");
+        }
+    }
+
+    private void setPublicAddresses(InProcessGateway gateway, String addresses) throws Exception {
+        Path config = dir.resolve("a/gateway.yaml");
+        Files.writeString(
+                config, Files.readString(config).replaceFirst("(?m)^(public-addresses:).*", "$1 " + addresses));
+        gateway.sendSighup();
+    }
+
+    @Test
     void aCaThatANodeLacks_isRefused_untilTheNodeHasReceivedIt() throws Exception {
         try (EnrollingGateway running = new EnrollingGateway(copy("a").start())) {
             InProcessGateway gateway = running.gateway();

@@ -87,7 +87,11 @@ public final class PublicEndpoint {
 
     /** Returns the addresses of the node ports. */
     public List<HostPort> targets() {
-        return config.get().get(Setting.PUBLIC_ADDRESSES).stream()
+        return targetsIn(config.get());
+    }
+
+    List<HostPort> targetsIn(GatewayConfig settings) {
+        return settings.get(Setting.PUBLIC_ADDRESSES).stream()
                 .map(address -> address.withDefaultPort(nodePort))
                 .toList();
     }

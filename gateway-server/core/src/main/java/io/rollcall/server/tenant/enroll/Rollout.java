@@ -1,12 +1,15 @@
 package io.rollcall.server.tenant.enroll;
 
 import io.rollcall.net.HostPort;
+import io.rollcall.server.base.config.GatewayConfig;
+import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.base.identity.Caller;
 import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.EnrollmentState;
 import io.rollcall.server.tenant.state.ManagedNamespace;
 import java.io.IOException;
 import java.time.Clock;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,6 +51,17 @@ public final class Rollout {
     /** Call this method before reading the addresses and CAs, so that older ones never get a newer version. */
     public String version(ManagedNamespace namespace) {
         return namespace.caVersion(clock.instant()) + endpoint.digest();
+    }
+
+    /** @throws IllegalArgumentException if the change replaces every address, so that one typo would cut off all nodes */
+    public void requireKeepsAnAddress(GatewayConfig changed) {
+        if (changed.get(Setting.MASTER_KEY).isPresent()
+                && Collections.disjoint(endpoint.targets(), endpoint.targetsIn(changed))
+                && state.enrolled(clock.instant()).findAny().isPresent()) {
+            throw new IllegalArgumentException("public-addresses: enrolled nodes connect to "
+                    + endpoint.targets().get(0)
+                    + "; add the new addresses first, and remove the old ones when no node is outdated");
+        }
     }
 
     /** Handles a client's report. Returns the addresses at which the client should renew now, if any. Never blocks. */

@@ -8,7 +8,6 @@ import io.rollcall.server.base.config.Setting;
 import io.rollcall.server.store.records.RecordStore;
 import io.rollcall.server.store.records.RecordStore.Change;
 import io.rollcall.server.store.records.RecordStore.Kind;
-import io.rollcall.server.tenant.state.EnrolledIdentity;
 import io.rollcall.server.tenant.state.EnrollmentState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -56,7 +55,7 @@ final class ServerChainGuard {
         // A start has no previous certificate. One name is then enough, because the others may be other gateways'.
         boolean locksOutAll = !config.issuesServerCertificate()
                 && hosts.stream().noneMatch(names)
-                && enrolled().findAny().isPresent();
+                && state.enrolled(clock.instant()).findAny().isPresent();
         for (String host : hosts) {
             if (locksOutAll || (previous.test(host) && !names.test(host))) {
                 throw new IllegalArgumentException("tls-certificate: " + certificate + " is not valid for " + host
@@ -78,14 +77,8 @@ final class ServerChainGuard {
         endpoint.presenting(ca);
     }
 
-    private Stream<EnrolledIdentity> enrolled() {
-        return state.namespaces().all().stream()
-                .flatMap(namespace -> state.identities().all(namespace.ref()).stream())
-                .filter(identity -> identity.state(clock.instant()) == EnrolledIdentity.State.ENROLLED);
-    }
-
     private void requireDistributed(String id) {
-        List<String> lacking = enrolled()
+        List<String> lacking = state.enrolled(clock.instant())
                 .filter(identity -> !identity.version().contains(id))
                 .map(identity -> identity.namespace().name() + "/" + identity.name())
                 .toList();

@@ -2,7 +2,9 @@ package io.rollcall.server.tenant.state;
 
 import io.rollcall.server.store.DamagedRecords;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +28,13 @@ public record EnrollmentState(
         if (damaged.isEmpty()) {
             new RecordPruner(namespaces, tokens, identities, renewals).prune();
         }
+    }
+
+    /** Returns the identities of all namespaces that can still renew. Never blocks. */
+    public Stream<EnrolledIdentity> enrolled(Instant now) {
+        return namespaces.all().stream()
+                .flatMap(namespace -> identities.all(namespace.ref()).stream())
+                .filter(identity -> identity.state(now) == EnrolledIdentity.State.ENROLLED);
     }
 
     /** Returns an identity of a managed namespace, with the time of its last renewal. Never blocks. */
