@@ -103,9 +103,17 @@ public final class StalledClient implements AutoCloseable {
             sendFrame(HEADERS, END_STREAM_AND_HEADERS, 2 * sent++ + 1, headers);
         }
 
-        /** Encodes a header field as a literal (RFC 7541 §6.2.2). Both strings must be shorter than 127 bytes. */
+        /** Encodes a header field as a literal (RFC 7541 §6.2.2). */
         private static String field(String name, String value) {
-            return "\0" + (char) name.length() + name + (char) value.length() + value;
+            return "\0" + literal(name) + literal(value);
+        }
+
+        /** Prefixes a string of less than 16 KiB with its length (RFC 7541 §5.1). */
+        private static String literal(String text) {
+            int rest = text.length() - 127;
+            return rest < 0
+                    ? (char) text.length() + text
+                    : "\177" + (char) (rest % 128 + 128) + (char) (rest / 128) + text;
         }
 
         private void sendFrame(int type, int flags, int stream, String payload) throws IOException {
