@@ -67,7 +67,8 @@ public final class DevNamespace {
 
     /** Returns the default certificate spec for a node. */
     public CertificateSpec nodeSpec(int id) {
-        return CertificateSpec.client("O=" + name + ",CN=node-" + id, name.node(id));
+        return CertificateSpec.client("O=" + name + ",CN=node-" + id, name.node(id))
+                .asPeer(name.value(), id);
     }
 
     /** Returns the default certificate spec for an operator. */
@@ -86,7 +87,7 @@ public final class DevNamespace {
         return new DevCredentials(credential, tokens.token(tokens.specFor(credential.certificate())));
     }
 
-    /** Returns the directory that contains the node's {@code cert.pem}, {@code key.pem} and {@code token.jwt}. */
+    /** Returns the directory that contains the node's certificate, key, token and {@code bundle.pem}. */
     public Path nodeDirectory(int id) {
         return output.path(node(name, id));
     }
@@ -162,6 +163,7 @@ public final class DevNamespace {
 
     private void renew(String directory, CertificateSpec spec) {
         Credential credential = new CredentialFiles(output, directory + "/").renew(spec, issuer, clock);
+        output.writePublic(directory + "/bundle.pem", PemText.of(issuer.authority()));
         String file = directory + "/token.jwt";
         if (!isReusable(output.read(file), credential.certificate())) {
             // Write the token without a trailing newline. If a client copied the newline into the authorization header,

@@ -95,6 +95,15 @@ public final class CertificateSpec {
                 .asAuthority(0);
     }
 
+    /**
+     * Lets a node also act as a server for its peers. The DNS name need not resolve. It exists for TLS libraries that
+     * cannot check a URI, and its top-level domain is reserved for private use.
+     */
+    public CertificateSpec asPeer(String namespace, int nodeId) {
+        return purposes(Purpose.CLIENT_AUTH, Purpose.SERVER_AUTH)
+                .host("node-" + nodeId + "." + namespace + ".rollcall.internal");
+    }
+
     /** Returns the value of the subject alternative name extension. */
     public GeneralNames alternativeNames() {
         return new GeneralNames(names.toArray(GeneralName[]::new));

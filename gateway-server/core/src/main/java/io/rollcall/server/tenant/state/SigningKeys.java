@@ -4,7 +4,6 @@ import com.google.common.collect.Comparators;
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.rollcall.issuer.CertificateAuthority;
 import io.rollcall.issuer.CertificateSpec;
-import io.rollcall.issuer.CertificateSpec.Purpose;
 import io.rollcall.issuer.PemText;
 import io.rollcall.issuer.TokenSigner;
 import io.rollcall.server.base.config.IdentityConfig;
@@ -51,7 +50,7 @@ public final class SigningKeys {
                         "O=" + namespace + ",OU=" + unit + ",CN=" + identity.name(), spiffeId)
                 .validity(now.minus(backdating(Duration.between(now, expiry))), expiry);
         if (identity.kind() == IdentityName.Kind.NODE) {
-            spec = spec.purposes(Purpose.CLIENT_AUTH, Purpose.SERVER_AUTH);
+            spec = spec.asPeer(namespace, identity.nodeId().orElseThrow());
         }
         X509Certificate certificate = certificates.certify(spec, key);
         JWTClaimsSet claims = new JWTClaimsSet.Builder()
