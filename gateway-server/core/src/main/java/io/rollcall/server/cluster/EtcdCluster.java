@@ -31,7 +31,7 @@ import io.rollcall.server.cluster.ownership.SlotRules;
 import io.rollcall.server.cluster.ownership.Takeovers;
 import io.rollcall.server.cluster.peer.PeerDirectory;
 import io.rollcall.server.cluster.peer.PeerNetwork;
-import io.rollcall.server.cluster.peer.PeerTls;
+import io.rollcall.server.cluster.peer.PeerPortTls;
 import io.rollcall.server.cluster.peer.ReplicaComparison;
 import io.rollcall.server.cluster.replica.ReplicaTasks;
 import io.rollcall.server.registry.AuditSink;
@@ -102,7 +102,7 @@ final class EtcdCluster implements Cluster {
         this.clock = clock;
         this.ticker = ticker;
         this.resources = resources;
-        PeerTls.requireConfigured(config);
+        PeerPortTls.requireConfigured(config);
         EtcdClient etcd = connect(config);
         resources.register(etcd::close);
         audit = Audit.open(
@@ -194,7 +194,7 @@ final class EtcdCluster implements Cluster {
         try (EtcdClient etcd = new EtcdClient(EtcdAddress.of(config))) {
             etcd.checkCredentialFiles(problems);
         }
-        PeerTls.check(config, clock, problems);
+        PeerPortTls.check(config, clock, problems);
     }
 
     @Override

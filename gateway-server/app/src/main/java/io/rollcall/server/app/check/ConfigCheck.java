@@ -24,7 +24,7 @@ import io.rollcall.server.base.logging.WarningCapture;
 import io.rollcall.server.base.system.Problems;
 import io.rollcall.server.base.threads.SharedTimer;
 import io.rollcall.server.cluster.Cluster;
-import io.rollcall.server.cluster.peer.PeerTls;
+import io.rollcall.server.cluster.peer.PeerPortTls;
 import io.rollcall.server.cluster.peer.PeerTrust;
 import io.rollcall.server.cluster.pki.OwnCertificates;
 import io.rollcall.server.registry.NamespaceRuntime;
@@ -129,11 +129,11 @@ public final class ConfigCheck {
         Cluster.checkCredentials(config, clock, problems);
         if (Cluster.hasPeerPort(config)) {
             problems.check(() -> {
-                PeerTls.requireConfigured(config);
+                PeerPortTls.requireConfigured(config);
                 PeerTrust trust = new PeerTrust(config, clock);
                 trust.updateAlarms(alarms);
                 if (!config.issuesPeerCertificate()) {
-                    peerFiles = new PeerTls(config, trust, clock).expiringFiles();
+                    peerFiles = new PeerPortTls(config, trust, clock).expiringFiles();
                 }
             });
         }

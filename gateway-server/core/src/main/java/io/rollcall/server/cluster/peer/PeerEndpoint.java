@@ -35,7 +35,7 @@ final class PeerEndpoint implements AutoCloseable {
     PeerEndpoint(
             String host,
             int port,
-            PeerTls tls,
+            PeerPortTls tls,
             SocketTracker sockets,
             ServerTransportFilter connectionFilter,
             List<ServerInterceptor> interceptors,
@@ -46,7 +46,7 @@ final class PeerEndpoint implements AutoCloseable {
         NettyServerBuilder builder = sockets.serverBuilder(host, port)
                 .sslContext(tls.serverContext())
                 .handshakeTimeout(HANDSHAKE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .maxInboundMessageSize(PeerTls.MAX_MESSAGE_BYTES);
+                .maxInboundMessageSize(PeerPortTls.MAX_MESSAGE_BYTES);
         this.server = GrpcServers.build(builder, connectionFilter, interceptors, services);
     }
 

@@ -46,7 +46,7 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
     private final PeerDirectory directory;
     private final Alarms alarms;
     private final PeerTrust trust;
-    private final PeerTls tls;
+    private final PeerPortTls tls;
     private final WatchedFiles files;
     private final GatewayIdCheck idCheck;
     private final PeerLinks links;
@@ -81,7 +81,7 @@ public final class PeerNetwork implements Reloadable, AutoCloseable {
                         .flatMap(setting -> config.get(setting).stream())
                         .toList());
         this.trust = new PeerTrust(config, clock);
-        this.tls = new PeerTls(config, trust, clock);
+        this.tls = new PeerPortTls(config, trust, clock);
         this.files = new WatchedFiles(watch, reports, Subject.of(AlarmType.PEERS), () -> INVALID_FILES_ALARM, () -> {
             tls.reload();
             return Outcome.APPLIED;

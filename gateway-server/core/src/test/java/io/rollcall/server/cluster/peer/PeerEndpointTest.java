@@ -84,7 +84,7 @@ class PeerEndpointTest {
     private final RecordingIdentityListener listener = new RecordingIdentityListener();
     private DevCerts certs;
     private GatewayConfig config;
-    private PeerTls tls;
+    private PeerPortTls tls;
     private PeerEndpoint endpoint;
 
     @BeforeEach
@@ -104,7 +104,7 @@ class PeerEndpointTest {
                         "peer-crl",
                         directory.resolve("crl.pem").toString()));
         PeerTrust trust = new PeerTrust(config, Clock.systemUTC());
-        tls = new PeerTls(config, trust, Clock.systemUTC());
+        tls = new PeerPortTls(config, trust, Clock.systemUTC());
         PeerInterceptor gateways = new PeerInterceptor(trust, registeredGateways::contains, listener);
         registeredGateways.add(DEV);
         endpoint = new PeerEndpoint(

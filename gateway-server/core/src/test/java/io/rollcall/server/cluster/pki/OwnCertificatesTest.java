@@ -24,7 +24,7 @@ import io.rollcall.server.base.reload.FileWatch;
 import io.rollcall.server.base.reload.ReloadReports;
 import io.rollcall.server.base.reload.TestReloader;
 import io.rollcall.server.base.system.Problems;
-import io.rollcall.server.cluster.peer.PeerTls;
+import io.rollcall.server.cluster.peer.PeerPortTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -302,8 +302,8 @@ class OwnCertificatesTest {
                 .hasMessageStartingWith("tls-ca: missing");
         assertThatThrownBy(() -> write(YAML + "tls-key: key.pem").read())
                 .hasMessageStartingWith("tls-certificate: missing");
-        assertThatThrownBy(() ->
-                        PeerTls.requireConfigured(write(YAML + PEERS + EXTERNAL).read()))
+        assertThatThrownBy(() -> PeerPortTls.requireConfigured(
+                        write(YAML + PEERS + EXTERNAL).read()))
                 .hasMessageStartingWith("peer-ca: missing");
         assertThatThrownBy(() -> write(YAML + "admin-token-sha256: abc").read())
                 .hasMessageContaining("64 hexadecimal digits");

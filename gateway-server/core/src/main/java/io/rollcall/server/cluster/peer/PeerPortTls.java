@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * Manages mutual TLS between gateways. This class presents this gateway's certificate to the other gateways (its peers)
  * and validates their certificates. This class is thread-safe.
  */
-public final class PeerTls {
-    private static final Logger log = LoggerFactory.getLogger(PeerTls.class);
+public final class PeerPortTls {
+    private static final Logger log = LoggerFactory.getLogger(PeerPortTls.class);
 
     /**
      * The maximum size of a message between gateways. It exceeds gRPC's default of 4 MiB because the reply to a
@@ -66,7 +66,7 @@ public final class PeerTls {
     private final Map<Map.Entry<String, HostPort>, String> otherGateways = new ConcurrentHashMap<>();
 
     /** @throws IllegalArgumentException if a file cannot be used; the message names the file */
-    public PeerTls(GatewayConfig config, PeerTrust trust, Clock clock) {
+    public PeerPortTls(GatewayConfig config, PeerTrust trust, Clock clock) {
         this.config = config;
         this.trust = trust;
         this.clock = clock;
@@ -109,7 +109,7 @@ public final class PeerTls {
                 config.get(Setting.PEER_KEY).orElseThrow(),
                 clock.instant(),
                 problems);
-        problems.check(() -> new PeerTls(config, new PeerTrust(config, clock), clock).id());
+        problems.check(() -> new PeerPortTls(config, new PeerTrust(config, clock), clock).id());
     }
 
     private ServerCertificate load() {
