@@ -24,9 +24,9 @@ import java.util.stream.Stream;
  * DIR/gateway/cert.pem key.pem ca.pem      the gateway's server certificate and key, and the CA that clients trust
  * DIR/gateway/peer/cert.pem key.pem        the certificate and key for connecting to other gateways (same CA)
  * DIR/alpha/ca.pem jwks.json               a namespace's trust bundle and public signing keys
- * DIR/alpha/node-1/cert.pem key.pem token.jwt
- * DIR/alpha/operator-admin/cert.pem key.pem token.jwt
- * DIR/alpha/reader-monitor/cert.pem key.pem token.jwt
+ * DIR/alpha/node-1/cert.pem key.pem token.jwt bundle.pem
+ * DIR/alpha/operator-admin/cert.pem key.pem token.jwt bundle.pem
+ * DIR/alpha/reader-monitor/cert.pem key.pem token.jwt bundle.pem
  * </pre>
  *
  * <p>To create the files, call {@code DevCerts.in(dir).issue(NodeRange.parse("alpha:1-5"))}. Tests can also create

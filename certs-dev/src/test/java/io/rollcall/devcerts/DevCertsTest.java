@@ -64,26 +64,33 @@ class DevCertsTest {
                         "gateway/peer/key.pem",
                         "alpha/ca.pem",
                         "alpha/jwks.json",
+                        "alpha/node-1/bundle.pem",
                         "alpha/node-1/cert.pem",
                         "alpha/node-1/key.pem",
                         "alpha/node-1/token.jwt",
+                        "alpha/node-2/bundle.pem",
                         "alpha/node-2/cert.pem",
                         "alpha/node-2/key.pem",
                         "alpha/node-2/token.jwt",
+                        "alpha/operator-admin/bundle.pem",
                         "alpha/operator-admin/cert.pem",
                         "alpha/operator-admin/key.pem",
                         "alpha/operator-admin/token.jwt",
+                        "alpha/reader-monitor/bundle.pem",
                         "alpha/reader-monitor/cert.pem",
                         "alpha/reader-monitor/key.pem",
                         "alpha/reader-monitor/token.jwt",
                         "beta/ca.pem",
                         "beta/jwks.json",
+                        "beta/node-1/bundle.pem",
                         "beta/node-1/cert.pem",
                         "beta/node-1/key.pem",
                         "beta/node-1/token.jwt",
+                        "beta/operator-admin/bundle.pem",
                         "beta/operator-admin/cert.pem",
                         "beta/operator-admin/key.pem",
                         "beta/operator-admin/token.jwt",
+                        "beta/reader-monitor/bundle.pem",
                         "beta/reader-monitor/cert.pem",
                         "beta/reader-monitor/key.pem",
                         "beta/reader-monitor/token.jwt");
@@ -190,7 +197,7 @@ class DevCertsTest {
         assertThat(after.keySet()).isEqualTo(before.keySet());
         assertThat(after.keySet().stream().filter(name -> !after.get(name).equals(before.get(name))))
                 .containsExactlyInAnyOrderElementsOf(after.keySet().stream()
-                        .filter(name -> name.matches(".*(cert|ca)\\.pem|[^.].*/key\\.pem|.*\\.jwt"))
+                        .filter(name -> name.matches(".*(cert|ca|bundle)\\.pem|[^.].*/key\\.pem|.*\\.jwt"))
                         .toList());
         Instant now = clock.instant();
         DevCredentials node = alpha().node(1);
@@ -320,11 +327,14 @@ class DevCertsTest {
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
 
         assertThat(certificate.getSubjectAlternativeNames())
-                .containsExactly(List.of(6, "spiffe://rollcall.dev/ns/alpha/node/2"));
+                .containsExactly(
+                        List.of(6, "spiffe://rollcall.dev/ns/alpha/node/2"),
+                        List.of(2, "node-2.alpha.rollcall.internal"));
         assertThat(certificate.getBasicConstraints()).isEqualTo(-1);
         assertThat(certificate.getKeyUsage())
                 .containsExactly(true, false, false, false, false, false, false, false, false);
-        assertThat(certificate.getExtendedKeyUsage()).containsExactly("1.3.6.1.5.5.7.3.2");
+        assertThat(certificate.getExtendedKeyUsage())
+                .containsExactlyInAnyOrder("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
         assertThat(certificate.getCriticalExtensionOIDs()).containsExactlyInAnyOrder("2.5.29.19", "2.5.29.15");
         assertThat(certificate.getNonCriticalExtensionOIDs()).contains("2.5.29.14", "2.5.29.35");
         assertThat(certificate.getSigAlgName()).isEqualTo("SHA256withECDSA");

@@ -51,6 +51,7 @@ class MintTest {
         assertThat(certificate.getSubjectAlternativeNames())
                 .containsExactly(
                         List.of(6, "spiffe://rollcall.dev/ns/alpha/node/7"),
+                        List.of(2, "node-7.alpha.rollcall.internal"),
                         List.of(6, "spiffe://rollcall.dev/ns/beta/node/7"));
         Verifiers.path(alpha.issuer().authority(), clock.instant(), certificate);
     }
